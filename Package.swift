@@ -201,7 +201,7 @@ let commands = inFolder(
     "Sources/Commands",
     [
         module("Forwarder", ["Arguments", "Bytes", "Determinism", "LinuxSystem", "Observability", "Reactor"]),
-        module("ChildPrograms", ["Holdfast", mutations]).unoptimised,
+        module("ChildPrograms", ["Holdfast", "LinuxSystem", mutations]).unoptimised,
         module(
             "LiveMigration",
             ["Coordination", "EtcdAPI", "EtcdFiles", "Holdfast", "HoldfastAPI", "MVCC", "Protobuf", mutations]
@@ -263,7 +263,7 @@ let simulation = inFolder(
             ]),
         module(
             "Workloads",
-            ["ClientCore", "Determinism", "EtcdAPI", "Holdfast", "HoldfastAPI", "Protobuf", "ChildPrograms"]
+            ["ClientCore", "Determinism", "EtcdAPI", "Holdfast", "HoldfastAPI", "Protobuf"]
         ).unoptimised,
         module(
             "WholeRuns",
@@ -271,7 +271,7 @@ let simulation = inFolder(
                 "BackupArchive", "Coordination", "Determinism", "EtcdAPI", "EtcdFiles", "Holdfast", "HoldfastAPI",
                 "LinuxSystem", "LiveMigration", "Mirroring", "MVCC", "Raft", "Server", "ServerConfiguration",
                 "Simulation", "WholeSimulation", "Workloads", "ClientCommands", "ClientCore", "Protobuf",
-                "ResponseChecks", "ServerCommands", "Bytes", "JSON",
+                "ResponseChecks", "ServerCommands", "Bytes", "JSON", "ChildPrograms",
             ]
         ).unoptimised,
         module(
@@ -458,7 +458,7 @@ let commandsTests = inFolder(
                 "ClientCommands", "EtcdAPI", "Holdfast", "HoldfastTestKit", "LinuxSystem", "Server", "TLS",
                 "TLSTestKit",
                 "TimeTestKit", "ServerConfiguration", "Bytes", "Coordination", "EtcdFiles", "MVCC", "ServerCommands",
-                "HoldfastAPI",
+                "HoldfastAPI", "ChildPrograms",
             ]),
         tests("LocalClusterTests", ["LocalCluster", "EtcdAPI", "GRPC", "LinuxSystem", "Protobuf", "TimeTestKit"]),
     ])

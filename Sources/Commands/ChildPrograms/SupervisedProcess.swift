@@ -1,14 +1,42 @@
+package import LinuxSystem
+
 /// A running program that relies on something that this process holds, with the processes that it has started.
 package protocol SupervisedProcess: Sendable {
-    /// Requests all of them to exit, as SIGTERM does. A second request has no effect.
-    func dismiss()
+    func send(_ signal: Signal, to receivers: SignalReceivers)
 
-    /// Ends all of them at once.
-    func kill()
+    /// Sends SIGTERM to all of them, unless they have had it. Many programs take a second one as the request to skip their clean-up.
+    func dismiss()
 
     /// Waits for the end of the program itself, also in a cancelled task, and returns the exit code that a shell would report.
     func exitCode() async throws -> Int32
 
     /// After that: whether a process that it has started still runs.
     var hasChildren: Bool { get }
+}
+
+package enum SignalReceivers: Hashable, Sendable {
+    /// The program itself, but not what it has started.
+    case program
+    case all
+    /// Those that the terminal has not reached.
+    case allOutsideOwnGroup
+}
+
+/// Starts programs: as child processes, or in a simulation.
+package protocol ProgramLauncher: Sendable {
+    func start(_ program: ProgramStart) throws -> any SupervisedProcess
+
+    /// Stops this process as Ctrl-Z does, and returns when it continues.
+    func suspendThisProcess()
+}
+
+package struct ProgramStart: Sendable {
+    /// The program and its arguments.
+    package var command: [String]
+    /// In addition to those of this process.
+    package var variables: [String: String]
+    /// Nil for the standard input of this process.
+    package var input: [UInt8]?
+    /// Whether it stays in the process group of this process, so that it can read from the terminal and gets Ctrl-C.
+    package var sharesTerminal = false
 }

@@ -3,6 +3,7 @@
 #endif
 
 package import Holdfast
+internal import LinuxSystem
 internal import Synchronization
 
 /// Stops a program, and the processes that it has started, before another process can get what its session holds.
@@ -10,11 +11,10 @@ internal import Synchronization
 ///     last successful renewal ─────────────► a quarter of the TTL is left ───► the session may have expired
 ///     the program runs                       SIGTERM                           SIGKILL
 package struct Supervisor: Sendable {
-    package enum Ending: Hashable, Sendable {
-        /// It has ended by itself, or by a signal of someone else.
-        case exited(Int32)
-        /// The supervisor has stopped it. Its exit code then does not say whether its work is done.
-        case stopped
+    package struct Ending: Sendable {
+        package var code: Int32
+        /// Why the supervisor has stopped the program: a cancellation, or a lack of renewals. Nil if it has ended by itself.
+        package var interruption: (any Error)?
     }
 
     package static let defaultGrace = Duration.seconds(10)
@@ -32,55 +32,80 @@ package struct Supervisor: Sendable {
     /// Whether the session has enough time left to start a program.
     package var mayStart: Bool { session.map { $0.remaining > $0.timeToLive / 4 } ?? true }
 
-    /// The error of a command whose program has ``Ending/stopped``.
-    package static var interruption: any Error {
-        Task.isCancelled
-            ? CancellationError()
-            : HoldfastError(.sessionExpired, .notApplied, "no response from the cluster for too long")
+    /// The error of a command whose session has too little time left.
+    package static func shortage(_ cause: String? = nil) -> HoldfastError {
+        HoldfastError(.sessionExpired, .notApplied, cause ?? "no response from the cluster for too long")
     }
 
     /// Returns when the program and its children have ended. A cancellation stops them, without a grace period if the resource is lost.
     ///
-    /// - Parameter onOutage: is called before the program is stopped for a lack of renewals.
-    package func supervise(_ process: some SupervisedProcess, onOutage: @escaping @Sendable () -> Void = {})
-        async throws -> Ending
-    {
+    /// - Parameters:
+    ///   - finishingTime: how long the program may go on after a cancellation, before it gets SIGTERM.
+    ///   - onShortage: is called before the program is stopped for a lack of renewals.
+    package func supervise(
+        _ process: any SupervisedProcess, finishingTime: @escaping @Sendable () -> Duration = { .zero },
+        onShortage: @escaping @Sendable (HoldfastError) -> Void = { _ in }
+    ) async throws -> Ending {
         let end = End()
-        return try await withThrowingTaskGroup(of: Ending?.self) { group in
+        return try await withThrowingTaskGroup(of: (code: Int32?, interruption: (any Error)?).self) { group in
             group.addTask {
                 defer { end.report() }
                 let code = try await process.exitCode()
                 end.hasExited.store(true, ordering: .releasing)
                 await withoutCancellation { await endChildren(of: process, end) }
-                return .exited(code)
+                return (code, nil)
             }
             group.addTask {
-                let isOutage = (try? await wait(untilLeft: (session?.timeToLive ?? .zero) / 4)) != nil
-                guard !end.hasHappened else { return nil }
+                let shortage = try? await waitForShortage()
+                guard !end.hasHappened else { return (nil, nil) }
                 let isStopped = !end.hasExited.load(ordering: .acquiring)
-                if isOutage, isStopped { onOutage() }
-                let left = isOutage ? (session?.timeToLive ?? .zero) / 4 : .zero
-                await stop(process, within: grace ?? max(Self.defaultGrace, left), end)
-                return isStopped ? .stopped : nil
+                if let shortage, isStopped { onShortage(shortage) }
+                if shortage == nil { await letFinish(within: finishingTime(), end) }
+                await stop(process, within: grace ?? max(Self.defaultGrace, shortage == nil ? .zero : margin), end)
+                guard isStopped else { return (nil, nil) }
+                guard let shortage else { return (nil, CancellationError()) }
+                return (nil, shortage)
             }
-            var ending = Ending.stopped
-            var wasStopped = false
-            for try await case let result? in group {
-                if result == .stopped { wasStopped = true } else { ending = result }
+            var ending = Ending(code: 0)
+            for try await part in group {
+                ending = Ending(code: part.code ?? ending.code, interruption: part.interruption ?? ending.interruption)
                 if end.hasHappened { group.cancelAll() }
             }
-            return wasStopped ? .stopped : ending
+            return ending
         }
     }
 
-    private func stop(_ process: some SupervisedProcess, within grace: Duration, _ end: End) async {
+    /// The time that is left when the program gets SIGTERM.
+    private var margin: Duration { (session?.timeToLive ?? .zero) / 4 }
+
+    private func waitForShortage() async throws -> HoldfastError {
+        while true {
+            let late = try await wait(untilLeft: margin)
+            guard let session, let pause = session.pauseText(lateBy: late) else { return Self.shortage() }
+            // The renewal is just as late, and may still be in time.
+            try await HoldfastClock().sleep(for: min(session.remaining / 2, .milliseconds(100)))
+            if !mayStart { return Self.shortage(pause) }
+        }
+    }
+
+    private func letFinish(within time: Duration, _ end: End) async {
+        guard time > .zero else { return }
+        let (holding, deadline) = (Holding.current, HoldfastClock().now + time)
+        await withoutCancellation {
+            while !end.hasExited.load(ordering: .acquiring), holding?.isLost != true, mayStart, .now < deadline {
+                try? await HoldfastClock().sleep(for: .milliseconds(20))
+            }
+        }
+    }
+
+    private func stop(_ process: any SupervisedProcess, within grace: Duration, _ end: End) async {
         let holding = Holding.current
         await withTaskCancellationHandler {
             process.dismiss()
             await withoutCancellation {
                 await withTaskGroup(of: Void.self) { race in
                     race.addTask { for await _ in end.events {} }
-                    race.addTask { try? await wait(untilLeft: .zero) }
+                    race.addTask { _ = try? await wait(untilLeft: .zero) }
                     race.addTask { try? await HoldfastClock().sleep(for: grace) }
                     // A task is cancelled only once, and the resource may be lost after that.
                     race.addTask {
@@ -99,7 +124,7 @@ package struct Supervisor: Sendable {
     }
 
     /// The kernel reports the end of a group to no process, so this polls.
-    private func endChildren(of process: some SupervisedProcess, _ end: End) async {
+    private func endChildren(of process: any SupervisedProcess, _ end: End) async {
         let (clock, grace) = (HoldfastClock(), grace ?? Self.defaultGrace)
         let dismissal = clock.now + min(Self.lingering, grace)
         var pause = Duration.milliseconds(1)
@@ -117,21 +142,23 @@ package struct Supervisor: Sendable {
         }
     }
 
-    private func kill(_ process: some SupervisedProcess, _ end: End) {
+    private func kill(_ process: any SupervisedProcess, _ end: End) {
         guard !end.hasHappened else { return }
         #if Mutations
             if hasMutation(.supervisorNeverKills) { return }
         #endif
         end.wasKilled.store(true, ordering: .releasing)
-        process.kill()
+        process.send(.kill, to: .all)
     }
 
-    /// Renewals move the end of this wait.
-    private func wait(untilLeft time: Duration) async throws {
+    /// Renewals move the end of this wait. Returns how much too late it has ended.
+    private func wait(untilLeft time: Duration) async throws -> Duration {
         var remaining: Duration { session?.remaining ?? .seconds(86_400) }
-        repeat {
-            try await HoldfastClock().sleep(for: max(remaining - time, .zero))
-        } while remaining > time
+        while true {
+            let due = HoldfastClock().now + max(remaining - time, .zero)
+            try await HoldfastClock().sleep(until: due)
+            if remaining <= time { return .now - due }
+        }
     }
 
     /// The end of the program and its children.

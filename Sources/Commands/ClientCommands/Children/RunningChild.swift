@@ -8,6 +8,14 @@ final class RunningChild: SupervisedProcess {
     /// The file descriptors that this process needs for each program.
     static let descriptors = 2
 
+    /// For a program that relies on something that this process holds.
+    struct Supervision {
+        /// Whether it gets a process group. It then cannot read from a terminal. Without one, only one supervised program may run.
+        var ownGroup: Bool
+        var mark: ProcessMark
+        var siblings: ProcessLauncher.Children
+    }
+
     private struct State {
         let process: ChildProcess
         /// Nil if the program is not supervised, and once all its processes have ended: their IDs may be reused then.
@@ -17,18 +25,16 @@ final class RunningChild: SupervisedProcess {
 
     private let pid: Int32
     private let state: Mutex<State>
-    private let adoptsOrphans: Bool
+    private let supervision: Supervision?
     private let killOnExit: KillOnExit
 
     /// - Parameters:
     ///   - command: the program, found as in a shell, and its arguments.
     ///   - additions: environment variables in addition to those of this process.
-    ///   - ownGroup: whether it gets a process group. It then cannot read from a terminal. Without one, only one supervised program may run.
     ///   - input: its standard input, instead of that of this process.
-    ///   - isSupervised: whether it relies on something that this process holds. It is then killed if this process ends first, even by SIGKILL.
     init(
-        _ command: [String], adding additions: [String: String], ownGroup: Bool = false, input: [UInt8]? = nil,
-        isSupervised: Bool = false, in context: CommandContext
+        _ command: [String], adding additions: [String: String], input: [UInt8]? = nil, supervision: Supervision? = nil,
+        in context: CommandContext
     ) throws(CommandError) {
         let name = command.first ?? ""
         guard let path = ProgramPath.find(name, in: context.environment) else {
@@ -42,13 +48,21 @@ final class RunningChild: SupervisedProcess {
         let file = try input.map(Self.file(with:))
         defer { if let file { fclose(file) } }
         let streams = ChildProcess.Streams(input: file.map { fileno($0) } ?? 0)
+        let ownGroup = supervision?.ownGroup == true
+        self.supervision = supervision
         do throws(SystemError) {
             let killOnExit = try KillOnExit()
-            adoptsOrphans = isSupervised && !ownGroup
-            let adopted = adoptsOrphans ? try ProcessFamily.ofNextChild() : nil
-            let process = try ChildProcess(
-                path: path, arguments: command, environment: variables, streams: streams, ownGroup: ownGroup)
-            if isSupervised { killOnExit.apply(to: process.pid, toGroup: ownGroup) }
+            let adopted = supervision?.ownGroup == false ? try ProcessFamily.ofNextChild() : nil
+            var started: ChildProcess?
+            // Under the lock, or a child that ends at once could be taken for an orphan.
+            try (supervision?.siblings ?? ProcessLauncher.Children()).pids.withLock { pids throws(SystemError) in
+                let process = try ChildProcess(
+                    path: path, arguments: command, environment: variables, streams: streams, ownGroup: ownGroup)
+                pids.insert(process.pid)
+                started = process
+            }
+            guard let process = started else { preconditionFailure("the child has started") }
+            if supervision != nil { killOnExit.apply(to: process.pid, toGroup: ownGroup) }
             self.killOnExit = killOnExit
             pid = process.pid
             state = Mutex(State(process: process, family: ownGroup ? ProcessFamily(ofLeader: process.pid) : adopted))
@@ -73,33 +87,38 @@ final class RunningChild: SupervisedProcess {
         return file
     }
 
-    /// Sends a signal to the program and its children.
-    ///
-    /// - Parameter isTyped: whether a terminal has sent it to the group of this process.
-    func send(_ signal: Signal, isTyped: Bool = false) {
+    func send(_ signal: Signal, to receivers: SignalReceivers) {
         state.withLock { state in
+            guard receivers != .program else { return _ = try? state.process.send(signal) }
             if signal == .terminate { state.wasDismissed = true }
-            state.family?.send(signal, sparingOwnGroup: isTyped)
+            state.family?.send(signal, sparingOwnGroup: receivers == .allOutsideOwnGroup)
             // A process that was stopped, for example because it read from a terminal, handles no signal.
-            if signal != .kill, !isTyped { state.family?.send(.resume) }
+            if receivers == .all, ![.kill, .stop, .resume].contains(signal) { state.family?.send(.resume) }
             // The program itself counts also in a session of its own.
             if state.family == nil || getsid(pid) != getsid(0) { try? state.process.send(signal) }
         }
     }
 
-    /// Many programs take a second SIGTERM as the request to skip their clean-up.
-    func dismiss() { if !state.withLock({ $0.wasDismissed }) { send(.terminate) } }
+    func dismiss() { if !state.withLock({ $0.wasDismissed }) { send(.terminate, to: .all) } }
 
     var hasChildren: Bool {
         state.withLock { state in
             if state.family?.isRunning() == true { return true }
-            state.family = nil
             killOnExit.cancel()
+            // Reading all of /proc would delay the signals of other programs, so the mark is the last resort.
+            if state.family != nil, let supervision, supervision.ownGroup,
+                case let groups = supervision.mark.groups(
+                    except: [getpgrp()] + supervision.siblings.pids.withLock { $0 }),
+                !groups.isEmpty
+            {
+                state.family?.add(groups: groups)
+                state.wasDismissed = false
+                return true
+            }
+            state.family = nil
             return false
         }
     }
-
-    func kill() { send(.kill) }
 
     func exitCode() async throws -> Int32 { try await ending().rawValue }
 
@@ -122,7 +141,10 @@ final class RunningChild: SupervisedProcess {
     private func waitForEnd() -> Result<ExitCode, SystemError> {
         do throws(SystemError) {
             // The process is reaped under the lock. So its PID is not reused before, and no signal can reach another process.
-            try ChildProcess.awaitEnd(of: pid, reapsOthers: adoptsOrphans)
+            let siblings = supervision?.siblings
+            func isOrphan(_ other: Int32) -> Bool { siblings?.pids.withLock { $0.contains(other) } == false }
+            try ChildProcess.awaitEnd(of: pid, isOrphan: supervision?.ownGroup == false ? isOrphan : nil)
+            defer { siblings?.pids.withLock { _ = $0.remove(pid) } }
             return .success(try state.withLock { state throws(SystemError) in Self.code(try state.process.wait()) })
         } catch {
             return .failure(error)

@@ -2,71 +2,123 @@ internal import ChildPrograms
 internal import Holdfast
 internal import LinuxSystem
 
-/// A user's program that a command runs while it holds something: once, or for each partition, item or batch of changes.
+/// A user's program that a command runs while it holds something: its flags, and its ``ProgramRunner``.
 struct SupervisedProgram: Sendable {
     static let graceFlag = Flag(
         "grace", .timeLimit, "time between SIGTERM and SIGKILL when the program has to stop (default: 10s)")
     static let timeToLiveFlag = Flag(
         "ttl", .durationOrSeconds, "time until another process continues after this one has failed (default: 10s)")
+    static let finishFlag = Flag(
+        "finish", .timeLimit,
+        "when this command is stopped, let the program finish for this time before it gets SIGTERM (default: 0s)")
+    static let lockDelayFlag = Flag(
+        "lock-delay", .timeLimit,
+        "if this process fails while it holds, the next one waits for this time more, up to 10m (default: 0s)")
 
-    /// The program ended with another exit code than 0.
-    struct Failure: Error, CustomStringConvertible {
-        var program: String
-        var code: ExitCode
-        var description: String { "\(program) exited with code \(code.rawValue)" }
+    private static let health = Flag(
+        "health", .text("COMMAND"), "a shell command that exits with 0 while the program is healthy")
+    private static let healthInterval = Flag(
+        "health-interval", .duration, "time between two health checks, and the limit of one (default: 5s)")
+    private static let healthFailures = Flag(
+        "health-failures", .number(in: 1...1_000), "failed checks in a row that make the program unhealthy (default: 3)"
+    )
+    private static let healthStart = Flag(
+        "health-start", .timeLimit, "further time for the first check to pass (default: 0s)")
+    static let healthFlags: [any FlagDescription] = [health, healthInterval, healthFailures, healthStart]
+
+    private(set) var settings: ProgramRunner.Settings
+
+    var command: [String] { settings.command }
+    var timeToLive: Duration { settings.timeToLive }
+
+    init(_ line: ParsedArguments, _ kind: LifeCycle.Kind) throws(UsageError) {
+        guard kind == .once || !line.child.isEmpty else { throw line.problem("missing program: put it after --") }
+        settings = ProgramRunner.Settings(kind, line.child)
+        settings.timeToLive = try line.value(of: Self.timeToLiveFlag) ?? settings.timeToLive
+        settings.grace = try line.value(of: Self.graceFlag) ?? (kind == .once ? nil : Supervisor.defaultGrace)
+        settings.finishingTime = try line.value(of: Self.finishFlag) ?? .zero
+        settings.lockDelay = try line.value(of: Self.lockDelayFlag) ?? .zero
+        guard settings.lockDelay <= Session.lockDelayMax else { throw line.problem("--lock-delay can be at most 10m") }
+        guard let command = try line.value(of: Self.health) else {
+            guard let flag = Self.healthFlags.first(where: { line.flags[$0.name] != nil }) else { return }
+            throw line.problem("--\(flag.name) needs --health")
+        }
+        guard !command.allSatisfy(\.isWhitespace) else { throw line.problem("--health is empty") }
+        var check = HealthCheck(command)
+        check.interval = try line.value(of: Self.healthInterval) ?? check.interval
+        check.failures = try line.value(of: Self.healthFailures) ?? check.failures
+        check.startTime = try line.value(of: Self.healthStart) ?? check.startTime
+        guard check.interval <= .seconds(86_400) else { throw line.problem("--health-interval can be at most 24h") }
+        settings.health = check
     }
 
-    let command: [String]
-    let timeToLive: Duration
-    let grace: Duration?
-
-    /// - Parameter runsOnce: whether it is for ``hold(_:until:in:_:)``, which needs no program.
-    init(_ line: ParsedArguments, runsOnce: Bool = false) throws(UsageError) {
-        guard runsOnce || !line.child.isEmpty else { throw line.problem("missing program: put it after --") }
-        command = line.child
-        timeToLive = try line.value(of: Self.timeToLiveFlag) ?? .seconds(10)
-        grace = try line.value(of: Self.graceFlag) ?? (runsOnce ? nil : Supervisor.defaultGrace)
+    func checkExists(in context: CommandContext) throws(CommandError) {
+        guard context.launcher == nil, let name = command.first, ProgramPath.find(name, in: context.environment) == nil
+        else { return }
+        throw CommandError("program not found: \(UsageError.quoted(name))")
     }
 
-    /// Runs a command that supervises this program until a signal arrives. It ends with the exit code of a program that has failed.
+    /// Runs `body` for each attempt to get a resource, until the program has run. See ``ProgramRunner/hold(_:until:isFenced:with:_:)``.
+    func hold(
+        _ resource: String, until deadline: HoldfastClock.Instant? = nil, in context: CommandContext,
+        _ body: @escaping @Sendable (ProgramRunner.Attempt) async throws -> Int32
+    ) async throws -> ExitCode {
+        // etcdctl never waits again.
+        let deadline = context.dialect == .etcdctl ? HoldfastClock().now : deadline
+        return try await run(in: context, logsWarnings: false) { runner, client in
+            try await runner.hold(resource, until: deadline, isFenced: !context.fences.isEmpty, with: client, body)
+        }
+    }
+
+    /// Runs a command that starts this program again and again, until a signal arrives.
     func serve(
-        in context: CommandContext, _ body: @escaping @Sendable (HoldfastClient) async throws -> Void
+        in context: CommandContext, _ body: @escaping @Sendable (ProgramRunner, HoldfastClient) async throws -> Void
     ) async throws -> ExitCode {
         // Otherwise every item of a queue would fail.
-        guard ProgramPath.find(command[0], in: context.environment) != nil else {
-            throw CommandError("program not found: \(UsageError.quoted(command[0]))")
-        }
-        do {
-            try await context.withLoggingClient { client in
-                try await context.interruption.cancelling { try await body(client) }
-            }
-            return .done
-        } catch let failure as Failure {
-            throw CommandError(failure.description, code: failure.code)
+        try checkExists(in: context)
+        return try await run(in: context) { runner, client in
+            try await body(runner, client)
+            return 0
         }
     }
 
-    /// Returns if the program exits with code 0 by itself. After SIGTERM that code does not prove that the work is done.
-    func run(in session: Session, _ context: CommandContext, variables: [String: String], input: [UInt8] = [])
-        async throws
-    {
-        try Task.checkCancellation()
-        let supervisor = Supervisor(session, grace: grace)
-        guard supervisor.mayStart else { throw Supervisor.interruption }
-        let child = try RunningChild(
-            command, adding: variables, ownGroup: true, input: input, isSupervised: true, in: context)
-        guard case .exited(let code) = try await supervisor.supervise(child) else { throw Supervisor.interruption }
-        guard code == 0 else { throw Failure(program: command[0], code: ExitCode(rawValue: code)) }
+    func run(
+        in context: CommandContext, logsWarnings: Bool = true,
+        _ body: @escaping @Sendable (ProgramRunner, HoldfastClient) async throws -> Int32
+    ) async throws -> ExitCode {
+        try await context.withQueuedErrors { context in
+            let processes = ProcessLauncher(context)
+            defer { processes.close() }
+            let isAtTerminal = context.console.isTerminal(.error) || context.console.isInputTyped
+            let runner = ProgramRunner(settings, isAtTerminal: isAtTerminal, context.launcher ?? processes) {
+                context.note("holdfast: \($0)")
+            }
+            let configuration = logsWarnings ? try context.loggingConfiguration() : try context.options.configuration
+            do {
+                return try await context.interruption.passingSignals(to: { runner.receive($0, isTyped: $1) }) {
+                    try await HoldfastClient.connected(with: configuration) { client in
+                        ExitCode(rawValue: try await runner.run { try await body(runner, client) })
+                    }
+                }
+            } catch let stop as ProgramRunner.Stopped {
+                throw Interrupted(signal: stop.signal)
+            } catch let failure as ProgramRunner.Failure {
+                throw CommandError(failure.description, code: ExitCode(rawValue: failure.code))
+            }
+        }
     }
 }
 
-extension CommandContext {
-    /// Runs `body` with a client for a command that runs for a long time. Its warnings go to standard error.
-    func withLoggingClient<Result>(_ body: (HoldfastClient) async throws -> Result) async throws -> Result {
-        try await withQueuedErrors { try await HoldfastClient.connected(with: try $0.loggingConfiguration(), body) }
-    }
+/// A command that has a ``SupervisedProgram``. It gets the signals that are meant for that.
+protocol SupervisingCommand: ClientCommand { var runsPrograms: Bool { get } }
 
-    func loggingConfiguration() throws -> HoldfastClient.Configuration {
+extension SupervisingCommand {
+    var runsPrograms: Bool { true }
+}
+
+extension CommandContext {
+    /// For a command that runs for a long time: the warnings of its client go to standard error.
+    fileprivate func loggingConfiguration() throws -> HoldfastClient.Configuration {
         var configuration = try options.configuration
         configuration.hooks.log = { entry in
             guard entry.level == .warning else { return }

@@ -1,9 +1,10 @@
+internal import ChildPrograms
 internal import EtcdAPI
 internal import Holdfast
 internal import JSON
 
 /// `elect`: runs a program while this process is the elected leader, or prints the leader.
-struct ElectCommand: ClientCommand {
+struct ElectCommand: SupervisingCommand {
     private static let isObserver = Flag("observe", "print the leader's value, now and after each change")
     private static let isListener = Flag(
         "listen", letter: "l", "like --observe, but print the leader's key and value, as etcdctl does")
@@ -14,9 +15,13 @@ struct ElectCommand: ClientCommand {
         details: """
             One process leads at a time; the others wait in order. Other clients can read the leader's VALUE, for example its address.
             The program's environment has HOLDFAST_ELECTION_NAME, HOLDFAST_ELECTION_TOKEN, HOLDFAST_FENCE and HOLDFAST_ENDPOINTS. It is stopped
-            before another process can lead: see `holdfast help lock`. `etcdctl elect` takes part in the same elections.
+            before another process can lead: see `holdfast help lock`. `etcdctl elect` takes part in the same elections, but ignores --lock-delay.
+            A leader that fails --health is stopped and resigns; the exit code is then 1.
             """,
-        flags: [isObserver, isListener, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag],
+        flags: [
+            isObserver, isListener, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag,
+            SupervisedProgram.lockDelayFlag,
+        ] + SupervisedProgram.healthFlags,
         examples: [
             .init(
                 "elect scheduler 10.0.0.7:8080 -- ./scheduler",
@@ -34,7 +39,7 @@ struct ElectCommand: ClientCommand {
     init(_ line: ParsedArguments) throws(UsageError) {
         election = Key(try line.bytes(0))
         guard !election.bytes.isEmpty else { throw line.problem("ELECTION is empty") }
-        program = try SupervisedProgram(line, runsOnce: true)
+        program = try SupervisedProgram(line, .once)
         isListener = try line.has(Self.isListener)
         let isObserver = try line.has(Self.isObserver)
         if isListener || isObserver {
@@ -50,6 +55,8 @@ struct ElectCommand: ClientCommand {
         }
     }
 
+    var runsPrograms: Bool { value != nil }
+
     var formats: [OutputFormat] { isListener || value != nil ? OutputFormat.allCases : OutputFormat.common }
 
     func run(in context: CommandContext) async throws -> ExitCode {
@@ -62,8 +69,8 @@ struct ElectCommand: ClientCommand {
     }
 
     private func work(
-        _ leadership: Leadership, _ attempt: SupervisedProgram.Attempt, _ context: CommandContext
-    ) async throws -> ExitCode {
+        _ leadership: Leadership, _ attempt: ProgramRunner.Attempt, _ context: CommandContext
+    ) async throws -> Int32 {
         let (token, session) = (leadership.token, attempt.session)
         if program.command.isEmpty {
             if context.dialect == .etcdctl || !OutputFormat.common.contains(context.options.format) {

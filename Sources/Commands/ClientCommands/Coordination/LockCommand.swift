@@ -1,10 +1,12 @@
+internal import ChildPrograms
 internal import EtcdAPI
 internal import Holdfast
+internal import HoldfastAPI
 internal import JSON
 internal import LinuxSystem
 
 /// `lock`: holds a lock while a program runs.
-struct LockCommand: ClientCommand {
+struct LockCommand: SupervisingCommand {
     private static let isShared = Flag("shared", "share the lock with others that use --shared")
     private static let permits = Flag(
         "permits", .number(in: 1...Int(UInt32.max)), "use the lock as a semaphore with N permits")
@@ -14,6 +16,10 @@ struct LockCommand: ClientCommand {
         "wait", .timeLimit, "fail if the lock is not acquired in this time; 0s tries once (default: no limit)")
     private static let isCompatible = Flag(
         "etcd", "use the lock of `etcdctl lock`, so that both exclude each other")
+    private static let minimum = Flag(
+        "min-hold", .timeLimit,
+        "the lock stays taken for at least this time, also after the command has ended; up to 744h")
+    private static let clears = Flag("clear", "end the minimum times and lock delays of the lock, instead of taking it")
     private static let showsHolders = Flag("who", "show who holds the lock and who waits, instead of taking it")
     private static let showsAll = Flag("list", "list all locks and elections, or those that begin with NAME")
 
@@ -31,28 +37,42 @@ struct LockCommand: ClientCommand {
             Without a program, prints the token and holds the lock until Ctrl-C. Put -- before a program that has flags.
             The exit code is the program's, or 75 if other processes held the lock until the end of --wait. If the cluster did not respond by then, it is 1. If the cluster does not respond for three quarters of --ttl, the program receives SIGTERM.
             It is killed before another process can get the lock, and the exit code is then 1.
-            The lock is released when the program's whole process group has ended. Processes that outlive the program get SIGTERM after a second.
+            The lock is released when the program and all that it has started have ended. Processes that outlive the program get SIGTERM after a second.
+            The program gets the signals that this command gets. If it fails --health, it is stopped, the lock is released, and the exit code is 1.
             `etcdctl lock NAME` takes a different lock, without fencing tokens. --etcd uses that one, and sets ETCD_LOCK_KEY and ETCD_LOCK_REV.
             """,
         flags: [
             isShared, permits, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag, timeLimit, label,
-            isCompatible, showsHolders, showsAll,
-        ],
+            minimum, SupervisedProgram.lockDelayFlag,
+        ] + SupervisedProgram.healthFlags + [isCompatible, showsHolders, showsAll, clears],
         examples: [
             .init("lock jobs/nightly -- ./backup.sh", "run on one machine at a time"),
             .init("lock jobs/nightly --wait 0s -- ./backup.sh", "skip the run if another process holds the lock"),
+            .init(
+                "lock jobs/hourly --wait 0s --min-hold 30m -- ./report.sh",
+                "in cron on several machines: one of them runs it"),
             .init("lock downloads --permits 3 -- ./fetch.sh", "up to three at a time"),
             .init("lock --who jobs/nightly", "show the holder and the queue"),
             .init("lock --list", "show every lock that is held"),
         ]
     ) { line throws(UsageError) in
-        try line.reject([showsAll, showsHolders])
+        try line.reject([showsAll, showsHolders, clears])
         if try line.has(showsAll) {
             guard line.child.isEmpty else { throw line.problem("--list takes no lock, so it runs no program") }
             return LockListCommand(prefix: line.word(0) ?? "")
         }
         guard !line.words.isEmpty else { throw line.problem("missing NAME") }
         let command = try LockCommand(line)
+        if try line.has(clears) {
+            guard line.child.isEmpty else {
+                throw line.problem("--clear does not take the lock, so it runs no program")
+            }
+            return ChangeCommand("Former holders no longer keep lock \(command.name) taken") { client in
+                var request = KeepLockRequest()
+                request.name = command.name
+                _ = try await client.change(.locksKeep, request)
+            }
+        }
         guard try line.has(showsHolders) else { return command }
         guard line.child.isEmpty else { throw line.problem("--who does not take the lock, so it runs no program") }
         return LockHoldersCommand(name: command.name)
@@ -62,6 +82,7 @@ struct LockCommand: ClientCommand {
     let mode: LockMode
     let label: String
     let timeLimit: Duration?
+    let minimum: Duration
     let isCompatible: Bool
     let program: SupervisedProgram
 
@@ -81,8 +102,11 @@ struct LockCommand: ClientCommand {
         label = try line.value(of: Self.label) ?? "\(ThisProcess.hostName) pid \(ThisProcess.id)\(programName)"
         guard label.utf8.count <= 1_024 else { throw line.problem("--label has more than 1,024 bytes") }
         timeLimit = try line.value(of: Self.timeLimit)
+        for flag in [Self.minimum, SupervisedProgram.lockDelayFlag] { try line.reject([flag, Self.isCompatible]) }
+        minimum = try line.value(of: Self.minimum) ?? .zero
+        guard minimum <= .seconds(31 * 86_400) else { throw line.problem("--min-hold can be at most 744h") }
         isCompatible = try line.has(Self.isCompatible)
-        program = try SupervisedProgram(line, runsOnce: true)
+        program = try SupervisedProgram(line, .once)
     }
 
     var formats: [OutputFormat] { OutputFormat.allCases }
@@ -92,6 +116,11 @@ struct LockCommand: ClientCommand {
             let problem = "--write-out \(context.options.format.rawValue) prints the key of etcd's lock: add --etcd"
             throw CommandError(problem, code: .usage)
         }
+        guard !takesKeyLock(context) || minimum + program.settings.lockDelay == .zero else {
+            throw CommandError("etcd's locks have no minimum time and no lock delay", code: .usage)
+        }
+        // Otherwise no machine would run the program in this period.
+        if minimum > .zero { try program.checkExists(in: context) }
         let deadline = timeLimit.map { HoldfastClock().now + $0 }
         do {
             return try await program.hold("lock \(name)", until: deadline, in: context) { attempt in
@@ -112,8 +141,8 @@ struct LockCommand: ClientCommand {
     private var busy: CommandError { CommandError("lock \(name) is held by another process", code: .busy) }
 
     private func acquire(
-        _ attempt: SupervisedProgram.Attempt, within time: Duration?, _ context: CommandContext
-    ) async throws -> ExitCode {
+        _ attempt: ProgramRunner.Attempt, within time: Duration?, _ context: CommandContext
+    ) async throws -> Int32 {
         let session = attempt.session
         if takesKeyLock(context) {
             // etcd's lock service cannot try without waiting, so `--wait 0s` waits for 100 ms.
@@ -135,14 +164,15 @@ struct LockCommand: ClientCommand {
 
     /// - Parameter key: the key that shows etcd's clients who holds the lock.
     private func work(
-        _ lock: HeldLock, key: Key?, _ attempt: SupervisedProgram.Attempt, _ context: CommandContext
-    ) async throws -> ExitCode {
+        _ lock: HeldLock, key: Key?, _ attempt: ProgramRunner.Attempt, _ context: CommandContext
+    ) async throws -> Int32 {
         let session = attempt.session
         if await session.client.isHeldByEtcdClientToo(lock) {
-            attempt.context.note(
+            attempt.runner.note(
                 "warning: a client of etcd holds a lock \(name) too, or leads an election of that name. The two do not exclude each other: use --etcd to wait for it."
             )
         }
+        if minimum > .zero { try await session.keep(lock, for: minimum) }
         if program.command.isEmpty {
             if let key, printsKey(context) {
                 try await context.showKey(key, session)

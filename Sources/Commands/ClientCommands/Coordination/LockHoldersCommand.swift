@@ -11,7 +11,15 @@ struct LockHoldersCommand: ClientCommand {
     func run(in context: CommandContext) async throws -> ExitCode {
         var request = InspectRequest()
         (request.name, request.exact, request.linearizable) = (Array(name.utf8), true, true)
-        let listing: LockListing = try await context.withClient { try await $0.inspect(.inspectLocks, request) }
+        var description = DescribeLockRequest()
+        description.name = name
+        let (listing, delay): (LockListing, UInt64) = try await context.withClient { client in
+            // The name may be that of an election, for which the user has no other permission.
+            (
+                try await client.inspect(.inspectLocks, request),
+                (try? await client.ask(.locksDescribe, description))?.delayedMilliseconds ?? 0
+            )
+        }
         let now = Clocks.realtime() / 1_000_000_000
         let entries = listing.locks.flatMap { lock in lock.entries.map { (isEtcd: lock.etcd, entry: $0) } }
         let rows = entries.map { isEtcd, entry in
@@ -32,9 +40,17 @@ struct LockHoldersCommand: ClientCommand {
                 "since": entry.sinceUnixSeconds == 0 ? nil : .unsigned(entry.sinceUnixSeconds),
             ])
         }
+        var lines = !listing.locks.isEmpty ? table.lines : delay > 0 ? Lines() : Lines("lock \(name) is free")
+        if delay > 0 {
+            lines.add(
+                "a former holder keeps lock \(name) taken for \((delay + 999) / 1_000) s more, by its minimum time or its lock delay"
+            )
+        }
         try context.show(
-            listing.locks.isEmpty ? Lines("lock \(name) is free") : table.lines,
-            json: .members(["name": .text(name), "entries": .array(objects)]), table: table)
+            lines,
+            json: .members([
+                "name": .text(name), "entries": .array(objects), "delayed_ms": delay > 0 ? .unsigned(delay) : nil,
+            ]), table: table)
         return .done
     }
 }

@@ -1,3 +1,4 @@
+internal import ChildPrograms
 internal import Holdfast
 internal import JSON
 
@@ -14,18 +15,20 @@ enum ServiceCommands {
                 "register", ["NAME", "ADDRESS"], child: .perhaps,
                 "keep the key services/NAME/ADDRESS while a program runs",
                 details: """
-                    The key is deleted when the program ends, and after --ttl if this process fails. The exit code is the program's. Without a program, the key stays
+                    The key is deleted before the program gets a stop signal, when the program ends, and after --ttl if this process fails. The exit code is the program's. Without a program, the key stays
                     until Ctrl-C. If the cluster does not respond for three quarters of --ttl, the program gets SIGTERM, and is killed before the key can expire; the
                     exit code is then 1. It is also killed when the key is deleted. Use --keep-running for a server that does not depend on its key.
+                    With --health the address is listed only while the check passes. While another process has registered the address, this one waits for the key.
                     Clients find the addresses with `holdfast service list`, or follow them with `holdfast watch services/NAME/ --prefix`.
                     """,
-                flags: [metadata, keepsRunning, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag],
+                flags: [metadata, keepsRunning, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag]
+                    + SupervisedProgram.healthFlags,
                 examples: [.init("service register web 10.0.0.7:8080 -- ./server", "listed as long as the server runs")]
             ) { line throws(UsageError) in
                 guard !line.words[1].isEmpty else { throw line.problem("ADDRESS is empty") }
                 return ServiceRegisterCommand(
                     key: Key(try folder(line) + line.words[1]), value: Value(try line.value(of: metadata) ?? ""),
-                    keepsRunning: try line.has(keepsRunning), program: try SupervisedProgram(line, runsOnce: true))
+                    keepsRunning: try line.has(keepsRunning), program: try SupervisedProgram(line, .once))
             },
             CommandEntry(
                 "list", ["NAME"], "print the addresses of a service",
@@ -52,7 +55,7 @@ enum ServiceCommands {
     }
 }
 
-private struct ServiceRegisterCommand: ClientCommand {
+private struct ServiceRegisterCommand: SupervisingCommand {
     let key: Key
     let value: Value
     let keepsRunning: Bool
@@ -63,30 +66,11 @@ private struct ServiceRegisterCommand: ClientCommand {
     func run(in context: CommandContext) async throws -> ExitCode {
         guard keepsRunning else {
             return try await program.hold("the registration", in: context) { attempt in
-                try await attempt.session.withKey(key, as: value) { try await attempt.run(variables: [:]) }
+                try await ServiceListing(of: key, as: value, attempt.runner).run(attempt)
             }
         }
-        return try await context.withLoggingClient { client in
-            try await withThrowingTaskGroup(of: Void.self) { group in
-                group.addTask { try await keepRegistered(client) }
-                defer { group.cancelAll() }
-                return try await program.runOnce(in: nil, context, variables: [:])
-            }
-        }
-    }
-
-    /// No error ends it: even a permission that is missing may be granted.
-    private func keepRegistered(_ client: HoldfastClient) async throws {
-        while true {
-            do {
-                try await client.withRenewedSessions(timeToLive: program.timeToLive) { session in
-                    try await session.withKey(key, as: value) { try await client.clock.sleep(for: .seconds(1 << 30)) }
-                }
-            } catch {
-                try Task.checkCancellation()
-                client.configuration.log(.warning, "the service is not registered", ["reason": "\(error)"])
-                try await client.clock.sleep(for: .seconds(5))
-            }
+        return try await program.run(in: context) { runner, client in
+            try await ServiceListing(of: key, as: value, runner).runThroughOutages(with: client)
         }
     }
 }

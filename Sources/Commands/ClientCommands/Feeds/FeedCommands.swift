@@ -1,3 +1,4 @@
+internal import ChildPrograms
 internal import Holdfast
 internal import JSON
 
@@ -43,12 +44,12 @@ private struct FeedListCommand: ClientCommand {
 }
 
 /// `feed follow`: gives each batch of changes to a program, and commits it when the program has succeeded.
-private struct FeedFollowCommand: ClientCommand {
+private struct FeedFollowCommand: SupervisingCommand {
     static let entry = CommandEntry(
         "follow", ["NAME"] + KeySelection.words, child: .perhaps, "run a program for each batch of changes",
         details: """
             The program gets the changes on standard input, one JSON object in each line, with "type" (PUT or DELETE) and "kv" as `holdfast watch -w json` has them.
-            When it exits with 0 the position moves; any other code ends this command, with that code. After a failure the last batch comes again. Its environment has
+            When it exits with 0 the position moves, also after SIGTERM; any other code ends this command, with that code. After a failure the last batch comes again. Its environment has
               HOLDFAST_FEED_STEP   changes; or, if the feed is new or too far behind, first reset
                                    (drop what is derived), then snapshot for each page of keys
               HOLDFAST_REVISION    the revision of the batch or the snapshot
@@ -58,6 +59,7 @@ private struct FeedFollowCommand: ClientCommand {
             """,
         flags: [
             KeySelection.prefix, KeySelection.fromKey, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag,
+            SupervisedProgram.finishFlag,
         ],
         examples: [.init("feed follow search documents/ --prefix -- ./index.py", "keep a search index up to date")]
     ) { line throws(UsageError) in try FeedFollowCommand(line) }
@@ -69,18 +71,24 @@ private struct FeedFollowCommand: ClientCommand {
     var formats: [OutputFormat] { [.simple] }
 
     init(_ line: ParsedArguments) throws(UsageError) {
-        (name, range, program) = (line.words[0], try KeySelection(line, at: 1).range, try SupervisedProgram(line))
+        (name, range, program) = (
+            line.words[0], try KeySelection(line, at: 1).range, try SupervisedProgram(line, .repeated)
+        )
         guard !name.isEmpty else { throw line.problem("NAME is empty") }
     }
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        try await program.serve(in: context) { client in
+        try await program.serve(in: context) { runner, client in
             let feed = client.changeFeed(name, of: range)
-            try await feed.withFollowerLock(timeToLive: program.timeToLive) { try await follow(feed, $0, $1, context) }
+            try await feed.withFollowerLock(timeToLive: program.timeToLive) {
+                try await follow(feed, $0, $1, runner, context)
+            }
         }
     }
 
-    private func follow(_ feed: ChangeFeed, _ lock: HeldLock, _ session: Session, _ context: CommandContext)
+    private func follow(
+        _ feed: ChangeFeed, _ lock: HeldLock, _ session: Session, _ runner: ProgramRunner, _ context: CommandContext
+    )
         async throws
     {
         func run(_ step: String, at revision: Revision, _ events: [WatchEvent]) async throws {
@@ -90,9 +98,9 @@ private struct FeedFollowCommand: ClientCommand {
                 "HOLDFAST_FEED_STEP": step, "HOLDFAST_REVISION": "\(revision)",
                 CommandContext.fenceVariable: context.fenceText(adding: lock.token),
             ]
-            try await program.run(in: session, context, variables: variables, input: lines.bytes)
+            try await runner.runToCompletion(in: session, variables: variables, input: lines.bytes)
         }
-        try await feed.followAlone { keys in
+        try await feed.followAlone(commitsWhenCancelled: true) { keys in
             try await run("reset", at: keys.revision, [])
             for try await page in keys {
                 try await run("snapshot", at: keys.revision, page.map { .put($0, previous: nil) })

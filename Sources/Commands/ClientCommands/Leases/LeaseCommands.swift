@@ -1,5 +1,6 @@
 internal import EtcdAPI
 internal import Holdfast
+internal import HoldfastAPI
 internal import JSON
 
 /// The group of `lease` commands.
@@ -52,8 +53,19 @@ struct LeaseListCommand: ResponseCommand {
     ) { line throws(UsageError) in LeaseListCommand() }
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let response: LeaseLeasesResponse = try await context.withClient {
-            try await $0.ask(.leaseLeases, LeaseLeasesRequest())
+        let response: LeaseLeasesResponse = try await context.withClient { client in
+            do throws(HoldfastError) {
+                return try await client.ask(.leaseLeases, LeaseLeasesRequest())
+            } catch {
+                guard context.dialect == .holdfast else { throw error }
+                var own = LeaseLeasesResponse()
+                let found = try await client.readableParts(after: error, .inspectLeases) { page in
+                    own.header = page.header
+                    return (page.leases.map { LeaseStatus(id: $0.id) }, page.next)
+                }
+                own.leases = found
+                return own
+            }
         }
         let names = response.leases.map { LeaseID($0.id).padded }
         // `holdfast` prints no title, because existing scripts expect a lease on each line.

@@ -28,6 +28,10 @@ final class MakeMirrorCopy: Sendable {
     ///   - revision: the last revision that is already copied; nil to copy all keys first.
     ///   - note: receives a message with the revision from which to continue after a failure.
     func run(after revision: Revision?, note: (String) -> Void) async throws {
+        try await HoldfastClient.$waitsForRate.withValue(true) { try await copy(after: revision, note: note) }
+    }
+
+    private func copy(after revision: Revision?, note: (String) -> Void) async throws {
         var done = revision
         do {
             let start = if let revision { revision } else { try await copyAll() }

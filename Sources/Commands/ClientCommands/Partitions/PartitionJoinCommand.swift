@@ -1,19 +1,25 @@
+internal import ChildPrograms
 internal import Holdfast
 internal import LinuxSystem
 internal import Synchronization
 
 /// `partition join`: runs a program for each partition that this member gets.
-struct PartitionJoinCommand: ClientCommand {
+struct PartitionJoinCommand: SupervisingCommand {
     private static let zone = Flag("zone", .text("ZONE"), "availability zone of this member")
     private static let weight = Flag(
         "weight", .number(in: 1...1_000), "share of the partitions, compared with other members (default: 1)")
     private static let metadata = Flag(
         "metadata", .text("TEXT"), "text for clients that route requests, such as this member's address")
+    private static let rejoin = Flag(
+        "rejoin", .timeLimit,
+        "when this command is stopped, its partitions wait this long for a member with the same NAME (default: 10s, or --ttl if that is less)"
+    )
 
     static let entry = CommandEntry(
         "join", ["GROUP", "NAME"], child: .perhaps, "join a group, and run a program for each partition",
         details: """
-            While another member has NAME, the command waits. The program runs once for each partition that this member owns, with
+            While another member has NAME, the command waits, and then gets that member's partitions. So a restart moves nothing else.
+            The program runs once for each partition that this member owns, with
               HOLDFAST_PARTITION         the number of the partition
               HOLDFAST_PARTITION_EPOCH   its fencing token: a number that rises with each owner
               HOLDFAST_FENCE             makes the cluster reject writes of `holdfast` commands
@@ -25,10 +31,10 @@ struct PartitionJoinCommand: ClientCommand {
               HOLDFAST_PARTITION_END     up to this one (empty for the last)
             When a partition has to move, its program gets SIGTERM, and the next owner starts after it has ended. If the cluster does not respond for three quarters
             of --ttl, all programs get SIGTERM, and are killed before others can get their partitions; the member joins again when the cluster is back.
-            A program that exits with 0 is not started again while the partition stays. Any other code ends this command, with that code.
+            A program that exits with 0 is not started again while the partition stays. After any other code it is started again, with pauses from 1 to 30 seconds.
             Each running program needs two of this command's open files (ulimit -n).
             """,
-        flags: [zone, weight, metadata, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag],
+        flags: [zone, weight, metadata, rejoin, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag],
         examples: [
             .init("partition join orders worker-1 -- ./process.sh", "work on a share of the partitions until Ctrl-C")
         ]
@@ -36,12 +42,15 @@ struct PartitionJoinCommand: ClientCommand {
 
     private let group: String
     private let member: PartitionMember
+    private let rejoinTime: Duration
     private let program: SupervisedProgram
 
     var formats: [OutputFormat] { [.simple] }
 
     init(_ line: ParsedArguments) throws(UsageError) {
-        (group, program) = (line.words[0], try SupervisedProgram(line))
+        (group, program) = (line.words[0], try SupervisedProgram(line, .repeated))
+        rejoinTime = try line.value(of: Self.rejoin) ?? min(program.timeToLive, .seconds(10))
+        guard rejoinTime <= .seconds(3_600) else { throw line.problem("--rejoin can be at most 1h") }
         member = PartitionMember(
             line.words[1], metadata: Value(try line.value(of: Self.metadata) ?? ""),
             zone: try line.value(of: Self.zone) ?? "",
@@ -49,24 +58,27 @@ struct PartitionJoinCommand: ClientCommand {
     }
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let (slots, files) = (ProgramSlots(), try LoadFiles(context))
-        defer { files.remove() }
-        return try await program.serve(in: context) { client in
+        let (slots, files) = (ProgramSlots(), context.launcher == nil ? try LoadFiles(context) : nil)
+        defer { files?.remove() }
+        return try await program.serve(in: context) { runner, client in
             let group = client.partitions(of: group)
-            try await group.joinWithSessions(as: member, timeToLive: program.timeToLive) { partition, session in
-                guard try slots.take() else { throw slots.shortage(partitions: try await group.table().count) }
+            try await group.joinWithSessions(as: member, timeToLive: program.timeToLive, rejoinWithin: rejoinTime) {
+                partition, session in
+                guard try context.launcher != nil || slots.take() else {
+                    throw slots.shortage(partitions: try await group.table().count)
+                }
                 defer { slots.release() }
                 let variables = [
                     "HOLDFAST_PARTITION": "\(partition.number)",
                     "HOLDFAST_PARTITION_EPOCH": "\(partition.token.number)",
                     CommandContext.fenceVariable: context.fenceText(adding: partition.token),
-                    "HOLDFAST_LOAD_FILE": files.path(of: partition),
+                    "HOLDFAST_LOAD_FILE": files?.path(of: partition) ?? "",
                     "HOLDFAST_PARTITION_BASE": "\(partition.range.base)",
                     "HOLDFAST_PARTITION_START": ByteNotation.hex.text(partition.range.start.bytes),
                     "HOLDFAST_PARTITION_END": ByteNotation.hex.text(partition.range.end?.bytes ?? []),
                 ]
-                async let _ = files.report(for: partition)
-                try await program.run(in: session, context, variables: variables)
+                async let _ = files?.report(for: partition)
+                try await runner.runUntilDone("partition \(partition.number)", in: session, variables: variables)
             }
         }
     }

@@ -114,7 +114,7 @@ extension PartitionMember {
     var json: JSONValue {
         .members([
             "name": .text(name), "weight": .number(weight), "zone": zone.isEmpty ? nil : .text(zone),
-            "metadata": metadata.bytes.isEmpty ? nil : .bytes(metadata.bytes),
+            "metadata": metadata.bytes.isEmpty ? nil : .bytes(metadata.bytes), "away": isAway ? .flag(true) : nil,
         ])
     }
 }

@@ -45,7 +45,9 @@ struct PartitionTableText: Sendable {
     ) {
         var rows = members.map { member in
             let remark = draining.contains(member.name) ? "draining" : cordoned.contains(member.name) ? "cordoned" : ""
-            return Row(name: member.name, remark: remark, weight: remark.isEmpty ? member.weight : nil)
+            return Row(
+                name: member.name, remark: member.isAway ? "restarting" : remark,
+                weight: remark.isEmpty ? member.weight : nil)
         }
         var nobody = Row(name: "nobody", remark: "without an owner")
         let seats = Dictionary(rows.indices.map { (rows[$0].name, $0) }) { first, _ in first }

@@ -1,3 +1,5 @@
+internal import Holdfast
+
 /// A parsed command, ready to run.
 protocol ClientCommand: Sendable {
     /// Whether an error message must say if data was changed.
@@ -43,11 +45,22 @@ struct ExitCode: RawRepresentable, Hashable, Sendable {
 struct CommandError: Error, CustomStringConvertible {
     var text: String
     var code: ExitCode
+    /// The error of the cluster that the text describes.
+    var cause: HoldfastError?
 
     var description: String { text }
 
     init(_ text: String, code: ExitCode = .failed) {
         self.text = text
         self.code = code
+    }
+
+    /// For a command that makes many writes, and has made some.
+    ///
+    /// - Parameter done: such as `12 messages were published`.
+    init(_ error: HoldfastError, after done: String, _ advice: String) {
+        let outcome = error.outcome == .unknown ? ", and the next write may have been applied" : ""
+        self.init("\(error.codeAndMessage)\nBefore that, \(done)\(outcome). \(advice)")
+        cause = error
     }
 }

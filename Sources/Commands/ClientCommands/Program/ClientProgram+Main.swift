@@ -1,3 +1,4 @@
+internal import ChildPrograms
 internal import LinuxSystem
 internal import Synchronization
 
@@ -12,8 +13,8 @@ extension ClientProgram {
         do throws(SystemError) {
             switch start(arguments, interruption) {
             case .ended(let code): return code.rawValue
-            case .pending(let work):
-                let code = try runToEnd(work, interruption)
+            case .pending(let work, let runsPrograms):
+                let code = try runToEnd(work, runsPrograms: runsPrograms, interruption)
                 guard let error = Console.outputError.withLock({ $0 }) else { return code }
                 throw SystemError(error, call: "write", subject: "standard output")
             }
@@ -24,10 +25,13 @@ extension ClientProgram {
     }
 
     private func runToEnd(
-        _ work: @escaping @Sendable () async -> ExitCode, _ interruption: SignalHandler
+        _ work: @escaping @Sendable () async -> ExitCode, runsPrograms: Bool, _ interruption: SignalHandler
     ) throws(SystemError) -> Int32 {
+        let handled =
+            runsPrograms
+            ? LifeCycle.stopSignals + LifeCycle.passedSignals + [.suspend] : [.interrupt, .terminate, .hangup]
         // Must be first, because new threads inherit the mask that blocks these signals.
-        let signals = try SignalDescriptor([.interrupt, .terminate] + (Signal.ignoresHangup ? [] : [.hangup]))
+        let signals = try SignalDescriptor(handled.filter { $0 != .hangup || !Signal.ignoresHangup })
         let end = CommandEnd(bell: try EventCounter(.nonBlocking))
         let poll = try EventPoll(eventsMax: 2)
         try signals.withRaw { (raw) throws(SystemError) in try poll.add(raw, .readable, data: 0) }

@@ -1,4 +1,5 @@
 internal import Bytes
+package import ChildPrograms
 internal import EtcdAPI
 internal import Holdfast
 internal import LinuxSystem
@@ -9,12 +10,14 @@ public struct ClientProgram: Sendable {
     private let environment: [String: String]
     private let others: [CommandEntry]
     private let dialect: Dialect
+    /// Starts programs in place of child processes, for the simulation.
+    package var launcher: (any ProgramLauncher)?
 
     /// What remains to be done after a command line was parsed.
     enum Start {
         /// Nothing: the line was invalid, or its command uses no cluster and has run.
         case ended(ExitCode)
-        case pending(@Sendable () async -> ExitCode)
+        case pending(@Sendable () async -> ExitCode, runsPrograms: Bool)
     }
 
     /// - Parameters:
@@ -30,12 +33,12 @@ public struct ClientProgram: Sendable {
     }
 
     /// Returns the exit code; see ``ExitCode``.
-    public func run(_ arguments: [String]) async -> Int32 { await run(arguments, SignalHandler()).rawValue }
+    public func run(_ arguments: [String]) async -> Int32 { await run(arguments, SignalHandler()) }
 
-    func run(_ arguments: [String], _ interruption: SignalHandler) async -> ExitCode {
+    package func run(_ arguments: [String], _ interruption: SignalHandler) async -> Int32 {
         switch start(arguments, interruption) {
-        case .ended(let code): code
-        case .pending(let work): await work()
+        case .ended(let code): code.rawValue
+        case .pending(let work, _): await work().rawValue
         }
     }
 
@@ -52,10 +55,11 @@ public struct ClientProgram: Sendable {
                     let names = command.formats.map(\.rawValue).joined(separator: ", ")
                     throw line.problem("--write-out \(line.options.format.rawValue) is not supported: use \(names)")
                 }
-                let context = try CommandContext(line, console, environment, interruption, dialect)
+                let context = try CommandContext(line, console, environment, interruption, dialect, launcher)
                 for note in line.notes { context.note("warning: \(note)") }
                 if try line.has(ClientOptions.isVerbose) { for setting in line.settings { context.note(setting) } }
-                return .pending { await carryOut(command, line, context) }
+                let runsPrograms = (command as? any SupervisingCommand)?.runsPrograms == true
+                return .pending({ await carryOut(command, line, context) }, runsPrograms: runsPrograms)
             }
         } catch {
             let bytes = Array("\(error.message)\n".utf8)
@@ -91,10 +95,11 @@ public struct ClientProgram: Sendable {
     private func carryOut(_ command: any ClientCommand, _ line: ParsedArguments, _ context: CommandContext) async
         -> ExitCode
     {
+        var context = context
         do {
-            let context = try await context.withDiscoveredMembers(for: line).withPassword(for: line)
+            context = try await context.withDiscoveredMembers(for: line).withPassword(for: line)
             // If this process was started by `holdfast lock` or `elect`, its writes succeed only while the lock is held.
-            return try await withFencingTokens(context.fences) { try await command.run(in: context) }
+            return try await withFencingTokens(context.fences) { [context] in try await command.run(in: context) }
         } catch is OutputClosed {
             return .done
         } catch let end as Interrupted {
@@ -109,8 +114,10 @@ public struct ClientProgram: Sendable {
                 context.note(
                     "Authentication is enabled. Log in with --user, or set HOLDFAST_USER and HOLDFAST_PASSWORD.")
             }
+            await context.explainDenial(error, line)
         } catch let rejection as CommandError {
             context.note("holdfast \(line.command): \(rejection.text)")
+            if let cause = rejection.cause { await context.explainDenial(cause, line) }
             return rejection.code
         } catch {
             context.note("holdfast \(line.command): \(error)")

@@ -1,3 +1,4 @@
+internal import ChildPrograms
 internal import Holdfast
 internal import JSON
 internal import LinuxSystem
@@ -11,6 +12,8 @@ struct CommandContext: Sendable {
     let environment: [String: String]
     let interruption: SignalHandler
     let dialect: Dialect
+    /// Nil for child processes.
+    let launcher: (any ProgramLauncher)?
 
     /// The variable that passes fencing tokens to child processes, separated by spaces.
     static let fenceVariable = "HOLDFAST_FENCE"
@@ -20,10 +23,10 @@ struct CommandContext: Sendable {
 
     init(
         _ line: ParsedArguments, _ console: Console, _ environment: [String: String], _ interruption: SignalHandler,
-        _ dialect: Dialect = .holdfast
+        _ dialect: Dialect = .holdfast, _ launcher: (any ProgramLauncher)? = nil
     ) throws(UsageError) {
         (self.console, self.environment, self.interruption) = (console, environment, interruption)
-        self.dialect = dialect
+        (self.dialect, self.launcher) = (dialect, launcher)
         options = line.options
         var fences: [FencingToken] = []
         for text in (environment[Self.fenceVariable] ?? "").split(separator: " ") {

@@ -1,38 +1,44 @@
-internal import LinuxSystem
+internal import ChildPrograms
+package import LinuxSystem
 internal import Synchronization
 
 /// Passes signals such as SIGINT from the program's first thread to the command, so that the command can clean up.
-final class SignalHandler: Sendable {
-    private let listener = Mutex<AsyncStream<Signal>.Continuation?>(nil)
-    private let wasTyped = Atomic(false)
+package final class SignalHandler: Sendable {
+    /// It also gets whether the terminal has sent the signal, and returns false to end the program.
+    typealias Listener = @Sendable (Signal, Bool) -> Bool
 
-    /// Whether the last SIGINT was Ctrl-C. The whole process group has got it then.
-    var wasInterruptTyped: Bool { wasTyped.load(ordering: .acquiring) }
+    private let listener = Mutex<Listener?>(nil)
 
-    /// Passes a signal to the command. Returns false if the command does not handle signals; the signal then ends the program.
-    func report(_ signal: Signal, isFromTerminal: Bool = false) -> Bool {
-        if signal == .interrupt { wasTyped.store(isFromTerminal, ordering: .releasing) }
-        return listener.withLock { listener in
-            guard let listener else { return false }
-            listener.yield(signal)
-            return true
-        }
+    package init() {}
+
+    /// Passes a signal to the command. Returns false if the signal has to end the program.
+    package func report(_ signal: Signal, isFromTerminal: Bool = false) -> Bool {
+        listener.withLock { $0 }?(signal, isFromTerminal) ?? !LifeCycle.stopSignals.contains(signal)
     }
 
-    /// Runs `body` with a stream of signals, which then no longer end the program or reach an enclosing scope.
+    /// While `body` runs, signals no longer end the program or reach an enclosing scope.
+    func passingSignals<Result>(
+        to new: @escaping Listener, isolation: isolated (any Actor)? = #isolation, _ body: () async throws -> Result
+    ) async rethrows -> Result {
+        let outer = listener.withLock { listener in
+            defer { listener = new }
+            return listener
+        }
+        defer { listener.withLock { $0 = outer } }
+        return try await body()
+    }
+
+    /// The same with a stream of the signals that would end the program.
     func withSignals<Result>(
         isolation: isolated (any Actor)? = #isolation, _ body: (AsyncStream<Signal>) async throws -> Result
     ) async rethrows -> Result {
         let (signals, continuation) = AsyncStream.makeStream(of: Signal.self)
-        let outer = listener.withLock { listener in
-            defer { listener = continuation }
-            return listener
+        defer { continuation.finish() }
+        let listener: Listener = { signal, _ in
+            if LifeCycle.stopSignals.contains(signal) { continuation.yield(signal) }
+            return true
         }
-        defer {
-            listener.withLock { $0 = outer }
-            continuation.finish()
-        }
-        return try await body(signals)
+        return try await passingSignals(to: listener) { try await body(signals) }
     }
 
     /// Runs `body`, cancels it when a signal arrives, and waits until it has cleaned up. A second signal ends the program immediately.

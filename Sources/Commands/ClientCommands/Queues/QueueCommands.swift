@@ -1,3 +1,4 @@
+internal import ChildPrograms
 internal import Holdfast
 internal import JSON
 
@@ -8,11 +9,12 @@ enum QueueCommands {
         [
             CommandEntry(
                 "put", ["QUEUE", "[ITEM]"], "add an item",
-                details: "Without ITEM, or with -, reads the item from standard input.",
+                details: "Without ITEM, or with -, reads the item from standard input.", flags: [OutcomeCommand.flag],
                 examples: [.init("queue put mail 'welcome ann'", "a queue exists as soon as it has an item")]
             ) { line throws(UsageError) in
                 QueuePutCommand(
-                    queue: try name(line), item: (line.word(1) ?? "-") == "-" ? nil : Value(try line.bytes(1)))
+                    queue: try name(line), item: (line.word(1) ?? "-") == "-" ? nil : Value(try line.bytes(1)),
+                    requestID: try line.value(of: OutcomeCommand.flag))
             },
             QueueWorkCommand.entry, QueueListCommand.entry,
             CommandEntry(
@@ -48,20 +50,23 @@ private struct QueueClearCommand: ClientCommand {
     let queue: Key
     let retries: Bool
 
+    var changesData: Bool { true }
+
     func run(in context: CommandContext) async throws -> ExitCode {
         try await ChangeCommand("The failed items of \(queue) are \(retries ? "back in the queue" : "deleted")") {
             client in
             var done = 0
             defer { context.showProgress("") }
-            do throws(HoldfastError) {
-                try await client.queue(queue).removeFailed(retrying: retries) { count in
-                    done = count
-                    if count.isMultiple(of: 100) { context.showProgress("\(count) items") }
+            do {
+                try await HoldfastClient.$waitsForRate.withValue(true) {
+                    try await client.queue(queue).removeFailed(retrying: retries) { count in
+                        done = count
+                        if count.isMultiple(of: 100) { context.showProgress("\(count) items") }
+                    }
                 }
-            } catch {
-                throw CommandError(
-                    "\(ErrorText(error, changesData: done == 0))\n\(done) items were done before. Run the command again for the others."
-                )
+            } catch let error as HoldfastError where done > 0 {
+                let change = "\(done) items were \(retries ? "put back" : "deleted")"
+                throw CommandError(error, after: change, "Run the command again for the others.")
             }
         }.run(in: context)
     }
@@ -71,6 +76,7 @@ private struct QueuePutCommand: ClientCommand {
     let queue: Key
     /// Nil to read it from standard input.
     let item: Value?
+    let requestID: RequestID?
 
     var changesData: Bool { true }
 
@@ -79,7 +85,10 @@ private struct QueuePutCommand: ClientCommand {
         guard item != nil || !value.bytes.isEmpty else {
             throw CommandError("standard input is empty\nNothing was changed.", code: .usage)
         }
-        return try await ChangeCommand("OK") { try await $0.queue(queue).put(value) }.run(in: context)
+        return try await ChangeCommand("OK") { client in
+            guard let requestID else { return try await client.queue(queue).put(value) }
+            try await client.queue(queue).put(value, id: requestID)
+        }.run(in: context)
     }
 }
 
@@ -108,7 +117,7 @@ private struct QueueStatusCommand: ClientCommand {
     }
 }
 
-private struct QueueWorkCommand: ClientCommand {
+private struct QueueWorkCommand: SupervisingCommand {
     private static let attempts = Flag(
         "attempts", .number(in: 1...1_000_000), "attempts before an item counts as failed (default: 5)")
     private static let delay = Flag(
@@ -122,9 +131,13 @@ private struct QueueWorkCommand: ClientCommand {
             by any worker. Its environment has HOLDFAST_ITEM, an ID that is the same in all attempts, and HOLDFAST_ATTEMPT, which counts them from 1.
             HOLDFAST_ITEM_TOKEN is the fencing token: a number that rises with each attempt. HOLDFAST_FENCE makes the cluster reject writes of `holdfast` commands
             once another worker may have the item.
+            When this command is stopped, the program gets SIGTERM, after --finish. It must then exit with 0 only if the item is done. Otherwise the attempt does not count.
             If the cluster does not respond for three quarters of --ttl, the program gets SIGTERM, and is killed before another worker can get the item.
             """,
-        flags: [attempts, delay, limit, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag],
+        flags: [
+            attempts, delay, limit, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag,
+            SupervisedProgram.finishFlag,
+        ],
         examples: [.init("queue work mail --retry-delay 30s -- ./send.sh", "start as many workers as you need")]
     ) { line throws(UsageError) in try QueueWorkCommand(line) }
 
@@ -136,7 +149,7 @@ private struct QueueWorkCommand: ClientCommand {
     var formats: [OutputFormat] { [.simple] }
 
     init(_ line: ParsedArguments) throws(UsageError) {
-        (queue, program) = (try QueueCommands.name(line), try SupervisedProgram(line))
+        (queue, program) = (try QueueCommands.name(line), try SupervisedProgram(line, .repeated))
         // The name is part of the fencing token, which each write of the program sends as metadata.
         guard queue.bytes.count <= 4_096 else { throw line.problem("QUEUE has more than 4,096 bytes") }
         retries = WorkQueue.Retries(
@@ -145,7 +158,7 @@ private struct QueueWorkCommand: ClientCommand {
     }
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        try await program.serve(in: context) { client in
+        try await program.serve(in: context) { runner, client in
             var (left, knowsTokens, startError) = (limit, false, CommandError?.none)
             try await client.queue(queue).work(retries, timeToLive: program.timeToLive, while: { left > 0 }) {
                 item, session in
@@ -158,7 +171,7 @@ private struct QueueWorkCommand: ClientCommand {
                 if !knowsTokens { knowsTokens = try await client.history(at: Revision(item.token.number)) ?? 0 != 0 }
                 if knowsTokens { variables[CommandContext.fenceVariable] = context.fenceText(adding: item.token) }
                 do {
-                    try await program.run(in: session, context, variables: variables, input: item.value.bytes)
+                    try await runner.runToCompletion(in: session, variables: variables, input: item.value.bytes)
                 } catch let error as CommandError {
                     // The program cannot be started, and every item would fail.
                     (left, startError) = (0, error)

@@ -39,7 +39,9 @@ struct TopicPublishCommand: ClientCommand {
 
     func run(in context: CommandContext) async throws -> ExitCode {
         let messages = try self.message.map { [$0] } ?? read(context.console.readInput())
-        let first = try await context.withClient { try await publish(messages, $0) }
+        let first = try await context.withClient { client in
+            try await HoldfastClient.$waitsForRate.withValue(isLines) { try await publish(messages, client) }
+        }
         guard let first else { throw CommandError("standard input is empty\nNothing was changed.") }
         try context.show(
             Lines("\(first)"),
@@ -69,8 +71,8 @@ struct TopicPublishCommand: ClientCommand {
                         "topic \(topic) does not exist. Create it with: holdfast topic configure \(topic)\nNothing was changed."
                     )
                 }
-                let failure = ErrorText(error, changesData: true)
-                throw CommandError("published the first \(count) messages. The rest failed: \(failure)")
+                throw CommandError(
+                    error, after: "the first \(count) messages were published", "Publish only the others again.")
             }
         }
         return first

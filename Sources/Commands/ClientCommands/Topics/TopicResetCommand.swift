@@ -28,7 +28,16 @@ struct TopicResetCommand: ClientCommand {
     var changesData: Bool { true }
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let changes = try await context.withClient { try await $0.topic(topic).reset(consumer, to: start) }
+        let changes = try await context.withClient { client in
+            var done = 0
+            do {
+                return try await HoldfastClient.$waitsForRate.withValue(true) {
+                    try await client.topic(topic).reset(consumer, to: start) { done = $0 }
+                }
+            } catch let error as HoldfastError where done > 0 {
+                throw CommandError(error, after: "\(done) positions were set", "Run the command again for the others.")
+            }
+        }
         let lines = changes.map { "consumer \($0.consumer): next offset \($0.to), was \($0.from)" }
         let objects: [JSONValue] = changes.map {
             .members(["consumer": .text($0.consumer), "offset": .number($0.to), "previous": .number($0.from)])

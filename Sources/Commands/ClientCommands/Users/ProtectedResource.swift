@@ -22,15 +22,23 @@ struct ProtectedResource: Hashable, Sendable {
 
     var kind: Kind
     var name: [UInt8]
+    /// Whether it stands for all whose names begin so.
+    var isPrefix = false
 
     static let flags: [any FlagDescription] = Kind.allCases.map(\.flag)
 
     /// For example `topic events`.
-    func description(_ notation: ByteNotation) -> String { "\(kind.rawValue) \(notation.text(key: name))" }
+    func description(_ notation: ByteNotation) -> String {
+        guard isPrefix else { return "\(kind.rawValue) \(notation.text(key: name))" }
+        return name.isEmpty ? "all \(kind.rawValue)s" : "\(kind.rawValue)s with prefix \(notation.text(key: name))"
+    }
 
     /// The permissions for this access. The first one identifies the resource.
     func permissions(_ access: Permission.Kind) -> [Permission] {
-        func key(_ before: String, _ after: String = "") -> Key { Key(Array(before.utf8) + name + Array(after.utf8)) }
+        func key(_ before: String, _ after: String = "") -> Key {
+            Key(Array(before.utf8) + name + Array((isPrefix ? "" : after).utf8))
+        }
+        func single(_ key: Key) -> KeyRange { isPrefix ? .prefix(key) : .key(key) }
         func allow(_ range: KeyRange, _ kind: Permission.Kind = access) -> Permission {
             Permission(kind: kind, key: range.bounds.key, rangeEnd: range.bounds.end)
         }
@@ -40,18 +48,20 @@ struct ProtectedResource: Hashable, Sendable {
             [allow(.prefix(key("\0holdfast/topic/", "\0"))), allow(.prefix(key(lock + "holdfast/consumers/", "/")))]
         case .lock: [allow(.prefix(key(lock, "\0")))]
         case .namespace:
-            [allow(.prefix(key("\0holdfast/unique/c/", "/"))), allow(.key(key("\0holdfast/unique/n/")), .read)]
+            [allow(.prefix(key("\0holdfast/unique/c/", "/"))), allow(single(key("\0holdfast/unique/n/")), .read)]
         case .group: [allow(.prefix(key("\0holdfast/partition/", "/")))]
-        case .fence: [allow(.key(key("\0holdfast/fence/")))]
-        case .feed: [allow(.prefix(key(lock + "holdfast/feeds/", "\0"))), allow(.key(key("holdfast/feeds/")))]
+        case .fence: [allow(single(key("\0holdfast/fence/")))]
+        case .feed: [allow(.prefix(key(lock + "holdfast/feeds/", "\0"))), allow(single(key("holdfast/feeds/")))]
         case .queue:
             [allow(.prefix(key(lock + "holdfast/queues/", "\0")))]
-                + ["/", ".taken/", ".attempts/", ".failed/"].map { allow(.prefix(key("", $0))) }
+                + (isPrefix ? [""] : ["/", ".taken/", ".attempts/", ".failed/"]).map { allow(.prefix(key("", $0))) }
         }
     }
 
     /// Whether it is the permission to read the rules of a namespace.
-    func isRules(_ permission: Permission) -> Bool { kind == .namespace && permission.rangeEnd.isEmpty }
+    func isRules(_ permission: Permission) -> Bool {
+        kind == .namespace && permission.key.starts(with: "\0holdfast/unique/n/".utf8)
+    }
 
     /// Finds the resources for which a role has permissions. Those of the registries count also if only their own keys were granted.
     static func recognize(
@@ -62,14 +72,19 @@ struct ProtectedResource: Hashable, Sendable {
             let marker = Self(kind: kind, name: [0xFF]).permissions(.read)[0].key.split(
                 separator: 0xFF, omittingEmptySubsequences: false)
             for permission in permissions where permission.key.starts(with: marker[0]) {
-                let name = permission.key.dropFirst(marker[0].count).dropLast(marker[1].count)
-                let resource = Self(kind: kind, name: Array(name))
-                let needed = resource.permissions(permission.kind).map(Grant.init)
-                guard !name.isEmpty, needed[0] == Grant(permission), left.contains(needed[0]),
-                    (kind != .queue && kind != .feed) || left.isSuperset(of: needed)
-                else { continue }
-                left.subtract(needed)
-                resources.append((resource, permission.kind))
+                let rest = permission.key.dropFirst(marker[0].count)
+                for resource in [
+                    Self(kind: kind, name: Array(rest.dropLast(marker[1].count))),
+                    Self(kind: kind, name: Array(rest), isPrefix: true),
+                ] {
+                    let needed = resource.permissions(permission.kind).map(Grant.init)
+                    guard !resource.name.isEmpty || resource.isPrefix, needed[0] == Grant(permission),
+                        left.contains(needed[0]),
+                        (kind != .queue && kind != .feed) || left.isSuperset(of: needed)
+                    else { continue }
+                    left.subtract(needed)
+                    resources.append((resource, permission.kind))
+                }
             }
         }
         return (resources, permissions.filter { left.contains(Grant($0)) })
@@ -97,17 +112,17 @@ extension ProtectedResource {
             guard line.words.count > position else { throw line.problem("missing KEY") }
             return nil
         }
-        guard line.words.count == position, try !line.has(KeySelection.prefix), try !line.has(KeySelection.fromKey)
-        else {
-            throw line.problem("--\(kind.rawValue) cannot be used with KEY, --prefix or --from-key")
+        guard line.words.count == position, try !line.has(KeySelection.fromKey) else {
+            throw line.problem("--\(kind.rawValue) cannot be used with KEY or --from-key")
         }
+        let isPrefix = try line.has(KeySelection.prefix)
         // A slash would reach into the keys of another one.
         let allowsSlash = kind != .namespace && kind != .group
-        guard !name.isEmpty, allowsSlash || !name.utf8.contains(UInt8(ascii: "/")) else {
+        guard !name.isEmpty || isPrefix, allowsSlash || !name.utf8.contains(UInt8(ascii: "/")) else {
             throw line.problem(
                 "--\(kind.rawValue) \(UsageError.quoted(name)): this is not the name of a \(kind.rawValue)")
         }
-        self.init(kind: kind, name: Array(name.utf8))
+        self.init(kind: kind, name: Array(name.utf8), isPrefix: isPrefix)
     }
 }
 

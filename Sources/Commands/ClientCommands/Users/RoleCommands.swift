@@ -30,12 +30,16 @@ enum RoleCommands {
             CommandEntry(
                 "grant-permission", ["ROLE", "read|write|readwrite", "[KEY]", "[END]"],
                 "allow a role to read or write keys, or to use a topic, lock, queue or other named thing",
-                details: "With END the keys are those from KEY up to, but not including, END.",
+                details:
+                    "With END the keys are those from KEY up to, but not including, END. With --prefix, a flag such as --lock covers all names that begin so; for --queue that includes all keys with the prefix.",
                 flags: rangeFlags,
                 examples: [
                     .init("role grant-permission reader read config/ --prefix", "everything below config/"),
                     .init("role grant-permission owner readwrite config/region", "one key"),
                     .init("role grant-permission mailer readwrite --topic events", "publish, subscribe and commit"),
+                    .init(
+                        "role grant-permission cron readwrite --lock jobs/ --prefix",
+                        "all locks whose names begin with jobs/"),
                 ]
             ) { line throws(UsageError) in
                 let role = line.words[0]

@@ -1,0 +1,98 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+package import LinuxSystem
+
+/// What a command does about a signal. All commands that run programs share these rules.
+///
+///     waiting ──► starting ──► running ──► stopping
+///        └────────────┴──── stop signal ─────►┘         no program starts after a stop signal
+package struct LifeCycle: Sendable {
+    package enum Kind: Hashable, Sendable {
+        /// One run of the program, which decides when the command ends: `lock`, `elect`, `service register`.
+        case once
+        /// A run for each partition, item or batch, until the command is stopped.
+        case repeated
+    }
+
+    package enum Input: Sendable {
+        /// `isTyped` says whether the terminal has sent it, to the whole group of this process.
+        case signal(Signal, isTyped: Bool, at: Duration)
+        case programStarted
+        case programEnded
+    }
+
+    /// In the order in which they have to happen.
+    package enum Effect: Hashable, Sendable {
+        /// Remove the address of a service.
+        case withdraw
+        case pass(Signal, to: SignalReceivers)
+        /// Stop the programs, and release everything.
+        case cancel
+        /// End the process now. Its lease will expire.
+        case exit
+        /// Stop this process until SIGCONT. Its programs must not run on while their session expires.
+        case suspend(stopsPrograms: Bool)
+    }
+
+    /// Those that end a command. SIGHUP is also the request to reload.
+    package static let stopSignals: [Signal] = [.terminate, .interrupt, .quit, .hangup]
+    /// Those that mean something only to the program.
+    package static let passedSignals: [Signal] = [.user1, .user2, .alarm, .windowChange]
+    /// `timeout` sends its signal twice. That is not a user who cannot wait.
+    private static let echoTime = Duration.seconds(1)
+
+    private let kind: Kind
+    private let hasProgram: Bool
+    private let isAtTerminal: Bool
+    private var programs = 0
+    private var hasStarted = false
+    package private(set) var stop: (signal: Signal, at: Duration)?
+
+    /// - Parameter hasProgram: false for a command that only holds its resource until a stop signal.
+    package init(_ kind: Kind, hasProgram: Bool = true, isAtTerminal: Bool) {
+        (self.kind, self.hasProgram, self.isAtTerminal) = (kind, hasProgram, isAtTerminal)
+    }
+
+    /// Several programs cannot share a terminal.
+    package var sharesTerminal: Bool { kind == .once && hasProgram && isAtTerminal }
+
+    package mutating func step(_ input: Input) -> [Effect] {
+        switch input {
+        case .programStarted: (programs, hasStarted) = (programs + 1, true)
+        case .programEnded: programs -= 1
+        case .signal(let signal, let isTyped, let time): return take(signal, isTyped: isTyped, at: time)
+        }
+        return []
+    }
+
+    private mutating func take(_ signal: Signal, isTyped: Bool, at time: Duration) -> [Effect] {
+        // At a hangup the kernel signals only the leader of the session.
+        let hasReachedProgram = isTyped && sharesTerminal && signal != .hangup
+        let toProgram: [Effect] = programs > 0 && !hasReachedProgram ? [.pass(signal, to: .program)] : []
+        if signal == .suspend { return [.suspend(stopsPrograms: !hasReachedProgram)] }
+        guard Self.stopSignals.contains(signal) else { return hasProgram ? toProgram : [] }
+        if signal == .hangup, kind == .once, hasProgram {
+            if programs > 0 { return [.pass(signal, to: .all)] }
+            // A reload of a service must not end its standbys.
+            if !isAtTerminal { return [] }
+        }
+        let earlier = stop
+        stop = earlier ?? (signal, time)
+        if kind == .once, programs > 0 {
+            let toAll = Effect.pass(signal, to: hasReachedProgram ? .allOutsideOwnGroup : .all)
+            var withdraws = earlier == nil
+            #if Mutations
+                if withdraws, hasMutation(.listedWhileStopping) { withdraws = false }
+            #endif
+            return (withdraws ? [.withdraw] : []) + (signal == .quit ? toProgram : [toAll])
+        }
+        guard let earlier else {
+            // After its one run the command is releasing its resource already, and has the exit code of the program.
+            return kind == .once && hasStarted ? [] : (signal == .quit ? toProgram : []) + [.cancel]
+        }
+        guard isTyped || time - earlier.at >= Self.echoTime else { return [] }
+        return programs > 0 ? [.pass(.kill, to: .all)] : [.exit]
+    }
+}

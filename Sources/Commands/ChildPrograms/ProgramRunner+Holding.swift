@@ -1,0 +1,98 @@
+package import Holdfast
+internal import Synchronization
+
+/// For the commands that run their program once, while they hold a lock, a leadership or a registration.
+extension ProgramRunner {
+    /// The command has given up its resource, or lost it.
+    package struct Loss: Error, CustomStringConvertible { package var description: String }
+
+    /// One attempt to get the resource.
+    package final class Attempt: Sendable {
+        package let session: Session
+        package let runner: ProgramRunner
+        private let isHeld = Atomic(false)
+
+        fileprivate init(_ session: Session, _ runner: ProgramRunner) {
+            (self.session, self.runner) = (session, runner)
+        }
+
+        fileprivate var wasHeld: Bool { isHeld.load(ordering: .acquiring) }
+
+        /// From now on an outage ends the command.
+        func begin() throws {
+            guard runner.settings.command.isEmpty || Supervisor(session, grace: nil).mayStart else {
+                throw Supervisor.shortage()
+            }
+            isHeld.store(true, ordering: .releasing)
+        }
+
+        /// Call it when the resource is held. Returns the exit code of the program, and stops one that fails its health check.
+        ///
+        /// - Parameter variables: describe the resource to the program.
+        package func run(variables: [String: String]) async throws -> Int32 {
+            try begin()
+            guard let health = runner.settings.health else {
+                return try await runner.runOnce(in: session, variables: variables)
+            }
+            return try await withThrowingTaskGroup(of: Int32.self) { [self] group in
+                group.addTask { [self] in try await runner.runOnce(in: session, variables: variables) }
+                group.addTask { [self] in
+                    try await health.follow(by: runner, variables: variables) { failure in
+                        if let failure { throw HealthCheck.Failure(description: failure) }
+                    }
+                    throw CancellationError()
+                }
+                defer { group.cancelAll() }
+                return try await group.next() ?? 0
+            }
+        }
+    }
+
+    func runOnce(in session: Session?, variables: [String: String]) async throws -> Int32 {
+        let ending = try await runProgram(in: session, variables: variables)
+        if let interruption = ending.interruption { throw interruption }
+        return ending.code
+    }
+
+    /// Runs `body` in a session. A wait that an outage or a quota has ended begins again, at the end of the queue.
+    /// Without a deadline the first session must be granted in time.
+    ///
+    /// - Parameters:
+    ///   - resource: for messages, such as `lock jobs`.
+    ///   - deadline: after it the wait does not begin again.
+    ///   - isFenced: whether a parent process holds something for this one. What that has lost does not come back.
+    package func hold(
+        _ resource: String, until deadline: HoldfastClock.Instant?, isFenced: Bool, with client: HoldfastClient,
+        _ body: @escaping @Sendable (Attempt) async throws -> Int32
+    ) async throws -> Int32 {
+        let stopped = settings.command.isEmpty ? "" : "; the program was stopped"
+        var last: Attempt?
+        var (hasWaitedBefore, backoff) = (false, Backoff())
+        while true {
+            do {
+                return try await client.withSession(timeToLive: settings.timeToLive, lockDelay: settings.lockDelay) {
+                    session in
+                    let attempt = Attempt(session, self)
+                    last = attempt
+                    return try await body(attempt)
+                }
+            } catch let failure as HealthCheck.Failure {
+                throw Loss(description: "gave up \(resource)\(stopped): \(failure)")
+            } catch let error as HoldfastError {
+                if last?.wasHeld == true {
+                    guard error.code == .sessionExpired else { throw error }
+                    throw Loss(description: "lost \(resource)\(stopped): \(error.message)")
+                }
+                let isOwnLoss = error.code == .sessionExpired || (error.kind == .lost && !isFenced)
+                let isOutage = (isOwnLoss || error.kind == .unavailable) && (last != nil || deadline != nil)
+                guard isOutage || error.isQuota || (hasWaitedBefore && error.isPassing), !error.isLockBusy,
+                    deadline.map({ .now < $0 }) ?? true
+                else { throw error }
+                if !hasWaitedBefore { note("waiting again for \(resource): \(error.message)") }
+                hasWaitedBefore = true
+                let pause = backoff.next(after: error)
+                try await client.clock.sleep(for: deadline.map { min($0 - .now, pause) } ?? pause)
+            }
+        }
+    }
+}

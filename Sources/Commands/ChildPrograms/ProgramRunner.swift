@@ -1,0 +1,176 @@
+internal import Holdfast
+package import LinuxSystem
+internal import Synchronization
+
+/// Runs one command: starts and supervises its programs, and carries out what its ``LifeCycle`` decides.
+package final class ProgramRunner: Sendable {
+    package struct Settings: Sendable {
+        package var kind: LifeCycle.Kind
+        /// Empty for a command that only holds its resource.
+        package var command: [String]
+        package var timeToLive = Duration.seconds(10)
+        package var lockDelay = Duration.zero
+        package var grace: Duration?
+        /// How long a program may go on after a stop signal, before it gets SIGTERM.
+        package var finishingTime = Duration.zero
+        package var health: HealthCheck?
+
+        package init(_ kind: LifeCycle.Kind, _ command: [String]) { (self.kind, self.command) = (kind, command) }
+    }
+
+    /// A signal has ended the command, which has released everything.
+    package struct Stopped: Error { package var signal: Signal }
+
+    /// The program has ended by itself with another exit code than 0.
+    package struct Failure: Error, CustomStringConvertible {
+        package var program: String
+        package var code: Int32
+        package var description: String { "\(program) exited with code \(code)" }
+    }
+
+    private struct Program {
+        let process: any SupervisedProcess
+        let session: Session?
+    }
+
+    private struct State {
+        var lifeCycle: LifeCycle
+        var programs: [Int: Program] = [:]
+        var started = 0
+        var withdraw: (@Sendable () async -> Void)?
+    }
+
+    package let settings: Settings
+    let launcher: any ProgramLauncher
+    /// Prints a message for the user. It must not block.
+    package let note: @Sendable (String) -> Void
+    private let state: Mutex<State>
+    private let effects = AsyncStream.makeStream(of: LifeCycle.Effect.self)
+    private let began = HoldfastClock().now
+
+    package init(
+        _ settings: Settings, isAtTerminal: Bool, _ launcher: any ProgramLauncher,
+        note: @escaping @Sendable (String) -> Void
+    ) {
+        (self.settings, self.launcher, self.note) = (settings, launcher, note)
+        let lifeCycle = LifeCycle(settings.kind, hasProgram: !settings.command.isEmpty, isAtTerminal: isAtTerminal)
+        state = Mutex(State(lifeCycle: lifeCycle))
+    }
+
+    /// Returns false if the process has to end now.
+    package func receive(_ signal: Signal, isTyped: Bool) -> Bool {
+        state.withLock { state in
+            let decided = state.lifeCycle.step(.signal(signal, isTyped: isTyped, at: .now - began))
+            for effect in decided { effects.continuation.yield(effect) }
+            return !decided.contains(.exit)
+        }
+    }
+
+    var stopSignal: Signal? { state.withLock { $0.lifeCycle.stop?.signal } }
+
+    /// Runs the command, once. Its client must run outside, because `body` needs it after a cancellation.
+    ///
+    /// - Throws: ``Stopped``, whatever `body` has done after its cancellation.
+    package func run<Success: Sendable>(_ body: @escaping @Sendable () async throws -> Success) async throws -> Success
+    {
+        let ending = AsyncStream.makeStream(of: Never.self)
+        // Also while the programs are stopping, and after a cancellation of the caller.
+        async let _ = withoutCancellation { [self] in
+            for await effect in effects.stream {
+                if effect == .cancel { ending.continuation.finish() } else { await perform(effect) }
+            }
+        }
+        defer { effects.continuation.finish() }
+        return try await withThrowingTaskGroup(of: Success?.self) { group in
+            group.addTask { try await HoldfastClient.$waitsForRate.withValue(true) { try await body() } }
+            group.addTask {
+                for await _ in ending.stream {}
+                return nil
+            }
+            defer { group.cancelAll() }
+            do {
+                if let success = try await group.next() ?? nil { return success }
+            } catch {
+                // The stop has kept a program from starting.
+                guard error is CancellationError else { throw error }
+            }
+            guard let stopSignal else { throw CancellationError() }
+            throw Stopped(signal: stopSignal)
+        }
+    }
+
+    private func perform(_ effect: LifeCycle.Effect) async {
+        let (programs, withdraw) = state.withLock { state in
+            (state.programs.keys.sorted().compactMap { state.programs[$0] }, state.withdraw)
+        }
+        switch effect {
+        case .withdraw: await withdraw?()
+        case .pass(let signal, let receivers): for program in programs { program.process.send(signal, to: receivers) }
+        case .suspend(let stopsPrograms):
+            // Under the lock, so that no other program starts in between.
+            state.withLock { state in
+                let programs = state.programs.keys.sorted().compactMap { state.programs[$0] }
+                for program in programs where stopsPrograms { program.process.send(.stop, to: .all) }
+                launcher.suspendThisProcess()
+                for program in programs where stopsPrograms {
+                    program.process.send(program.session?.remaining == .zero ? .kill : .resume, to: .all)
+                }
+            }
+        case .cancel, .exit: break
+        }
+    }
+
+    /// Sets what happens before the program gets a stop signal.
+    func beforeStop(_ withdraw: @escaping @Sendable () async -> Void) { state.withLock { $0.withdraw = withdraw } }
+
+    /// Returns when the program and all its children have ended.
+    ///
+    /// - Parameter session: nil for a program that goes on through an outage.
+    func runProgram(in session: Session?, variables: [String: String], input: [UInt8]? = nil) async throws
+        -> Supervisor.Ending
+    {
+        try Task.checkCancellation()
+        let supervisor = Supervisor(settings.command.isEmpty ? nil : session, grace: settings.grace)
+        guard supervisor.mayStart else { throw Supervisor.shortage() }
+        // Under the lock, so that a stop signal either prevents the start or reaches the program.
+        let (number, process) = try state.withLock { state -> (Int, any SupervisedProcess) in
+            guard state.lifeCycle.stop == nil else { throw CancellationError() }
+            let start = ProgramStart(
+                command: settings.command, variables: variables, input: input,
+                sharesTerminal: state.lifeCycle.sharesTerminal)
+            let process = settings.command.isEmpty ? NoProgram() : try launcher.start(start)
+            state.started += 1
+            state.programs[state.started] = Program(process: process, session: session)
+            _ = state.lifeCycle.step(.programStarted)
+            return (state.started, process)
+        }
+        defer {
+            state.withLock { state in
+                state.programs[number] = nil
+                _ = state.lifeCycle.step(.programEnded)
+            }
+        }
+        return try await supervisor.supervise(process) { [self] in
+            stopSignal == .quit
+                ? max(settings.finishingTime, settings.grace ?? Supervisor.defaultGrace) : settings.finishingTime
+        } onShortage: { [self] shortage in
+            if settings.kind == .once { note("\(shortage.message), stopping \(settings.command[0])") }
+        }
+    }
+}
+
+/// Stands in for the program of a command that only holds its resource. It ends at the first signal that it gets.
+private struct NoProgram: SupervisedProcess {
+    private let end = AsyncStream.makeStream(of: Never.self)
+
+    var hasChildren: Bool { false }
+
+    func send(_ signal: Signal, to receivers: SignalReceivers) { if signal != .stop, signal != .resume { dismiss() } }
+
+    func dismiss() { end.continuation.finish() }
+
+    func exitCode() async -> Int32 {
+        await withoutCancellation { for await _ in end.stream {} }
+        return 0
+    }
+}

@@ -1,0 +1,33 @@
+internal import ChildPrograms
+internal import LinuxSystem
+internal import Synchronization
+
+/// Starts the programs of one command as child processes. They and their descendants are killed if this process ends first, even by SIGKILL.
+final class ProcessLauncher: ProgramLauncher {
+    /// The children that have not been reaped.
+    final class Children: Sendable {
+        let pids = Mutex<Set<Int32>>([])
+    }
+
+    private let context: CommandContext
+    private let mark = ProcessMark()
+    private let children = Children()
+    private let started = Atomic(0)
+    private let processGuard = Mutex<ProcessGuard?>(nil)
+
+    init(_ context: CommandContext) { self.context = context }
+
+    func start(_ program: ProgramStart) throws -> any SupervisedProcess {
+        let number = started.add(1, ordering: .relaxed).newValue
+        if number == 1 { processGuard.withLock { $0 = try? ProcessGuard(of: mark) } }
+        let own = mark.numbered(number)
+        return try RunningChild(
+            program.command, adding: program.variables.merging([own.name: own.value]) { $1 }, input: program.input,
+            supervision: .init(ownGroup: !program.sharesTerminal, mark: own, siblings: children), in: context)
+    }
+
+    func suspendThisProcess() { Signal.suspendThisProcess() }
+
+    /// Call it when all programs have ended.
+    func close() { processGuard.withLock { $0 = nil } }
+}

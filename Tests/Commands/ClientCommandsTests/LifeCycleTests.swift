@@ -1,0 +1,51 @@
+import ChildPrograms
+import LinuxSystem
+import Testing
+
+/// The rules for signals. `Tests/System/applications/life_cycle.py` has the whole table with real processes.
+@Suite struct LifeCycleTests {
+    private func effects(
+        _ kind: LifeCycle.Kind, isAtTerminal: Bool = false, after inputs: [LifeCycle.Input] = [], _ signal: Signal,
+        isTyped: Bool = false, at seconds: Double = 0
+    ) -> [LifeCycle.Effect] {
+        var lifeCycle = LifeCycle(kind, isAtTerminal: isAtTerminal)
+        for input in inputs { _ = lifeCycle.step(input) }
+        return lifeCycle.step(.signal(signal, isTyped: isTyped, at: .seconds(seconds)))
+    }
+
+    private let stop = LifeCycle.Input.signal(.terminate, isTyped: false, at: .zero)
+
+    @Test(arguments: [LifeCycle.Kind.once, .repeated], LifeCycle.passedSignals)
+    func `a signal for the program never ends a command`(kind: LifeCycle.Kind, signal: Signal) {
+        #expect(effects(kind, signal) == [])
+        #expect(effects(kind, after: [.programStarted], signal) == [.pass(signal, to: .program)])
+        #expect(effects(kind, after: [.programStarted, stop], signal, at: 5) == [.pass(signal, to: .program)])
+    }
+
+    @Test(arguments: [LifeCycle.Kind.once, .repeated])
+    func `a waiting command leaves in order, unless the user insists`(kind: LifeCycle.Kind) {
+        for signal in [Signal.terminate, .interrupt, .quit] { #expect(effects(kind, signal) == [.cancel]) }
+        #expect(effects(kind, after: [stop], .terminate, at: 0.1) == [])
+        #expect(effects(kind, after: [stop], .terminate, at: 1) == [.exit])
+        #expect(effects(kind, after: [stop], .interrupt, isTyped: true) == [.exit])
+    }
+
+    @Test func `a reload keeps a standby, and a hangup ends it`() {
+        #expect(effects(.once, .hangup) == [])
+        #expect(effects(.once, isAtTerminal: true, .hangup) == [.cancel])
+        #expect(effects(.once, after: [.programStarted], .hangup) == [.pass(.hangup, to: .all)])
+    }
+
+    @Test func `a program that runs once decides about the end, and gets each signal once`() {
+        #expect(effects(.once, after: [.programStarted], .terminate) == [.withdraw, .pass(.terminate, to: .all)])
+        #expect(effects(.once, after: [.programStarted, stop], .terminate, at: 5) == [.pass(.terminate, to: .all)])
+        #expect(effects(.once, after: [.programStarted, .programEnded], .terminate) == [])
+        #expect(effects(.once, isAtTerminal: true, after: [.programStarted], .quit, isTyped: true) == [.withdraw])
+    }
+
+    @Test func `a worker stops its programs, and kills them at a later signal`() {
+        #expect(effects(.repeated, after: [.programStarted], .hangup) == [.cancel])
+        #expect(effects(.repeated, after: [.programStarted], .quit) == [.pass(.quit, to: .program), .cancel])
+        #expect(effects(.repeated, after: [.programStarted, stop], .terminate, at: 5) == [.pass(.kill, to: .all)])
+    }
+}
