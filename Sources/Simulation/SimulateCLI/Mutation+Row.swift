@@ -292,6 +292,31 @@
                 Row(
                     "a session that was lost in an outage keeps its locks for another TTL", whole: "leftovers,outage",
                     seeds: 40)
+            case .delayBlocksOtherHolders:
+                Row(
+                    "the delay of one holder of a semaphore makes the tokens of the others stale",
+                    whole: "registry-calls", seeds: 100)
+            case .keepsNoMinimumTime:
+                Row("a lock is free before its minimum time has passed", whole: "registry-calls", seeds: 100)
+            case .leaderIgnoresLockDelay:
+                Row("a leader does not wait for the lock delay of the one before", whole: "program", seeds: 100)
+            case .successorInheritsNothing:
+                Row("the successor of a member does not get its partitions", whole: "program", seeds: 100)
+            case .rejectedWatchEndsMember:
+                Row(
+                    "a member leaves its group when a quota rejects its watch", whole: "program,authentication",
+                    seeds: 100)
+            case .failedPartitionEndsMember:
+                Row("one program that fails ends `partition join`", whole: "program", seeds: 100)
+            case .stopUsesAttempt:
+                Row("an orderly stop uses an attempt of a queue's item", whole: "program", seeds: 100)
+            case .ignoresSuccessAfterStop:
+                Row("exit code 0 after SIGTERM does not complete an item", whole: "program", seeds: 100)
+            case .secondCopyTakesRegistration:
+                Row("a second copy of a service replaces the key of the first", whole: "program", seeds: 100)
+            case .listedWhileStopping: Row("a service is listed while its program stops", whole: "program", seeds: 100)
+            case .ignoresFailedHealthCheck:
+                Row("a program that fails its health check keeps its lock", whole: "program", seeds: 100)
             default: nil
             }
         }

@@ -41,7 +41,7 @@ enum OperatorPlan: String, CaseIterable, Sendable {
         var random = options.stream(named: "limits")
         if self == .archive { features.flags += ["--backup-directory=/backups", "--backup-interval=15s"] }
         if self == .fullStore { features.quotaBytes = random.pick([4 << 10, 16 << 10, 64 << 10]) }
-        features.isPreviousRelease = self == .upgrade
+        features.olderLevel = self == .upgrade ? options.levelBeforeUpgrade : nil
         // The previous release rejects further clients.
         if self != .upgrade, options.has(.fewClientIDs) { features.clientIDsMax = random.pick([4, 8]) }
     }

@@ -77,6 +77,7 @@ extension WorkloadKind {
             WorkloadKind("feed-calls", FeedCallWorkload.self, percent: 25),
             WorkloadKind("permission-calls", PermissionCallWorkload.self, percent: 15),
             WorkloadKind("commands", CommandWorkload.self, percent: 45),
+            WorkloadKind("program", ProgramWorkload.self, percent: 22),
             WorkloadKind("leftovers", LeftoverWorkload.self, percent: 30),
         ]
 }

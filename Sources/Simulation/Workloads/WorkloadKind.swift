@@ -15,7 +15,6 @@ package struct WorkloadKind: Sendable {
         WorkloadKind("feed", FeedWorkload.self, percent: 22),
         WorkloadKind("audit", AuditWorkload.self, percent: 22),
         WorkloadKind("compaction", CompactionWorkload.self, percent: 22, isSimulatedOnly: true),
-        WorkloadKind("program", ProgramWorkload.self, percent: 22, isSimulatedOnly: true),
         WorkloadKind("shared-lock", SharedLockWorkload.self, percent: 22),
         WorkloadKind("cache", CacheWorkload.self, percent: 22),
         WorkloadKind("recipe", RecipeWorkload.self, percent: 22),

@@ -110,7 +110,10 @@ final class RegistryCallWorkload: ModelWorkload {
         (place.token, place.transaction) = (
             worker.pick((status.holders + status.waiters).map(\.token) + [1]), attached(worker)
         )
-        _ = try await client.change(.locksRelease, place)
+        guard worker.happens(oneIn: 3) else { return _ = try await client.change(.locksRelease, place) }
+        var kept = KeepLockRequest()
+        (kept.name, kept.token, kept.milliseconds) = (name, place.token, worker.pick([0, 700, 700, 5_000]))
+        _ = try await client.change(.locksKeep, kept)
     }
 
     private func usePartitions(_ worker: Worker) async throws {
@@ -133,6 +136,9 @@ final class RegistryCallWorkload: ModelWorkload {
             (request.group, request.lease, request.transaction) = ("calls", draw.lease(worker), attached(worker))
             request.member = PartitionMemberMessage()
             request.member?.memberName = worker.pick(Self.owners)
+            request.wait = worker.happens(oneIn: 2)
+            request.member?.isAway = worker.happens(oneIn: 5)
+            request.member?.knowsRanges = worker.happens(oneIn: 2)
             _ = try await client.change(.partitionsJoin, request)
         case 6: try await group.decide(worker.pick([.approve, .approve, .reject]), on: group.plan().id)
         case 7: try await group.remove()

@@ -84,10 +84,7 @@ final class CommandWorkload: ModelWorkload {
     private func execute(
         _ call: CommandLineCall, in format: CommandOutput.Format, _ worker: Worker, _ variables: [String: String]
     ) async throws -> CommandOutput {
-        let configuration = worker.client.configuration
-        var environment = variables
-        environment["HOLDFAST_ENDPOINTS"] = configuration.endpoints.joined(separator: ",")
-        environment["HOLDFAST_USER"] = configuration.user.map { "\($0.name):\($0.password)" }
+        let environment = variables.merging(worker.commandEnvironment) { $1 }
         let streams = Guarded((output: [UInt8](), errors: [UInt8]()))
         let console = Console(
             write: { [linesMax = call.linesMax(format)] bytes, stream in
@@ -105,5 +102,14 @@ final class CommandWorkload: ModelWorkload {
         try Task.checkCancellation()
         return CommandOutput(
             format, code: code, output: streams.value.output, errors: streams.value.errors, isStream: call.isStream)
+    }
+}
+
+extension Worker {
+    /// The variables with which a command uses the cluster and the user of this client.
+    var commandEnvironment: [String: String] {
+        var environment = ["HOLDFAST_ENDPOINTS": client.configuration.endpoints.joined(separator: ",")]
+        environment["HOLDFAST_USER"] = client.configuration.user.map { "\($0.name):\($0.password)" }
+        return environment
     }
 }

@@ -1,0 +1,127 @@
+internal import ChildPrograms
+internal import ClientCommands
+internal import Holdfast
+internal import LinuxSystem
+internal import Workloads
+
+/// One run of a command: its flags, its signals, and its programs.
+final class ProgramCommand: ProgramLauncher {
+    static let minimumTime = Duration.seconds(4)
+    static let lockDelay = Duration.seconds(6)
+    static let serviceKey = "services/\(ProgramWorkload.name)/host:1"
+
+    struct Record {
+        var programs: [SimulatedProgram] = []
+        var errors = ""
+        var stoppedAt: Duration?
+        var unhealthySince: Duration?
+        /// Whether it has ended without any fault.
+        var wasUndisturbed = false
+        /// Those whose successors have started too early.
+        var overlaps: [String] = []
+    }
+
+    let job: ProgramWorkload.Job
+    /// Identifies its entry.
+    let label: String
+    let worker: Worker
+    let began: Duration
+    let flags: [String]
+    let record = Guarded(Record())
+    private let pauses: Int
+    private unowned let workload: ProgramWorkload
+
+    init(_ job: ProgramWorkload.Job, label: String, _ worker: Worker, _ workload: ProgramWorkload) {
+        (self.job, self.label, self.worker, self.workload) = (job, label, worker, workload)
+        (began, pauses) = (worker.host.now, worker.host.pausesOfCaller)
+        let (health, delay) = ("--health=check", "--lock-delay=\(Self.lockDelay.components.seconds)s")
+        let choices: [String] =
+            switch job {
+            case .lock: [health, delay, "--min-hold=\(Self.minimumTime.components.seconds)s"]
+            case .elect: [health, delay]
+            case .service: [health, "--keep-running"]
+            case .partition: ["--rejoin=0s"]
+            case .feed, .queue: ["--finish=1s"]
+            }
+        let chosen = (choices + ["--grace=2s"]).filter { _ in worker.happens(oneIn: 3) }
+        flags = chosen + (chosen.contains(health) ? ["--health-interval=500ms"] : []) + ["--ttl=\(worker.pick([3, 5]))"]
+    }
+
+    func has(_ flag: String) -> Bool { flags.contains { $0.hasPrefix("--\(flag)") } }
+
+    /// Only the process of the command can ask this.
+    var wasPausedOrKilled: Bool { worker.host.pausesOfCaller != pauses || worker.host.isCallerDead }
+
+    /// Whether no fault has touched it so far. Only the process of the command can ask this.
+    var isUndisturbed: Bool {
+        let host = worker.host
+        return !wasPausedOrKilled && !host.hasTinyStore && host.calmSince.map { $0 + .seconds(3) < began } == true
+    }
+
+    private var arguments: [String] {
+        let name = ProgramWorkload.name
+        let words =
+            switch job {
+            case .lock: ["lock", name, "--label", label]
+            case .elect: ["elect", name, label]
+            case .service: ["service", "register", name, "host:1", "--metadata", label]
+            case .partition: ["partition", "join", name, worker.name, "--metadata", label]
+            case .feed: ["feed", "follow", name, "\(name)-source"]
+            case .queue: ["queue", "work", "\(name)-queue", "--attempts=1000"]
+            }
+        return words + flags + ["--", "program"]
+    }
+
+    /// Returns the exit code.
+    func run() async -> Int32 {
+        let console = Console(
+            write: { [record] bytes, _ in
+                record.change { $0.errors += String(decoding: bytes, as: UTF8.self) }
+                return true
+            }, readInput: { [] }, isTerminal: { _ in false }, readSecret: { _ in nil })
+        var environment = worker.commandEnvironment
+        if job == .partition, environment["HOLDFAST_USER"] != nil {
+            environment["HOLDFAST_USER"] = "\(ProgramWorkload.name):\(ProgramWorkload.name)"
+        }
+        var program = ClientProgram(console: console, environment: environment)
+        program.launcher = self
+        let signals = SignalHandler()
+        async let _ = send(to: signals)
+        return await program.run(arguments, signals)
+    }
+
+    private func send(to signals: SignalHandler) async throws {
+        // Some stops come while it connects, or takes its place in the queue.
+        try await worker.client.clock.sleep(for: .microseconds(100))
+        try await worker.pause(upTo: worker.pick([.milliseconds(20), .seconds(4), .seconds(4), .seconds(12)]))
+        if worker.happens(oneIn: 3) {
+            _ = signals.report(worker.pick([.user1, .user2]))
+            record.change { [now = worker.host.now] in $0.unhealthySince = now }
+            try await worker.pause(upTo: .seconds(6))
+            workload.checkHealth(of: self)
+        }
+        record.change { [now = worker.host.now] in $0.stoppedAt = now }
+        for _ in 0...worker.draw(below: 2) { _ = signals.report(.terminate) }
+    }
+
+    func start(_ start: ProgramStart) -> any SupervisedProcess {
+        guard start.command == ["program"] else {
+            return SimulatedProgram(
+                start, for: .milliseconds(5), code: record.value.unhealthySince == nil ? 0 : 1, childTime: .zero, worker
+            )
+        }
+        let longest: Duration = job == .feed || job == .queue ? .seconds(3) : .seconds(15)
+        let (time, fails) = (longest * worker.draw(below: 1_000) / 1_000, start.variables["HOLDFAST_PARTITION"] == "0")
+        let childTime = Duration.seconds(worker.pick([0, 0, 0, 0, 5, 1_000]))
+        let program = SimulatedProgram(
+            start, for: fails ? .zero : time, code: fails ? 3 : 0, childTime: childTime, worker
+        ) { [weak self] in
+            if let self { workload.checkWithdrawal(of: self) }
+        }
+        record.change { $0.programs.append(program) }
+        workload.begin(program, of: self)
+        return program
+    }
+
+    func suspendThisProcess() {}
+}

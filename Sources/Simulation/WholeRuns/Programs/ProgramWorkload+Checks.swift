@@ -1,0 +1,150 @@
+internal import Holdfast
+internal import LinuxSystem
+internal import MVCC
+internal import ResponseChecks
+internal import Simulation
+internal import Workloads
+
+extension ProgramWorkload {
+    /// Compares a program with the earlier ones that relied on the same thing.
+    func begin(_ program: SimulatedProgram, of command: ProgramCommand) {
+        guard !host.isCallerDead else { return }
+        guard command.job != .service else {
+            if registration(command)?.version ?? 0 > 1 {
+                host.violate(.oneHolder, "one copy of a service has replaced the key of another")
+            }
+            return
+        }
+        let subject =
+            "\(command.job) \(program.variables["HOLDFAST_PARTITION"] ?? program.variables["HOLDFAST_ITEM"] ?? "")"
+        for (earlier, owner) in programs.value[subject] ?? [] where earlier.token < program.token {
+            if earlier.isRunning {
+                owner.record.change { $0.overlaps.append("\(subject) with token \(earlier.token)") }
+            }
+            if !hasRecovered.value { checkDelays(after: earlier, of: owner) }
+        }
+        programs.change { $0[subject] = ($0[subject] ?? []).suffix(8) + [(program, command)] }
+        checkAttempts(of: subject)
+        host.log("started a program for \(subject) with token \(program.token)")
+    }
+
+    private func checkDelays(after earlier: SimulatedProgram, of owner: ProgramCommand) {
+        // Clocks differ in speed, and the time counts from before the program's start.
+        if owner.has("min-hold"), owner.record.value.wasUndisturbed,
+            host.now - earlier.began < ProgramCommand.minimumTime - .seconds(1)
+        {
+            host.violate(.delay, "the lock with token \(earlier.token) was taken for less than its minimum time")
+        }
+        if owner.has("lock-delay"), let crash = earlier.record.value.crashedAt,
+            host.now - crash < ProgramCommand.lockDelay * 0.9
+        {
+            host.violate(
+                .delay,
+                "a program began \(host.now - crash) after the crash of `\(owner.job)` with token \(earlier.token)")
+        }
+    }
+
+    /// Without faults an item that is done does not come again, and a stop uses no attempt.
+    private func checkAttempts(of subject: String) {
+        let runs = programs.value[subject] ?? []
+        for (before, after) in zip(runs, runs.dropFirst()) where before.command.job == .queue && !hasRecovered.value {
+            guard before.command.record.value.wasUndisturbed else { continue }
+            let attempts = [before, after].map { Int($0.program.variables["HOLDFAST_ATTEMPT"] ?? "") ?? 0 }
+            if before.program.record.value.code == 0 {
+                host.violate(.itemsOnce, "the item of \(subject) comes again after exit code 0")
+            }
+            if attempts[1] == attempts[0] + 1, isCalm(since: before.command.began) {
+                host.violate(.ownAttempts, "a stop has used attempt \(attempts[0]) of \(subject)")
+            }
+        }
+    }
+
+    /// Otherwise a worker may have taken an item and failed before its program began.
+    private func isCalm(since time: Duration) -> Bool { host.calmSince.map { $0 < time } == true }
+
+    private func registration(_ command: ProgramCommand) -> MVCC.KeyValue? {
+        command.worker.beginWindow().history.flatMap {
+            $0.keys[Array(ProgramCommand.serviceKey.utf8), at: $0.keys.last]
+        }
+    }
+
+    /// When the program gets SIGTERM. After a second the command no longer waits for the cluster.
+    func checkWithdrawal(of command: ProgramCommand) {
+        guard command.job == .service, command.isUndisturbed, let stop = command.record.value.stoppedAt,
+            host.now - stop < .milliseconds(900),
+            command.record.value.programs.last?.record.value.code == nil,
+            registration(command)?.value == Array(command.label.utf8)
+        else { return }
+        host.violate(.leftBehind, "a service is still listed when its program is told to stop")
+    }
+
+    /// Three failed checks take less than three seconds.
+    func checkHealth(of command: ProgramCommand) {
+        guard command.has("health"), !command.wasPausedOrKilled, let since = command.record.value.unhealthySince,
+            let program = command.record.value.programs.last, host.now - max(since, program.began) > .seconds(3.5),
+            program.record.value.code == nil
+        else { return }
+        let keepsPlace =
+            command.job == .service
+            ? command.isUndisturbed && registration(command)?.value == Array(command.label.utf8)
+            : !program.record.value.signals.contains(.terminate)
+        if keepsPlace {
+            host.violate(.goesOn, "the program of `\(command.job)` fails its health check, and keeps its place")
+        }
+    }
+
+    /// After the end of a command.
+    func check(_ command: ProgramCommand, code: Int32) async throws {
+        let record = command.record.value
+        let summary =
+            "`\(command.job) \(command.flags.joined(separator: " "))` exits with \(code): \(record.errors.debugDescription)"
+        host.log(summary)
+        if record.programs.contains(where: \.isRunning) {
+            host.violate(.oneHolder, "a program or its child still runs when \(summary)")
+        }
+        // A command that is paused cannot stop its program, as the manual says.
+        if !command.wasPausedOrKilled, let overlap = record.overlaps.first {
+            host.violate(.oneHolder, "the program for \(overlap) ran beside that of the next holder")
+        }
+        guard command.isUndisturbed, !Self.shortages.contains(where: { record.errors.contains($0) }) else { return }
+        let isUnhealthy = code == 1 && record.errors.contains("the health check has failed")
+        let isStopped = code == 143 && record.stoppedAt != nil
+        let isDone =
+            code == 0 && [.lock, .elect, .service].contains(command.job) && record.programs.last?.record.value.code == 0
+        guard isUnhealthy || isStopped || isDone, !record.errors.contains("starting again with a new session") else {
+            return host.violate(.command, "without a fault \(summary)")
+        }
+        let isLeft = try await hasEntry(command)
+        guard command.isUndisturbed else { return }
+        if isLeft { host.violate(.leftBehind, "its entry is still there when \(summary)") }
+        command.record.change { $0.wasUndisturbed = true }
+        for item in record.programs.compactMap({ $0.variables["HOLDFAST_ITEM"] }) { checkAttempts(of: "queue \(item)") }
+    }
+
+    /// Other workloads cause these without a fault.
+    private static let shortages = ["exhausted", "retry later", "OPID_FORGOTTEN"]
+
+    private func hasEntry(_ command: ProgramCommand) async throws -> Bool {
+        let (client, label) = (command.worker.client, Value(command.label))
+        switch command.job {
+        case .lock:
+            let entries = try await client.list(.prefix("\0holdfast/lock/\(Self.name)\0")).content
+            return entries.contains { $0.value.description.hasSuffix(command.label) }
+        case .elect: return try await client.list(.prefix("\(Self.name)/")).content.contains { $0.value == label }
+        case .service: return try await client.get(Key(ProgramCommand.serviceKey)).content?.value == label
+        case .partition:
+            guard command.has("rejoin") else { return false }
+            return try await client.partitions(of: Self.name).table().members.contains { $0.metadata == label }
+        case .queue:
+            let tokens = command.record.value.programs.map(\.token)
+            return try await client.list(.prefix("\(Self.name)-queue.taken/")).content.contains {
+                tokens.contains($0.modified.number)
+            }
+        case .feed: return false
+        }
+    }
+}
+
+extension SimulatedProgram {
+    fileprivate var token: Int64 { variables["HOLDFAST_FENCE"].flatMap { FencingToken($0) }?.number ?? 0 }
+}

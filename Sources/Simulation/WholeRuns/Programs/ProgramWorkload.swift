@@ -1,0 +1,82 @@
+internal import EtcdAPI
+internal import Holdfast
+internal import HoldfastAPI
+internal import Workloads
+
+/// Runs the commands that run programs, and stops and starts them as deployments do. The programs are simulated.
+final class ProgramWorkload: Workload {
+    enum Job: CaseIterable { case lock, elect, service, partition, feed, queue }
+
+    static let survivesRecovery = true
+    static let needsNewestLevel = true
+    static let name = "programs"
+
+    let host: WorkloadHost
+    /// The programs so far, by what they rely on.
+    let programs = Guarded<[String: [(program: SimulatedProgram, command: ProgramCommand)]]>([:])
+    /// Whether the cluster has been replaced, which may repeat items and shorten delays.
+    let hasRecovered = Guarded(false)
+    private let jobs: [Job]
+    private let commands = Guarded((started: 0, running: 0))
+
+    init(_ host: WorkloadHost) {
+        self.host = host
+        let first = host.choose(below: Job.allCases.count)
+        jobs = Job.allCases.enumerated().filter { $0.offset == first || host.choose(below: 3) == 0 }.map(\.element)
+    }
+
+    func prepare(_ client: HoldfastClient) async throws {
+        guard jobs.contains(.partition) else { return }
+        try await client.partitions(of: Self.name).configure(partitions: 7)
+        // The members of the group have a user of their own, with fewer watchers than they need.
+        try await client.users.add(Self.name, password: Self.name)
+        try await client.users.addRole(Self.name)
+        try await client.users.grantPermission(
+            .readAndWrite, on: .prefix("\0holdfast/partition/\(Self.name)/"), to: Self.name)
+        try await client.users.grant(Self.name, to: Self.name)
+        var quota = TenantQuota()
+        (quota.user, quota.watchers) = (Self.name, 1)
+        _ = try await client.change(.quotasSet, quota)
+    }
+
+    func work(_ worker: Worker) async throws {
+        try await together(
+            jobs.map { job in
+                { try await worker.takeTurns(every: .milliseconds(500)) { try await self.deploy(job, worker) } }
+            })
+    }
+
+    func unfinished(_ client: HoldfastClient) async throws -> (Promise, String)? {
+        guard commands.value.running == 0 else { return (.goesOn, "a command that runs programs has not ended") }
+        return try await client.lockStatus(Self.name).holders.isEmpty ? nil : (.goesOn, "a program still has its lock")
+    }
+
+    func goOn(with copy: RecoveredCopy?) { hasRecovered.change { $0 = true } }
+
+    private func deploy(_ job: Job, _ worker: Worker) async throws {
+        if job == .queue { try await produce(worker) }
+        if job == .feed { _ = try await worker.client.put("\(Self.name)-source", "") }
+        let number = commands.change { commands in
+            commands = (commands.started + 1, commands.running + 1)
+            return commands.started
+        }
+        let command = ProgramCommand(job, label: "command-\(number)", worker, self)
+        let code = await command.run()
+        commands.change { $0.running -= 1 }
+        try Task.checkCancellation()
+        try await check(command, code: code)
+    }
+
+    /// The item is sent twice, with one request ID.
+    private func produce(_ worker: Worker) async throws {
+        let name = "item-\(worker.draw(below: 1 << 40))"
+        for _ in 0..<2 {
+            do {
+                try await worker.client.queue("\(Self.name)-queue").put(Value(name), id: RequestID(name))
+            } catch {
+                guard error.code == .requestMismatch else { throw error }
+                if !hasRecovered.value { host.violate(.once, "\(name) cannot be sent again: \(error)") }
+            }
+        }
+    }
+}

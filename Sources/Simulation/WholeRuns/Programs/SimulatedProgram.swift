@@ -1,0 +1,71 @@
+internal import ChildPrograms
+internal import Holdfast
+internal import LinuxSystem
+internal import Workloads
+
+/// Stands in for a child process, which a simulation does not have. It may have started another that outlives it.
+final class SimulatedProgram: SupervisedProcess {
+    /// What it does at SIGTERM.
+    enum Reaction: CaseIterable { case dies, ignores, finishesAtOnce }
+
+    struct Record {
+        var code: Int32?
+        var signals: [Signal] = []
+        var childEnd = Duration.zero
+        /// When its machine was killed, if the program ran until then.
+        var crashedAt: Duration?
+    }
+
+    let variables: [String: String]
+    let began: Duration
+    let record = Guarded(Record())
+    private let worker: Worker
+    private let plan: (time: Duration, code: Int32, reaction: Reaction, childIgnoresTerminate: Bool)
+    private let onTerminate: @Sendable () -> Void
+    private let end = AsyncStream.makeStream(of: Int32.self)
+
+    /// - Parameter time: after it the program exits with `code` by itself.
+    init(
+        _ start: ProgramStart, for time: Duration, code: Int32, childTime: Duration, _ worker: Worker,
+        onTerminate: @escaping @Sendable () -> Void = {}
+    ) {
+        (variables, began, self.worker, self.onTerminate) = (start.variables, worker.host.now, worker, onTerminate)
+        plan = (time, code, worker.pick(Reaction.allCases), worker.happens(oneIn: 2))
+        record.change { [began] in $0.childEnd = began + childTime }
+    }
+
+    var hasChildren: Bool { worker.host.now < record.value.childEnd }
+
+    var isRunning: Bool { record.value.crashedAt == nil && (record.value.code == nil || hasChildren) }
+
+    func send(_ signal: Signal, to receivers: SignalReceivers) {
+        let (now, isDead) = (worker.host.now, worker.host.isCallerDead)
+        record.change { [plan] record in
+            if isDead, record.code == nil, record.signals.isEmpty { record.crashedAt = now }
+            record.signals.append(signal)
+            if signal == .kill || isDead { record.childEnd = .zero }
+            if signal == .terminate, !plan.childIgnoresTerminate {
+                record.childEnd = min(record.childEnd, now + .milliseconds(300))
+            }
+        }
+        if signal == .kill || isDead { return exit(137) }
+        guard signal == .terminate else { return }
+        onTerminate()
+        if plan.reaction != .ignores { exit(plan.reaction == .dies ? 143 : plan.code) }
+    }
+
+    private func exit(_ code: Int32) {
+        record.change { $0.code = $0.code ?? code }
+        end.continuation.finish()
+    }
+
+    func dismiss() { if !record.value.signals.contains(.terminate) { send(.terminate, to: .all) } }
+
+    func exitCode() async -> Int32 {
+        await withoutCancellation { [self] in
+            async let _ = { if (try? await HoldfastClock().sleep(for: plan.time)) != nil { exit(plan.code) } }()
+            for await _ in end.stream {}
+            return record.value.code ?? 0
+        }
+    }
+}
