@@ -69,6 +69,8 @@ PARTS = [
 
     Part("applications", tests("applications/applications.py"), GATE, after=RELEASE),
     Part("programs", tests("applications/programs.py"), GATE, after=RELEASE),
+    Part("life-cycle", tests("applications/life_cycle.py"), GATE, after=RELEASE, short=["deployment", "killed"]),
+    Part("deployments", tests("applications/deployments.py"), after=RELEASE, needs=["postgresql", "systemd-analyze"]),
     Part("registries", tests("applications/registries/suite.py"), after=RELEASE, needs=[*GO, "python", "protoc"]),
     # `swift test` reads NormalizationTest.txt from the same package.
     Part("unicode", tests("applications/unicode.py"), GATE, after=RELEASE, needs=["unicode-data", "bzcat"],
@@ -114,6 +116,7 @@ PARTS = [
          needs=[*ETCD, *GO, "openssl", "valgrind", "strip", "h2load", "ip", "strace"]),
     Part("feature-cost", script("performance/cost.py"), ON_DEMAND, ALONE, after=RELEASE, needs=["h2load"], minutes=60),
     Part("worker-cost", script("performance/workers.py"), ON_DEMAND, ALONE, after=RELEASE),
+    Part("rolling-restart", tests("performance/rolling_restart.py"), ON_DEMAND, ALONE, after=RELEASE),
     Part("load-figures", tests("performance/load.py"), ON_DEMAND, ALONE, after=RELEASE, minutes=30),
     Part("backup-speed", script("etcd/files/measure.py"), ON_DEMAND, ALONE, after=RELEASE, needs=ETCD, minutes=60),
     Part("kubernetes-move", script("etcd/files/kubernetes.py"), ON_DEMAND, ALONE, after=RELEASE,

@@ -74,7 +74,10 @@ def test_children_end_first(lab: Lab) -> None:
             limit = " --limit 1" if words.startswith("queue") else ""
             holder = lab.start(name, *command(member, f"{words}{limit} --grace 200ms", *leaving_child(name, then)))
             wait_until("the child runs", Path(f"{name}.runs").exists)
-            if ending == "SIGTERM":
+            is_retried = words.startswith("partition") and ending != "SIGTERM"
+            if is_retried:
+                holder.wait_for_output("starting it again")
+            if ending == "SIGTERM" or is_retried:
                 holder.send_signal(signal.SIGTERM)
             holder.exit_code()
             expect(f"after {ending}, `{words}` has left no child", is_free(name))

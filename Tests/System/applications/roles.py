@@ -1,5 +1,9 @@
 """A permission for a named thing allows its commands, and none for another name."""
 
+import re
+import shlex
+import subprocess
+
 from harness import Lab, attempt, encode, expect, rejection, run
 
 USES = {
@@ -62,3 +66,79 @@ def test_fence(lab: Lab) -> None:
 
     expect("its own fence", rejection(advance, "disk"), "accepted")
     expect("no other", "permission denied" in rejection(advance, "disk2"))
+
+
+class Users:
+    """A member with authentication, and the user `app` with a role of that name."""
+
+    def __init__(self, lab: Lab, *preparation: str) -> None:
+        member = lab.member("--bcrypt-cost", "4").start()
+        member.enable_authentication("admin", "secret")
+        self.holdfast = [str(lab.holdfast), "--endpoints", member.endpoint, "--timeout", "60s", "--user"]
+        for words in ["role add app", "user add app:secret", "user grant-role app app", *preparation]:
+            self.root(words)
+
+    def root(self, words: str) -> str:
+        return run(*self.holdfast, "root:secret", *shlex.split(words))
+
+    def app(self, words: str, stdin: str = "") -> subprocess.CompletedProcess[str]:
+        return attempt(*self.holdfast, "app:secret", *shlex.split(words), stdin=stdin)
+
+
+def test_prefixes(lab: Lab) -> None:
+    users = Users(lab, "unique configure mail2", "unique configure main")
+    for kind, uses in USES.items():
+        users.root(f"role grant-permission app readwrite --{kind} mail --prefix")
+        expect("role get names it", users.root("role get app").count(f"\t{kind}s with prefix mail\n"), 2)
+        for words in uses:
+            codes = [users.app(words.replace("NAME", name)).returncode for name in ["mail2", "main"]]
+            expect(f"{words}: only for names with the prefix", codes, [0, 1])
+        users.root(f"role revoke-permission app --{kind} mail --prefix")
+        expect("nothing is left", users.root("role get app"), "Role app\nKV Read:\nKV Write:\n")
+
+
+def test_advice(lab: Lab) -> None:
+    """Each command works once the advice after its denials has been followed."""
+    users = Users(lab, "unique configure mail", "topic configure old")
+    for words in [
+        *(words.replace("NAME", "mail") for kind in ["topic", "lock", "namespace", "group"] for words in USES[kind]),
+        "topic subscribe old --no-follow", "queue put 'my mail' item", "queue work 'my mail' --limit 1 -- true",
+        "get a", "put a b", "get a", "del b/ --prefix", "get c d", "put --hex 00ff 00", "cas e f --missing",
+        "elect boss one --lock-delay 1s -- true", "service register web one -- true", "lock --etcd old true",
+        "lock --who other", "feed delete search", "unique configure more", "user list",
+    ]:
+        for _ in range(3):
+            done = users.app(words)
+            for advice in re.findall(r"^  holdfast (.*)", done.stderr, re.MULTILINE):
+                users.root(advice)
+        expect(f"{words} works", (done.returncode, done.stderr), (0, ""))
+
+
+def test_lists(lab: Lab) -> None:
+    made = ["topic configure", "partition configure --partitions 1", "unique configure", "queue put"]
+    names = ["hidden", "mine", "other", "own"]
+    users = Users(lab, *(f"{words} {name}" + " item" * ("queue" in words) for words in made for name in names))
+    for name in names:
+        users.root(f"put holdfast/feeds/{name} 1")
+        lease = re.findall("[0-9a-f]{16}", users.root("lease grant 600"))[0]
+        users.root(f"put {name}/leased x --lease {lease}")
+    for kind in ["topic", "group", "namespace", "feed", "queue"]:
+        for name in ["mine", "own"]:
+            users.root(f"role grant-permission app read --{kind} {name}")
+    for words in ["topic list", "partition list", "unique namespaces", "feed list", "queue list"]:
+        shown = users.app(words).stdout
+        expect(f"{words} shows what the user may read", [name for name in names if name in shown], ["mine", "own"])
+    expect("so does lease list", len(users.app("lease list").stdout.split()), 2)
+
+
+def test_rate(lab: Lab) -> None:
+    users = Users(lab, "topic configure events", *["queue put mail item"] * 12)
+    for words in ["--queue mail", "--topic events"]:
+        users.root(f"role grant-permission app readwrite {words}")
+    users.root("quota set user app --writes 4")
+    for words in ["queue retry mail", "queue discard mail"]:
+        users.root("queue work mail --attempts 1 --limit 12 -- false")
+        expect(f"{words} waits for the rate", users.app(words).returncode, 0)
+    expect("so does publishing", users.app("topic publish events --lines", "line\n" * 12_000).returncode, 0)
+    failed = users.app("topic publish events --lines", "line\n" * 1_000 + "x" * 2_000_000).stderr
+    expect("an error says what was done", "first 1000 messages were published" in failed and "Nothing" not in failed)

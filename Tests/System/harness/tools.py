@@ -22,9 +22,10 @@ DEBIAN = {
     "strace": "strace", "strip": "binutils", "systemd-analyze": "systemd", "valgrind": "valgrind", "zsh": "zsh",
     # It brings the sources of gRPC and protoc-gen-go, too.
     "clientv3": "golang-etcd-server-dev",
-    "unicode-data": "unicode-data", "icu": "libicu72", "bzcat": "bzip2",
+    "unicode-data": "unicode-data", "icu": "libicu72", "bzcat": "bzip2", "postgresql": "postgresql",
 }
 PATHS = {
+    "postgresql": Path("/usr/lib/postgresql/15/bin/postgres"),
     "clientv3": GO_PACKAGES / "src/go.etcd.io/etcd/clientv3",
     "unicode-data": Path("/usr/share/unicode/UnicodeData.txt"),
     "icu": Path(f"/usr/lib/{os.uname().machine}-linux-gnu/libicui18n.so.72"),
