@@ -18,6 +18,8 @@ public struct PartitionMember: Hashable, Sendable {
     public var isAway = false
     /// For a successor: the number of the member that began the succession. It keeps that place in the order of joining.
     var origin = Revision.zero
+    /// Lower for a member that joined earlier. A restart does not change it.
+    var seniority: Revision { origin == .zero ? number : origin }
 
     /// The revision at which the member joined, which identifies it. A later process with the same name gets another number,
     /// unless it has the same lease.
