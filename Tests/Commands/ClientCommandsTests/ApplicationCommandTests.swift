@@ -82,7 +82,7 @@ extension ServedCommands {
             }
         }
 
-        @Test func `a program that fails ends a feed or a member with its code, and the feed keeps its position`()
+        @Test func `a program that fails ends a feed with its code, and the feed keeps its position`()
             async throws
         {
             try await TestServer.run { server in
@@ -101,34 +101,6 @@ extension ServedCommands {
                     try await client.put("a", "")
                 }
                 for _ in 0..<2 { #expect(await follow(failingAt: "changes") == 7) }
-                _ = await shell.run("partition", "configure", "group", "--partitions", "1")
-                let member = await shell.run(
-                    "partition", "join", "group", "one", "--", "sh", "-c", "exit $((HOLDFAST_PARTITION + 5))")
-                #expect(member.code == 5)
-                try await retryWithLongerTimes(from: .seconds(1)) { timeToLive in
-                    let joined = try await server.withClient { client in
-                        let (owned, owns) = AsyncStream.makeStream(of: Never.self)
-                        let namesake = Task.onOwnThread {
-                            try await client.withSession {
-                                try await $0.withPartitions(
-                                    of: client.partitions(of: "group"), as: PartitionMember("one")
-                                ) { _ in owns.finish() }
-                            }
-                        }
-                        for await _ in owned {}
-                        let waiting = Task.onOwnThread {
-                            await shell.run(
-                                "partition", "join", "group", "one", "--ttl", timeToLive.asArgument, "--", "false")
-                        }
-                        // The command waits for its name for longer than its TTL.
-                        try await Task.sleep(for: timeToLive * 1.5)
-                        namesake.cancel()
-                        return await waiting.value
-                    }
-                    guard joined.errors.contains("false exited with code 1") else { return false }
-                    // This succeeds only if the member has left.
-                    return await shell.run("partition", "remove", "group").code == 0
-                }
             }
         }
 

@@ -230,6 +230,22 @@ def test_second_copy(lab: Lab) -> None:
     play_all(lab, lab.cluster().start()[0], rows_of(["second copy"]), Play.meets_second_copy)
 
 
+def test_name_is_taken_for_longer_than_the_ttl(lab: Lab) -> None:
+    group = Resource(lab, lab.member().start(), "partition", "group", [])
+    try:
+        first = Copy(group)
+        first.wait_for_start()
+        second = Copy(group, "--ttl", "2s")
+        time.sleep(3)
+        first.stop()
+        second.wait_for_start()
+        expect("the member that waited works, and stops in order", second.stop(), 143)
+        # This succeeds only if the member has left.
+        group.holdfast("partition", "remove", "group")
+    finally:
+        group.close()
+
+
 def test_loss(lab: Lab) -> None:
     member = lab.cluster().start()[0]
 
