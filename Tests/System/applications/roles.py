@@ -102,13 +102,16 @@ def test_advice(lab: Lab) -> None:
     users = Users(lab, "unique configure mail", "topic configure old")
     for words in [
         *(words.replace("NAME", "mail") for kind in ["topic", "lock", "namespace", "group"] for words in USES[kind]),
-        "topic subscribe old --no-follow", "queue put 'my mail' item", "queue work 'my mail' --limit 1 -- true",
+        "topic subscribe old --from oldest --no-follow",
+        "queue put 'my mail' item", "queue work 'my mail' --limit 1 -- true",
         "get a", "put a b", "get a", "del b/ --prefix", "get c d", "put --hex 00ff 00", "cas e f --missing",
         "elect boss one --lock-delay 1s -- true", "service register web one -- true", "lock --etcd old true",
         "lock --who other", "feed delete search", "unique configure more", "user list",
     ]:
         for _ in range(3):
             done = users.app(words)
+            if done.returncode == 0:
+                break
             for advice in re.findall(r"^  holdfast (.*)", done.stderr, re.MULTILINE):
                 users.root(advice)
         expect(f"{words} works", (done.returncode, done.stderr), (0, ""))
@@ -119,7 +122,7 @@ def test_lists(lab: Lab) -> None:
     names = ["hidden", "mine", "other", "own"]
     users = Users(lab, *(f"{words} {name}" + " item" * ("queue" in words) for words in made for name in names))
     for name in names:
-        users.root(f"put holdfast/feeds/{name} 1")
+        users.root(f"put holdfast/feeds/{name} '1 61 62'")
         lease = re.findall("[0-9a-f]{16}", users.root("lease grant 600"))[0]
         users.root(f"put {name}/leased x --lease {lease}")
     for kind in ["topic", "group", "namespace", "feed", "queue"]:
