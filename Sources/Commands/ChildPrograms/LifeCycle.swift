@@ -82,11 +82,11 @@ package struct LifeCycle: Sendable {
         stop = earlier ?? (signal, time)
         if kind == .once, programs > 0 {
             let toAll = Effect.pass(signal, to: hasReachedProgram ? .allOutsideOwnGroup : .all)
-            var withdraws = earlier == nil
+            let effects = signal == .quit ? toProgram : [toAll]
             #if Mutations
-                if withdraws, hasMutation(.listedWhileStopping) { withdraws = false }
+                if earlier == nil, hasMutation(.listedWhileStopping) { return effects }
             #endif
-            return (withdraws ? [.withdraw] : []) + (signal == .quit ? toProgram : [toAll])
+            return (earlier == nil ? [.withdraw] : []) + effects
         }
         guard let earlier else {
             // After its one run the command is releasing its resource already, and has the exit code of the program.

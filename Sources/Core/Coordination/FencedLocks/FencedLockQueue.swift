@@ -78,11 +78,12 @@ public struct FencedLockQueue: Hashable, Sendable {
     /// They come before all entries. Each has taken the place of a holder, so the other holders stay.
     func formerHolders(in store: StoreView, at time: UInt64) -> [FencedLockEntry] {
         delays(in: store, at: time).map { delay in
-            var mode = delay.mode
             #if Mutations
-                if mode != .exclusive, hasMutation(.delayBlocksOtherHolders) { mode = .exclusive }
+                if delay.mode != .exclusive, hasMutation(.delayBlocksOtherHolders) {
+                    return FencedLockEntry(token: delay.token, mode: .exclusive, delayMilliseconds: 0, label: [])
+                }
             #endif
-            return FencedLockEntry(token: delay.token, mode: mode, delayMilliseconds: 0, label: [])
+            return FencedLockEntry(token: delay.token, mode: delay.mode, delayMilliseconds: 0, label: [])
         }
     }
 
