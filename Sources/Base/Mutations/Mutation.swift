@@ -276,6 +276,10 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case secondCopyTakesRegistration = 440
     case listedWhileStopping = 441
     case ignoresFailedHealthCheck = 442
+    case memberBecomesAway = 443
+    case awayMemberGetsPartitions = 444
+    case waitsForAwayMember = 445
+    case minimumTimeWaitsForOutage = 446
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

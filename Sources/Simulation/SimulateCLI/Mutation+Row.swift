@@ -317,6 +317,16 @@
             case .listedWhileStopping: Row("a service is listed while its program stops", whole: "program", seeds: 100)
             case .ignoresFailedHealthCheck:
                 Row("a program that fails its health check keeps its lock", whole: "program", seeds: 100)
+            case .memberBecomesAway:
+                Row("a member becomes away while a successor waits for its name", whole: "registry-calls", seeds: 100)
+            case .awayMemberGetsPartitions:
+                Row(
+                    "a member that is away gets the partitions of one that has left", whole: "registry-calls",
+                    seeds: 100)
+            case .waitsForAwayMember:
+                Row("a partition is recalled from a member that is away", whole: "registry-calls", seeds: 100)
+            case .minimumTimeWaitsForOutage:
+                Row("a minimum time stands still in an outage", whole: "registry-calls,outage", seeds: 100)
             default: nil
             }
         }

@@ -52,7 +52,7 @@ struct PartitionMembersCommand: ClientCommand {
             ]
         }
         try context.show(
-            Lines(rows.map { $0.joined(separator: ", ") }),
+            Lines(zip(rows, table.members).map { ($0 + ($1.isAway ? ["restarting"] : [])).joined(separator: ", ") }),
             json: .members(["members": .array(table.members.map(\.json))]),
             table: TextTable(["member", "partitions", "weight", "zone", "metadata"], rows))
         return .done

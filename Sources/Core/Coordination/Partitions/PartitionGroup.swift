@@ -45,7 +45,8 @@ public struct PartitionGroup: Sendable {
                 guard var member = PartitionMember(record.value) else { return nil }
                 member.number = number
                 // The key stays until its lease ends. Those of the members come before it.
-                if !members.contains(where: { $0.number == number }) {
+                guard !members.contains(where: { $0.number == number }) else { continue }
+                if !member.isAway || members.contains(where: { $0.number == member.origin }) {
                     successors.append(Successor(member: member, lease: record.lease))
                 }
             } else {
@@ -96,6 +97,9 @@ public struct PartitionGroup: Sendable {
 
     /// Finds the indexes of members in ``members`` by their numbers.
     var seats: PartitionSeats { PartitionSeats(members) }
+
+    /// That of each member, by its number.
+    var seniorities: [Revision: Revision] { Dictionary(members.map { ($0.number, $0.seniority) }) { $1 } }
 
     /// The epoch of the partition's current owner; nil if there is no owner.
     static func epoch(of partition: Int, in group: [UInt8], _ store: StoreView) -> Revision? {

@@ -60,4 +60,65 @@ import Testing
         #expect(log.counts == [7, 7])
         #expect(throws: RegistryError.self) { try succeed("m1", lease: 12, isAway: true, &log) }
     }
+
+    @Test func `a member cannot become away and so keep a successor waiting`() throws {
+        var log = try group()
+        _ = try succeed("m1", lease: 11, &log)
+        var member = PartitionMember(name: Array("m1".utf8))
+        member.isAway = true
+        #expect(throws: RegistryError.self) { try log.ask(.succeed(member, LeaseID(1))).get() }
+        #expect(log.group.members.map(\.isAway) == [false, false, false])
+    }
+
+    /// The process of the first member stops in order.
+    private func stopFirst(_ log: inout PartitionLog) throws {
+        _ = try succeed("m1", lease: 11, isAway: true, &log)
+        try log.log.add(.revokeLease(LeaseID(1)))
+    }
+
+    private func count(of name: String, _ log: PartitionLog) -> Int { owners(log).count { $0 == name } }
+
+    @Test func `the reservation of a stopped process ends with the start of the next`() throws {
+        var log = try group()
+        _ = try succeed("m1", lease: 12, &log)
+        try stopFirst(&log)
+        try log.log.add(.revokeLease(LeaseID(12)))
+        #expect(log.counts == [7, 7] && log.group.successors.isEmpty)
+    }
+
+    @Test(arguments: [PartitionSettings.Assignor.sticky, .range, .rendezvous, .load])
+    func `a member that is away gets no further partition`(assignor: PartitionSettings.Assignor) throws {
+        var log = try group(assignor)
+        let own = count(of: "m1", log)
+        try stopFirst(&log)
+        try log.log.add(.revokeLease(LeaseID(2)))
+        #expect([count(of: "m1", log), count(of: "m3", log)] == [own, 14 - own])
+    }
+
+    @Test(arguments: [false, true]) func `a drain does not wait for a member that is away`(stopsFirst: Bool) throws {
+        var log = try group()
+        if stopsFirst { try stopFirst(&log) }
+        var settings = log.group.settings
+        (settings.draining, settings.movesMax) = ([Array("m1".utf8)], 1)
+        _ = try log.ask(.configure(settings)).get()
+        if !stopsFirst { try stopFirst(&log) }
+        #expect([count(of: "m2", log), count(of: "m3", log)] == [7, 7])
+    }
+
+    @Test(arguments: [true, false]) func `a plan and its rollback outlast restarts, but not a departure`(returns: Bool)
+        throws
+    {
+        var log = try PartitionLog(8) { $0.approval = .rebalancing }
+        for lease in Int64(1)...2 { _ = try log.join(lease) }
+        let plan = log.group.plan.id
+        try stopFirst(&log)
+        _ = try log.join(12, name: "m1")
+        _ = try log.ask(.decide(PartitionDecision(.approve, plan: plan))).get()
+        try log.releaseAll()
+        if returns { _ = try succeed("m1", lease: 13, &log) }
+        try log.log.add(.revokeLease(LeaseID(12)))
+        let result = try log.ask(.decide(PartitionDecision(.rollBack, plan: plan)))
+        try log.releaseAll()
+        #expect(((try? result.get()) != nil, count(of: "m1", log)) == (returns, returns ? 8 : 0))
+    }
 }

@@ -159,7 +159,10 @@ extension PartitionCommand {
             else {
                 return .rejected(RegistryError(.expired, "where partitions were before has been compacted"))
             }
-            state.goBack(to: before)
+            guard state.goBack(to: before) || registry.featureLevel < Feature.partitionSuccessors.level else {
+                return .rejected(
+                    RegistryError(.notOwner, "the members that had the partitions before the plan have left"))
+            }
         }
         var puts = [PutOperation(key: state.keys.decision, value: decision.encoded)]
         if decision.verdict == .approve, registry.featureLevel >= Feature.partitionRollback.level {
@@ -179,15 +182,19 @@ extension PartitionGroup {
         }
     }
 
-    /// Moves partitions back to their earlier owners, if these are still members.
-    fileprivate mutating func goBack(to before: PartitionRollback) {
+    /// Moves partitions back to their earlier owners, if these are still members. Returns false if only those that have left had others.
+    fileprivate mutating func goBack(to before: PartitionRollback) -> Bool {
+        let wasMoving = partitions.contains { $0.next != .zero }
         stay()
-        let seats = seats
+        let numbers = Dictionary(members.map { ($0.seniority, $0.number) }) { $1 }
+        var (hasMoved, missesOwner) = (wasMoving, false)
         for index in partitions.indices where !partitions[index].isUnused {
-            let owner = before.owner(of: range(of: index))
-            guard seats[owner] != nil, owner != partitions[index].owner else { continue }
+            let earlier = before.owner(of: range(of: index))
+            if earlier != .zero, numbers[earlier] == nil { missesOwner = true }
+            guard let owner = numbers[earlier], owner != partitions[index].owner else { continue }
             partitions[index].stay()
-            (partitions[index].next, partitions[index].cause) = (owner, .none)
+            (partitions[index].next, partitions[index].cause, hasMoved) = (owner, .none, true)
         }
+        return hasMoved || !missesOwner
     }
 }

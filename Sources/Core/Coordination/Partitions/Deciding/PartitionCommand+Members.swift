@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import MVCC
 
 /// Members join and leave.
@@ -20,6 +24,9 @@ extension PartitionCommand {
         if let seat = state.members.firstIndex(where: { $0.name == member.name }) {
             let old = state.members[seat]
             if registry[state.keys.member(old.number)]?.lease == lease {
+                guard member.mayContinue(old) else {
+                    return .rejected(RegistryError(.policyRejected, "a member that is away needs a lease of its own"))
+                }
                 (member.number, member.origin) = (old.number, old.origin)
                 state.members[seat] = member
             } else if old.isAway, !member.isAway {
@@ -28,6 +35,7 @@ extension PartitionCommand {
                 member.origin = old.seniority
                 state.replace(old.number, by: member, at: registry.revision)
             } else if mayWait {
+                if member.isAway { member.origin = old.number }
                 return wait(member, lease, state, registry)
             } else {
                 return .rejected(
@@ -83,5 +91,15 @@ extension PartitionCommand {
         return RegistryError(
             .limit, "the lease is that of a member in so many groups; join with another one",
             current: Int64(PartitionLimits.membersPerLeaseMax))
+    }
+}
+
+extension PartitionMember {
+    /// A member never becomes away: it would keep its partitions from the successors that already wait.
+    fileprivate func mayContinue(_ old: PartitionMember) -> Bool {
+        #if Mutations
+            if hasMutation(.memberBecomesAway) { return true }
+        #endif
+        return old.isAway || !isAway
     }
 }

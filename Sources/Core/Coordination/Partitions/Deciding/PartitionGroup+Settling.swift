@@ -12,8 +12,13 @@ extension PartitionGroup {
     mutating func settle(at revision: Revision, isApproved: Bool = false) {
         forgetTheGone()
         forgetTheClosed()
+        let away = Set(members.filter(\.isAway).map(\.number))
+        for index in partitions.indices where !away.isEmpty && away.contains(partitions[index].owner) {
+            if partitions[index].reshaping != nil { partitions[index].stay() }
+        }
         reshape()
         plan(isApproved: isApproved)
+        if !away.isEmpty, !settings.isPaused { takeBack(from: away, at: revision) }
         grant(at: revision)
         recall()
         standBy(isApproved: isApproved)
@@ -36,6 +41,19 @@ extension PartitionGroup {
             partitions[move.partition].next = move.to == partitions[move.partition].owner ? .zero : move.to
         }
         cancelBrokenChanges(of: partitions.indices.filter { partitions[$0].reshaping != nil })
+    }
+
+    /// No process would respond to a recall from a member that is away.
+    private mutating func takeBack(from away: Set<Revision>, at revision: Revision) {
+        #if Mutations
+            if hasMutation(.waitsForAwayMember) { return }
+        #endif
+        for index in partitions.indices where partitions[index].next != .zero && away.contains(partitions[index].owner)
+        {
+            partitions[index].free()
+            // A grant by this very entry has never been visible.
+            partitions[index].epoch = min(partitions[index].epoch, Revision(revision.number - 1))
+        }
     }
 
     private mutating func grant(at revision: Revision) {

@@ -20,7 +20,10 @@ extension PartitionGroup {
         var puts: [PutOperation] = []
         for old in members where numbers.contains(old.number) {
             let waiting = successors.filter { $0.member.name == old.name && ($0.member.knowsRanges || !hasRanges) }
-            guard var heir = waiting.first(where: { !$0.member.isAway }) ?? waiting.first else { continue }
+            guard
+                var heir = waiting.first(where: { !$0.member.isAway })
+                    ?? waiting.first(where: { $0.member.origin == old.number })
+            else { continue }
             heir.member.origin = old.seniority
             replace(old.number, by: heir.member, at: revision)
             puts.append(

@@ -131,7 +131,7 @@ extension PartitionGroup {
     /// The members that get partitions.
     var receivers: [Revision] {
         let closed = Set(settings.cordoned + settings.draining)
-        return members.filter { !closed.contains($0.name) }.map(\.number)
+        return members.filter { !closed.contains($0.name) && !$0.isAway }.map(\.number)
     }
 
     /// The initial partitions that are pinned to a member which gets partitions.

@@ -15,15 +15,17 @@ struct PartitionPlacement {
     /// The partitions that have keys.
     private let open: [Int]
 
-    init(_ group: PartitionGroup) {
+    /// - Parameter skipsAway: whether members that are away count as cordoned.
+    init(_ group: PartitionGroup, skipsAway: Bool = false) {
         self.group = group
         seats = group.seats
-        let closed = Set(group.settings.cordoned + group.settings.draining)
+        let cordoned = group.settings.cordoned + (skipsAway ? group.members.filter(\.isAway).map(\.name) : [])
+        let closed = Set(cordoned + group.settings.draining)
         isReceiver = group.members.map { !closed.contains($0.name) }
         shares = PartitionShares(weights: zip(group.members, isReceiver).map { $1 ? $0.weight : 0 })
         targets = Array(repeating: nil, count: group.partitions.count)
         open = group.partitions.indices.filter { !group.partitions[$0].isUnused }
-        fix()
+        fix(cordoned)
         switch group.settings.assignor {
         case .sticky: placeSticky()
         case .range: placeRange()
@@ -34,10 +36,10 @@ struct PartitionPlacement {
     }
 
     /// Places the partitions of cordoned members, which keep them, and pinned partitions.
-    private mutating func fix() {
+    private mutating func fix(_ cordoned: [[UInt8]]) {
         let names = Dictionary(group.members.indices.map { (group.members[$0].name, $0) }) { first, _ in first }
         let draining = Set(group.settings.draining)
-        for cordoned in group.settings.cordoned where !draining.contains(cordoned) {
+        for cordoned in cordoned where !draining.contains(cordoned) {
             guard let member = names[cordoned] else { continue }
             let number = group.members[member].number
             for partition in targets.indices where group.partitions[partition].owner == number {

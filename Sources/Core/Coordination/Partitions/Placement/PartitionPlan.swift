@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Bytes
 internal import MVCC
 
@@ -7,13 +11,12 @@ public struct PartitionPlan: Hashable, Sendable {
     /// A ``StableHash`` of the moves, so that an approval is valid for exactly these. 0 if there are none.
     public let id: UInt64
 
-    init(_ moves: [PartitionMove], _ proposed: [LoadPlan.Change]) {
+    init(_ moves: [PartitionMove], _ proposed: [LoadPlan.Change], seniorities: [Revision: Revision]) {
         self.moves = moves
         var hash = StableHash()
         for move in moves {
             hash.add(UInt64(move.partition))
-            hash.add(UInt64(bitPattern: move.from.number))
-            hash.add(UInt64(bitPattern: move.to.number))
+            for member in [move.from, move.to] { hash.add(UInt64(bitPattern: (seniorities[member] ?? member).number)) }
         }
         for part in proposed.lazy.flatMap(\.parts) { hash.add(part.start) }
         id = moves.isEmpty ? 0 : hash.value
@@ -35,7 +38,7 @@ extension PartitionGroup {
                 }
             }
         }
-        return PartitionPlan(moves, proposed)
+        return PartitionPlan(moves, proposed, seniorities: seniorities)
     }
 
     /// The possible changes of the leader's plan, unless their partitions move for another reason.
@@ -47,13 +50,28 @@ extension PartitionGroup {
         }
     }
 
+    private var skipsAwayMembers: Bool {
+        #if Mutations
+            if hasMutation(.awayMemberGetsPartitions) { return false }
+        #endif
+        return true
+    }
+
     func moves() -> [PartitionMove] {
         let placement = PartitionPlacement(self)
         let draining = Set(settings.draining)
         let leaving = Set(members.filter { draining.contains($0.name) }.map(\.number))
+        // A member that is away keeps its share, so that a restart moves nothing. But it would not process a further partition.
+        let amongRunning = members.contains(where: \.isAway) ? PartitionPlacement(self, skipsAway: true).targets : []
         var moves: [PartitionMove] = []
         for (index, partition) in partitions.enumerated() {
-            guard let target = placement.targets[index], members[target].number != partition.meant else { continue }
+            guard var target = placement.targets[index], members[target].number != partition.meant else { continue }
+            if members[target].isAway, skipsAwayMembers {
+                guard partition.meant == .zero || leaving.contains(partition.meant),
+                    let other = amongRunning[index] ?? (partition.meant == .zero ? target : nil)
+                else { continue }
+                target = other
+            }
             let reason: PartitionMove.Reason =
                 if partition.meant == .zero {
                     .unowned

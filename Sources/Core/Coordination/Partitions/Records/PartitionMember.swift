@@ -17,6 +17,7 @@ public struct PartitionMember: Hashable, Sendable {
     /// Whether it only keeps the partitions for a process that restarts. The next member of its name replaces it at once.
     public var isAway = false
     /// For a successor: the number of the member that began the succession. It keeps that place in the order of joining.
+    /// For one that is away and still waits: the member whose partitions it is to keep. It takes the place of no later one.
     var origin = Revision.zero
     /// Lower for a member that joined earlier. A restart does not change it.
     var seniority: Revision { origin == .zero ? number : origin }

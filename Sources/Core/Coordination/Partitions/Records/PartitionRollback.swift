@@ -2,6 +2,8 @@ internal import Bytes
 internal import MVCC
 
 /// The owners of a group's partitions before the last approved plan. The history of the table has them too, but busy locks push that out within seconds.
+///
+/// An owner is named by its ``PartitionMember/seniority``, which a restart does not change.
 struct PartitionRollback {
     /// Those of the initial partitions, or of their first ranges.
     private var owners: [Revision] = []
@@ -9,10 +11,11 @@ struct PartitionRollback {
     private var further: [Int: [(start: [UInt8], owner: Revision)]] = [:]
 
     init(_ group: PartitionGroup) {
-        owners = group.partitions.prefix(group.settings.partitions).map(\.owner)
+        let seniority = group.seniorities
+        owners = group.partitions.prefix(group.settings.partitions).map { seniority[$0.owner] ?? .zero }
         for number in group.splitRanges.joined() where number >= owners.count {
             let range = group.range(of: number)
-            further[range.base, default: []].append((range.start, group.partitions[number].owner))
+            further[range.base, default: []].append((range.start, seniority[group.partitions[number].owner] ?? .zero))
         }
     }
 

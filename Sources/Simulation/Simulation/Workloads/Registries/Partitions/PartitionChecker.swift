@@ -27,7 +27,7 @@ struct PartitionChecker {
             return last.members.allSatisfy(\.isAway) ? nil : (.a3, "deletes a group that has members")
         }
         return checkOwners(last, group, action) ?? checkRecalls(last, group) ?? checkSuccessors(last, group)
-            ?? checkPlacement(last, group)
+            ?? checkAway(last, group, action) ?? checkPlacement(last, group)
     }
 
     /// After the end of leases.
@@ -59,6 +59,7 @@ struct PartitionChecker {
         _ last: PartitionGroup, _ group: PartitionGroup, _ action: PartitionCommand.Action?
     ) -> RegistryModel.Finding? {
         let living = Set(group.members.map(\.number))
+        let away = last.away
         for (index, (old, new)) in zip(last.partitions, group.partitions).enumerated() {
             if new.owner == .zero, !living.isEmpty, group.assignsAll {
                 return (.a4, "leaves partition \(index) without an owner")
@@ -68,7 +69,9 @@ struct PartitionChecker {
             if new.epoch < old.epoch { return (.a2, "takes the epoch of partition \(index) back") }
             guard new.owner != .zero else { continue }
             grants += 1
-            guard old.owner != .zero, living.contains(old.owner), action?.gives(index, of: old) != true else {
+            guard old.owner != .zero, living.contains(old.owner), !away.contains(old.owner),
+                action?.gives(index, of: old) != true
+            else {
                 continue
             }
             return (.a3, "gives partition \(index) to another while member \(old.owner.number) has it")
@@ -87,11 +90,38 @@ struct PartitionChecker {
             guard let new = group.members.first(where: { $0.name == old.name }), new.number != old.number else {
                 continue
             }
+            // One that is away loses a partition at once if that has to move for another reason.
+            guard
+                !new.isAway
+                    || (last.isSettled && Set(last.members.map(\.name)) == Set(group.members.map(\.name))
+                        && group.isEven)
+            else { continue }
             let kept = zip(last.partitions, group.partitions).filter { before, _ in
                 before.owner == old.number && !before.isRecalled
             }
             guard kept.allSatisfy({ _, after in after.owner == new.number }) else {
                 return (.a5, "does not give member \(new.number.number) the partitions of the one that had its name")
+            }
+        }
+        return nil
+    }
+
+    /// A4: no partition waits for a member that is away, unless that has had it or no other member can take it.
+    private func checkAway(_ last: PartitionGroup, _ group: PartitionGroup, _ action: PartitionCommand.Action?)
+        -> RegistryModel.Finding?
+    {
+        let (away, settings) = (group.away, group.settings)
+        guard !away.isEmpty else { return nil }
+        if !settings.isPaused, group.partitions.contains(where: { $0.next != .zero && away.contains($0.owner) }) {
+            return (.a4, "waits until a member that is away releases a partition")
+        }
+        if case .decide(let decision) = action, decision.verdict != .approve { return nil }
+        let closed = settings.cordoned + settings.draining
+        guard settings.assignor != .manual, group.members.contains(where: { !$0.isAway && !closed.contains($0.name) })
+        else { return nil }
+        for (index, (old, new)) in zip(last.partitions, group.partitions).enumerated() where away.contains(new.meant) {
+            if ![old.owner, old.next].map(last.name).contains(group.name(of: new.meant)) {
+                return (.a4, "gives partition \(index) to a member that is away")
             }
         }
         return nil
@@ -104,7 +134,7 @@ struct PartitionChecker {
         guard !after.isEmpty, last.members.map(\.number) != group.members.map(\.number), last.isEven, group.isEven
         else { return nil }
         // If partitions were already moving, an earlier owner may get them back, and more than its share.
-        if last.partitions.allSatisfy({ $0.next == .zero }) {
+        if last.partitions.allSatisfy({ $0.next == .zero }), last.away.isEmpty || last.isSettled {
             let moved = zip(last.meantNames, group.meantNames).filter { $0 != $1 }
             let most = after.isSubset(of: before) ? Int.max : (group.partitions.count + after.count - 1) / after.count
             let needless = moved.count { before.contains($1) && after.contains($0) }
@@ -112,9 +142,8 @@ struct PartitionChecker {
                 return (.a5, "moves \(moved.count) partitions, \(needless) of them between members that stay")
             }
         }
-        let counts = group.members.map { member in group.partitions.count { $0.meant == member.number } }
-        guard (counts.max() ?? 0) - (counts.min() ?? 0) > 1 else { return nil }
-        return (.a6, "divides partitions as \(counts.sorted())")
+        // A member that is away gets the rest of its share when it is back.
+        return group.isBalanced || !group.away.isEmpty ? nil : (.a6, "divides partitions as \(group.counts.sorted())")
     }
 }
 
@@ -125,6 +154,15 @@ extension PartitionGroup {
             && partitions.count == settings.partitions
             && members.contains { !settings.cordoned.contains($0.name) && !settings.draining.contains($0.name) }
     }
+
+    fileprivate var away: Set<Revision> { Set(members.filter(\.isAway).map(\.number)) }
+
+    fileprivate var counts: [Int] { members.map { member in partitions.count { $0.meant == member.number } } }
+
+    fileprivate var isBalanced: Bool { (counts.max() ?? 0) - (counts.min() ?? 0) <= 1 }
+
+    /// Whether nothing has to move.
+    fileprivate var isSettled: Bool { isEven && isBalanced && partitions.allSatisfy { $0.next == .zero } }
 
     /// For each partition, the name of the member that is going to own it.
     fileprivate var meantNames: [[UInt8]] {
