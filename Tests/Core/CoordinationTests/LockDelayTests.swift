@@ -82,4 +82,24 @@ import Testing
         }
         #expect(lock.log.state.view.count(.prefix(FencedLockQueue.delays)) == 1)
     }
+
+    @Test func `minimum times that last do not keep others from being deleted`() throws {
+        var lock = try Lock()
+        for period in 1...200 {
+            (lock.queue, lock.log.seconds) = (try #require(FencedLockQueue([UInt8(period)])), UInt64(period) * 100)
+            #expect(try lock.keep(lock.acquire(Int64(period)), seconds: period <= 20 ? 100_000 : 50))
+        }
+        #expect((21..<40).contains(lock.log.state.view.count(.prefix(FencedLockQueue.delays))))
+    }
+
+    @Test func `a minimum time runs on in an outage, and a lock delay does not`() throws {
+        var lock = try Lock()
+        try lock.log.add(.timeOfDay(TimeOfDay(epoch: 1 << 60, random: 1)))
+        lock.log.seconds = 100
+        #expect(try lock.keep(lock.acquire(1, delay: 5), seconds: 1_800))
+        try lock.end(1, at: 101)
+        try lock.log.add(.timeOfDay(TimeOfDay(epoch: 1 << 60 + 3_600_000_000_000, random: 1)))
+        let next = try lock.acquire(2)
+        #expect([105, 106].map(lock.holders) == [[], [next]])
+    }
 }

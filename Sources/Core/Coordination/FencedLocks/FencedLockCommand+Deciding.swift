@@ -26,7 +26,9 @@ extension FencedLockCommand {
                 if hasMutation(.keepsNoMinimumTime) { return .done([], .hold(.released)) }
             #endif
             var delays = queue.delays(in: registry.store)
-            delays.add(of: holder, milliseconds: milliseconds, after: registry.time, isPerHolder: true)
+            delays.add(
+                of: holder, milliseconds: milliseconds, after: registry.time, timeOfDay: registry.timeOfDay,
+                isPerHolder: true)
             let put = MVCC.Operation.put(PutOperation(key: queue.delayKey, value: delays.encoded))
             return .done([put] + registry.deletionsOfEndedDelays(besides: queue), .hold(.released))
         }
@@ -48,7 +50,11 @@ extension FencedLockRequest {
             }
             return .done([], output(own.token, queue.standing(of: own.token, in: store, at: registry.time)))
         }
-        let (count, former) = (store.count(range), queue.formerHolders(in: store, at: registry.time))
+        var (delays, changes) = (queue.delays(in: store), [MVCC.Operation]())
+        if delays.isPerHolder, delays.endMinimumTimes(at: registry.time, timeOfDay: registry.timeOfDay) {
+            changes.append(.put(PutOperation(key: queue.delayKey, value: delays.encoded)))
+        }
+        let (count, former) = (store.count(range), queue.formerHolders(delays, in: store, at: registry.time))
         guard count + former.count(where: { $0.token != 0 }) < FencedLockLimits.placesMax else {
             return .rejected(
                 RegistryError(.limit, "as many wait for this lock as may", current: Int64(FencedLockLimits.placesMax)))
@@ -69,8 +75,11 @@ extension FencedLockRequest {
             return .rejected(RegistryError(.taken, "the lock is held", current: firstToken(store)))
         }
         let put = PutOperation(key: queue.key(of: hold.token), value: hold.encode(), lease: lease)
+        if delayMilliseconds > 0, registry.featureLevel >= Feature.delayPerHolder.level {
+            changes += registry.deletionsOfEndedDelays(besides: queue)
+        }
         return .done(
-            [.put(put)], output(hold.token, fits && !isDelayed ? .holds : .waits(behind: fits ? 0 : count)))
+            [.put(put)] + changes, output(hold.token, fits && !isDelayed ? .holds : .waits(behind: fits ? 0 : count)))
     }
 
     private func output(_ token: Int64, _ standing: FencedLockQueue.Standing) -> RegistryOutput {

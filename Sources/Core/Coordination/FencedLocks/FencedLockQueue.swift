@@ -72,12 +72,18 @@ public struct FencedLockQueue: Hashable, Sendable {
 
     /// The delays at `time` whose holders have left.
     public func delays(in store: StoreView, at time: UInt64) -> [LockDelays.Delay] {
-        delays(in: store).all.filter { $0.end > time && store.get(key(of: $0.token)) == nil }
+        delays(delays(in: store), in: store, at: time)
+    }
+
+    private func delays(_ delays: LockDelays, in store: StoreView, at time: UInt64) -> [LockDelays.Delay] {
+        delays.all.filter { $0.end > time && store.get(key(of: $0.token)) == nil }
     }
 
     /// They come before all entries. Each has taken the place of a holder, so the other holders stay.
-    func formerHolders(in store: StoreView, at time: UInt64) -> [FencedLockEntry] {
-        delays(in: store, at: time).map { delay in
+    ///
+    /// - Parameter changed: in place of the delays in the store.
+    func formerHolders(_ changed: LockDelays? = nil, in store: StoreView, at time: UInt64) -> [FencedLockEntry] {
+        delays(changed ?? delays(in: store), in: store, at: time).map { delay in
             #if Mutations
                 if delay.mode != .exclusive, hasMutation(.delayBlocksOtherHolders) {
                     return FencedLockEntry(token: delay.token, mode: .exclusive, delayMilliseconds: 0, label: [])

@@ -1,9 +1,14 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Bytes
 internal import MVCC
 
 /// The places that former holders of a lock still take up: for their lock delay, or their minimum time.
 ///
-/// The value of the key is the latest end (8 bytes). From ``Feature/delayPerHolder`` each delay follows: token · end · mode.
+/// The value of the key is the latest end (8 bytes). From ``Feature/delayPerHolder`` each delay follows: token · end · mode ·
+/// end of the lock delay alone · end of the minimum time as a time of day.
 /// An end alone keeps every entry from holding the lock.
 public struct LockDelays: Hashable, Sendable {
     public struct Delay: Hashable, Sendable {
@@ -12,6 +17,17 @@ public struct LockDelays: Hashable, Sendable {
         public var mode: FencedLockEntry.Mode
         /// In cluster time.
         public var end: UInt64
+        /// The same without the minimum time.
+        public var delayEnd: UInt64 = 0
+        /// The end of the minimum time in nanoseconds since 1970; 0 if there is none. Cluster time stands still in an outage, but the
+        /// period of a job does not.
+        public var minimumEnd: UInt64 = 0
+
+        /// The earlier of the two ends of the minimum time counts.
+        public func end(at time: UInt64, timeOfDay: UInt64?) -> UInt64 {
+            guard minimumEnd != 0, let timeOfDay else { return end }
+            return min(end, max(delayEnd, time + min(minimumEnd - min(minimumEnd, timeOfDay), .max - time)))
+        }
     }
 
     public private(set) var all: [Delay] = []
@@ -24,11 +40,13 @@ public struct LockDelays: Hashable, Sendable {
         value.withUnsafeBytes { bytes in
             var reader = CommandReader(cursor: ByteCursor(bytes))
             let last = reader.cursor.readBigEndian(UInt64.self) ?? 0
-            while let token = try? reader.signed(), let end = try? reader.varint(), let mode = try? reader.holdMode() {
-                all.append(Delay(token: token, mode: mode, end: end))
+            while let token = try? reader.signed(), let end = try? reader.varint(), let mode = try? reader.holdMode(),
+                let delayEnd = try? reader.varint(), let minimumEnd = try? reader.varint()
+            {
+                all.append(Delay(token: token, mode: mode, end: end, delayEnd: delayEnd, minimumEnd: minimumEnd))
             }
             isPerHolder = !all.isEmpty
-            if !isPerHolder { all = [Delay(token: 0, mode: .exclusive, end: last)] }
+            if !isPerHolder { all = [Delay(token: 0, mode: .exclusive, end: last, delayEnd: last)] }
         }
     }
 
@@ -39,6 +57,8 @@ public struct LockDelays: Hashable, Sendable {
             bytes.append(signed: delay.token)
             bytes.appendVarint(delay.end)
             delay.mode.encode(to: &bytes)
+            bytes.appendVarint(delay.delayEnd)
+            bytes.appendVarint(delay.minimumEnd)
         }
         return bytes
     }
@@ -51,12 +71,21 @@ public struct LockDelays: Hashable, Sendable {
 
     /// Keeps the place of a holder taken for at least this time after `time`, and drops the delays that have ended.
     ///
-    /// - Parameter isPerHolder: false below ``Feature/delayPerHolder``.
-    mutating func add(of holder: FencedLockEntry, milliseconds: UInt64, after time: UInt64, isPerHolder: Bool) {
+    /// - Parameters:
+    ///   - timeOfDay: that at `time`, for a minimum time.
+    ///   - isPerHolder: false below ``Feature/delayPerHolder``.
+    mutating func add(
+        of holder: FencedLockEntry, milliseconds: UInt64, after time: UInt64, timeOfDay: UInt64? = nil,
+        isPerHolder: Bool
+    ) {
         let token = holder.mode == .shared ? 0 : holder.token
         var delay = Delay(token: token, mode: holder.mode, end: time + min(milliseconds * 1_000_000, .max - time))
         func isSame(_ other: Delay) -> Bool { other.token == delay.token && other.mode == delay.mode }
-        delay.end = all.filter(isSame).reduce(delay.end) { max($0, $1.end) }
+        if let timeOfDay { delay.minimumEnd = timeOfDay &+ (delay.end - time) } else { delay.delayEnd = delay.end }
+        for old in all.filter(isSame) where old.end > time {
+            (delay.end, delay.delayEnd) = (max(delay.end, old.end), max(delay.delayEnd, old.delayEnd))
+            delay.minimumEnd = max(delay.minimumEnd, old.minimumEnd)
+        }
         all.removeAll { $0.end <= time || isSame($0) }
         all.append(delay)
         self.isPerHolder = isPerHolder
@@ -65,7 +94,20 @@ public struct LockDelays: Hashable, Sendable {
     mutating func postpone(endsAfter time: UInt64, by nanoseconds: UInt64) {
         for index in all.indices where all[index].end > time {
             all[index].end += min(nanoseconds, .max - all[index].end)
+            if all[index].delayEnd > time { all[index].delayEnd += min(nanoseconds, .max - all[index].delayEnd) }
         }
+    }
+
+    /// Returns whether a minimum time has passed by the time of day only, and was ended.
+    mutating func endMinimumTimes(at time: UInt64, timeOfDay: UInt64?) -> Bool {
+        #if Mutations
+            if hasMutation(.minimumTimeWaitsForOutage) { return false }
+        #endif
+        let passed = all.indices.filter {
+            all[$0].end > time && (1..<max(timeOfDay ?? 0, 1)).contains(all[$0].minimumEnd)
+        }
+        for index in passed { (all[index].end, all[index].minimumEnd) = (all[index].delayEnd, 0) }
+        return !passed.isEmpty
     }
 }
 
@@ -99,11 +141,16 @@ extension RegistryView {
     }
 
     /// Deletes some keys of other locks whose delays have ended. Otherwise a lock with a new name for each period would leave a key each time.
+    ///
+    /// The more keys there are, the fewer entries read them all: on average each reads up to 16.
     func deletionsOfEndedDelays(besides queue: FencedLockQueue) -> [MVCC.Operation] {
         let all = KeyRange.prefix(FencedLockQueue.delays)
-        return [KeyRange(key: all.key, end: queue.delayKey), KeyRange(key: queue.delayKey + [0], end: all.end)]
-            .flatMap { (try? store.range(RangeQuery($0, limit: 4)))?.keyValues ?? [] }
-            .filter { LockDelays($0.value).end <= time }
+        var hash = StableHash()
+        hash.add(UInt64(bitPattern: revision.number))
+        guard hash.value.isMultiple(of: UInt64(store.count(all) / 16 + 1)) else { return [] }
+        return ((try? store.range(RangeQuery(all)))?.keyValues ?? [])
+            .filter { $0.key != queue.delayKey && LockDelays($0.value).end <= time }
+            .prefix(FencedLockLimits.placesMax)
             .map { .deleteRange(DeleteRangeOperation(KeyRange(key: $0.key))) }
     }
 }

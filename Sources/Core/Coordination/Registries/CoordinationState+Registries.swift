@@ -28,7 +28,8 @@ extension CoordinationState {
     @inline(__always)
     private func registryView(at place: Place, for user: UserName) -> RegistryView {
         RegistryView(
-            store: view, leases: leases, time: time(at: place), user: user, operation: underWay?.id,
+            store: view, leases: leases, time: time(at: place), timeOfDay: history.unixNanoseconds(at: time(at: place)),
+            user: user, operation: underWay?.id,
             featureLevel: featureLevel)
     }
 

@@ -8,6 +8,8 @@ final class RegistryView: Sendable {
     let leases: LeaseTable
     /// Cluster time at the entry, in nanoseconds.
     let time: UInt64
+    /// The same in nanoseconds since 1970, if a leader has logged it.
+    let timeOfDay: UInt64?
     /// The user who sent the command; empty if authentication is off.
     let user: UserName
     /// The request ID of the command; nil if it has none.
@@ -16,13 +18,15 @@ final class RegistryView: Sendable {
     let featureLevel: UInt32
 
     init(
-        store: StoreView, leases: LeaseTable, time: UInt64, user: UserName, operation: ClientRequestID?,
+        store: StoreView, leases: LeaseTable, time: UInt64, timeOfDay: UInt64? = nil, user: UserName,
+        operation: ClientRequestID?,
         featureLevel: UInt32
     ) {
         self.featureLevel = featureLevel
         self.store = store
         self.leases = leases
         self.time = time
+        self.timeOfDay = timeOfDay
         self.user = user
         self.operation = operation
     }

@@ -176,7 +176,9 @@ final class FencedLocksService: Service {
             }
             return place
         }
-        let end = queue.delays(in: state.view, at: state.time).map(\.end).max() ?? 0
+        let timeOfDay = state.history.unixNanoseconds(at: state.time)
+        let end =
+            queue.delays(in: state.view, at: state.time).map { $0.end(at: state.time, timeOfDay: timeOfDay) }.max() ?? 0
         response.delayedMilliseconds = (end - min(end, state.time) + 999_999) / 1_000_000
         call.respond(response.encoded())
     }

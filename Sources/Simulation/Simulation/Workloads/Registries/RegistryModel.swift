@@ -27,7 +27,7 @@ struct RegistryModel {
         (locks, claims, partitions, topics) = (
             LockModel(state.view), ClaimModel(state), PartitionChecker(state.view), TopicModel(state.view)
         )
-        locks.delaysPerHolder = state.allows(.delayPerHolder)
+        (locks.delaysPerHolder, locks.epoch) = (state.allows(.delayPerHolder), state.history.epoch)
         leases = Dictionary(uniqueKeysWithValues: state.leases.byDeadline.map { ($0.id, $0.lease.generation) })
         (grants, hasNestedLockNames, time) = (state.leases.grants, state.allows(.nestedLockNames), state.time)
     }
@@ -93,6 +93,7 @@ struct RegistryModel {
             if level >= Feature.lastingConfirmations.level { claims.keepsPermanent = true }
             if level >= Feature.delayPerHolder.level { locks.delaysPerHolder = true }
             if level >= Feature.nestedLockNames.level { hasNestedLockNames = true }
+        case (.timeOfDay(let timeOfDay), _): locks.epoch = timeOfDay.epoch
         case (.grantLease(let lease, _), .success(.grantLease)):
             grants += 1
             leases[lease] = grants

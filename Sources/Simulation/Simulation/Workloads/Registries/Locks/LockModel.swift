@@ -15,6 +15,9 @@ struct LockModel {
         var token: Int64
         var mode: FencedLockEntry.Mode
         var end: UInt64
+        /// The same without the minimum time, and the end of that by the time of day.
+        var delayEnd: UInt64
+        var minimumEnd: UInt64
     }
 
     private struct Queue {
@@ -32,15 +35,33 @@ struct LockModel {
             return places[..<count].map(\.token)
         }
 
-        mutating func delay(_ place: Place, as mode: FencedLockEntry.Mode, until end: UInt64) {
-            let last = delays.first { $0.token == place.token }?.end ?? 0
-            delays.removeAll { $0.token == place.token }
-            delays.append(Delay(token: place.token, mode: mode, end: max(last, end)))
+        mutating func delay(
+            _ place: Place, as mode: FencedLockEntry.Mode, until end: UInt64, epoch: UInt64? = nil, at time: UInt64
+        ) {
+            // One delay stands for all shared holders.
+            let token = mode == .shared ? 0 : place.token
+            func isSame(_ other: Delay) -> Bool { other.token == token && other.mode == mode }
+            let last = delays.first { isSame($0) && $0.end > time }
+            delays.removeAll(where: isSame)
+            delays.append(
+                Delay(
+                    token: token, mode: mode, end: max(last?.end ?? 0, end),
+                    delayEnd: max(last?.delayEnd ?? 0, epoch == nil ? end : 0),
+                    minimumEnd: max(last?.minimumEnd ?? 0, epoch.map { $0 &+ end } ?? 0)))
+        }
+
+        /// A new entry ends the minimum times that have passed by the time of day.
+        mutating func endMinimumTimes(before timeOfDay: UInt64?) {
+            for (index, delay) in delays.enumerated() where delay.minimumEnd != 0 && delay.minimumEnd < timeOfDay ?? 0 {
+                (delays[index].end, delays[index].minimumEnd) = (delay.delayEnd, 0)
+            }
         }
     }
 
     /// Below feature level 6 a delay blocks all entries.
     var delaysPerHolder = false
+    /// The time of day at cluster time 0.
+    var epoch: UInt64?
     private var queues: [FencedLockQueue: Queue] = [:]
     /// The highest token that each guarded resource has seen.
     private var seen: [[UInt8]: Int64] = [:]
@@ -60,7 +81,7 @@ struct LockModel {
         for stored in view.list(registry: "lock-delay/") {
             guard let name = FencedLockQueue(delayKey: stored.key) else { continue }
             queues[name, default: Queue()].delays = name.delays(in: view).all.map {
-                Delay(token: $0.token, mode: $0.mode, end: $0.end)
+                Delay(token: $0.token, mode: $0.mode, end: $0.end, delayEnd: $0.delayEnd, minimumEnd: $0.minimumEnd)
             }
         }
         for stored in view.list(registry: "fence/") { seen[stored.key] = FenceAdvance.token(in: stored.value) }
@@ -92,7 +113,7 @@ struct LockModel {
         if milliseconds == 0 {
             queues[queue]?.delays = []
         } else if isKept, let place = queues[queue]?.places.first(where: { $0.token == token }) {
-            queues[queue]?.delay(place, as: place.mode, until: time + milliseconds * 1_000_000)
+            queues[queue]?.delay(place, as: place.mode, until: time + milliseconds * 1_000_000, epoch: epoch, at: time)
         }
         return nil
     }
@@ -105,6 +126,7 @@ struct LockModel {
             return own.mode == request.mode ? nil : .exists
         }
         if case .permit = request.mode, let first = queue.places.first, first.mode != request.mode { return .exists }
+        queue.endMinimumTimes(before: epoch.map { $0 &+ time })
         queue.places.append(Place(token: .max, mode: request.mode, lease: request.lease, delay: 0))
         return request.mayWait || queue.holders(at: time).contains(.max) ? nil : .taken
     }
@@ -128,6 +150,7 @@ struct LockModel {
             queue.places.append(
                 Place(token: token, mode: request.mode, lease: request.lease, delay: request.delayMilliseconds))
             queue.tokens.append(token)
+            queue.endMinimumTimes(before: epoch.map { $0 &+ time })
             queues[request.queue] = queue
             fronts.formUnion(queue.holders(at: .max))
         }
@@ -175,7 +198,9 @@ struct LockModel {
             let holders = queue.holders(at: time)
             for place in queue.places where leases.contains(place.lease) && place.delay > 0 {
                 guard holders.contains(place.token) else { continue }
-                queue.delay(place, as: delaysPerHolder ? place.mode : .exclusive, until: time + place.delay * 1_000_000)
+                queue.delay(
+                    place, as: delaysPerHolder ? place.mode : .exclusive, until: time + place.delay * 1_000_000,
+                    at: time)
             }
             queue.places.removeAll { leases.contains($0.lease) }
             queues[name] = queue
