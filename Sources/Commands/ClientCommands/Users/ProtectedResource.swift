@@ -136,17 +136,19 @@ struct ResourcePermissionCommand: ResponseCommand {
     var changesData: Bool { true }
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        guard let access else {
+        guard access != nil else {
             let sentence = "Permission of \(resource.description(context.notation)) is revoked from role \(role)"
-            return try await CallCommand(sentence) { try await revoke(with: $0) }.run(in: context)
+            return try await CallCommand(sentence) { client in
+                try await send(steps(with: client, in: context)) {
+                    try await client.change(
+                        .roleRevokePermission,
+                        AuthRoleRevokePermissionRequest(role: role, key: $0.key, rangeEnd: $0.rangeEnd))
+                        as AuthRoleRevokePermissionResponse
+                }
+            }.run(in: context)
         }
         return try await CallCommand("Role \(role) updated") { client in
-            // A grant replaces the one for the same keys.
-            let current = try await permissions(with: client).filter { $0.kind != .read }
-            let wanted = resource.permissions(access).filter { wanted in
-                !resource.isRules(wanted) || !current.contains { $0.hasKeys(of: wanted) }
-            }
-            return try await send(wanted) {
+            try await send(steps(with: client, in: context)) {
                 try await client.change(
                     .roleGrantPermission, AuthRoleGrantPermissionRequest(name: role, permission: $0))
                     as AuthRoleGrantPermissionResponse
@@ -154,20 +156,16 @@ struct ResourcePermissionCommand: ResponseCommand {
         }.run(in: context)
     }
 
-    private func permissions(with client: HoldfastClient) async throws -> [Permission] {
-        (try await client.ask(.roleGet, AuthRoleGetRequest(role: role)) as AuthRoleGetResponse).permissions
-    }
-
-    private func revoke(with client: HoldfastClient) async throws -> AuthRoleRevokePermissionResponse {
-        let (current, all) = (try await permissions(with: client), resource.permissions(.read))
-        let granted = all.filter { wanted in
-            current.contains { $0.hasKeys(of: wanted) && (!resource.isRules(wanted) || $0.kind == .read) }
+    private func steps(with client: HoldfastClient, in context: CommandContext) async throws -> [Permission] {
+        let current = (try await client.ask(.roleGet, AuthRoleGetRequest(role: role)) as AuthRoleGetResponse)
+            .permissions
+        let change = ResourcePermissionChange(resource, to: access, in: current)
+        for kept in change.kept where !resource.isRules(kept) {
+            context.note(
+                "the role keeps \(kept.kind.name) for \(context.notation.text(key: kept.key)), which it has for another reason"
+            )
         }
-        // The one that identifies the resource goes last. Without any, the cluster gives its usual error.
-        return try await send(granted.isEmpty ? [all[0]] : granted.reversed()) {
-            try await client.change(
-                .roleRevokePermission, AuthRoleRevokePermissionRequest(role: role, key: $0.key, rangeEnd: $0.rangeEnd))
-        }
+        return change.steps
     }
 
     private func send<Response>(
@@ -181,8 +179,4 @@ struct ResourcePermissionCommand: ResponseCommand {
         }
         return response
     }
-}
-
-extension Permission {
-    fileprivate func hasKeys(of other: Permission) -> Bool { key == other.key && rangeEnd == other.rangeEnd }
 }
