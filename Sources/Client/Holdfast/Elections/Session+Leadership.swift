@@ -19,6 +19,7 @@ extension Session {
         defer { names.release(name) }
         let candidate = ElectionCandidate(session: self, election: election)
         try candidate.checkWaiting(name)
+        try await checkPermissionForLockDelay(of: election)
         let entered = try await candidate.enter(value)
         do {
             try await candidate.win(since: entered)

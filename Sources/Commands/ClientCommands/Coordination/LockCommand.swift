@@ -19,7 +19,8 @@ struct LockCommand: SupervisingCommand {
     private static let minimum = Flag(
         "min-hold", .timeLimit,
         "the lock stays taken for at least this time, also after the command has ended; up to 744h")
-    private static let clears = Flag("clear", "end the minimum times and lock delays of the lock, instead of taking it")
+    private static let clears = Flag(
+        "clear", "end the minimum times and lock delays of the lock or election, instead of taking it")
     private static let showsHolders = Flag("who", "show who holds the lock and who waits, instead of taking it")
     private static let showsAll = Flag("list", "list all locks and elections, or those that begin with NAME")
 
@@ -68,9 +69,12 @@ struct LockCommand: SupervisingCommand {
                 throw line.problem("--clear does not take the lock, so it runs no program")
             }
             return ChangeCommand("Former holders no longer keep lock \(command.name) taken") { client in
-                var request = KeepLockRequest()
-                request.name = command.name
-                _ = try await client.change(.locksKeep, request)
+                let locks = try await client.delays(ofLockOrElection: command.name, mustReadLock: false).map(\.lock)
+                for lock in locks.isEmpty ? [command.name] : locks {
+                    var request = KeepLockRequest()
+                    request.name = lock
+                    _ = try await client.change(.locksKeep, request)
+                }
             }
         }
         guard try line.has(showsHolders) else { return command }

@@ -11,14 +11,11 @@ struct LockHoldersCommand: ClientCommand {
     func run(in context: CommandContext) async throws -> ExitCode {
         var request = InspectRequest()
         (request.name, request.exact, request.linearizable) = (Array(name.utf8), true, true)
-        var description = DescribeLockRequest()
-        description.name = name
         let (listing, delay): (LockListing, UInt64) = try await context.withClient { client in
-            // The name may be that of an election, for which the user has no other permission.
-            (
-                try await client.inspect(.inspectLocks, request),
-                (try? await client.ask(.locksDescribe, description))?.delayedMilliseconds ?? 0
-            )
+            let listing: LockListing = try await client.inspect(.inspectLocks, request)
+            // The name may be that of an election, for which the user has no other permission. But then nothing says that it is free.
+            let delays = try await client.delays(ofLockOrElection: name, mustReadLock: listing.locks.isEmpty)
+            return (listing, delays.map(\.milliseconds).max() ?? 0)
         }
         let now = Clocks.realtime() / 1_000_000_000
         let entries = listing.locks.flatMap { lock in lock.entries.map { (isEtcd: lock.etcd, entry: $0) } }
@@ -43,7 +40,7 @@ struct LockHoldersCommand: ClientCommand {
         var lines = !listing.locks.isEmpty ? table.lines : delay > 0 ? Lines() : Lines("lock \(name) is free")
         if delay > 0 {
             lines.add(
-                "a former holder keeps lock \(name) taken for \((delay + 999) / 1_000) s more, by its minimum time or its lock delay"
+                "a minimum time, or the lock delay of a former holder, keeps \(name) taken for \((delay + 999) / 1_000) s more"
             )
         }
         try context.show(
@@ -52,5 +49,26 @@ struct LockHoldersCommand: ClientCommand {
                 "name": .text(name), "entries": .array(objects), "delayed_ms": delay > 0 ? .unsigned(delay) : nil,
             ]), table: table)
         return .done
+    }
+}
+
+extension HoldfastClient {
+    /// The locks that a minimum time or a delay keeps taken: the one with this name, and that of the election.
+    func delays(ofLockOrElection name: String, mustReadLock: Bool) async throws -> [(
+        lock: String, milliseconds: UInt64
+    )] {
+        var found: [(String, UInt64)] = []
+        for lock in [name, lockName(ofElection: Key(name))] {
+            var request = DescribeLockRequest()
+            request.name = lock
+            do throws(HoldfastError) {
+                let delay = try await ask(.locksDescribe, request).delayedMilliseconds
+                if delay > 0 { found.append((lock, delay)) }
+            } catch {
+                let isOptional = error.kind == .permissionDenied && !(mustReadLock && lock == name)
+                guard isOptional || error.kind == .invalid || error.code == .unsupported else { throw error }
+            }
+        }
+        return found
     }
 }
