@@ -145,3 +145,43 @@ def test_rate(lab: Lab) -> None:
     expect("so does publishing", users.app("topic publish events --lines", "line\n" * 12_000).returncode, 0)
     failed = users.app("topic publish events --lines", "line\n" * 1_000 + "x" * 2_000_000).stderr
     expect("an error says what was done", "first 1000 messages were published" in failed and "Nothing" not in failed)
+
+
+def test_single_writes_at_the_rate(lab: Lab) -> None:
+    users = Users(lab, "topic configure events", *["topic publish events text"] * 3)
+    for words in ["--queue mail", "--topic events"]:
+        users.root(f"role grant-permission app readwrite {words}")
+    users.root("quota set user app --writes 1")
+    codes = [users.app("queue put mail item --request-id first").returncode for _ in range(2)]
+    expect("an item is added once", (codes, users.root("queue status mail")[:9]), ([0, 0], "1 waiting"))
+    runs = [users.app(f"topic subscribe events --consumer c {flags}") for flags in ["--limit 3", "--no-follow"]]
+    expect("a consumer stores its position", [(done.returncode, len(done.stdout.split())) for done in runs],
+           [(0, 3), (0, 0)])
+
+
+def test_shared_ranges(lab: Lab) -> None:
+    """The permission for a resource takes nothing from a role that has some of its keys for another reason."""
+    users = Users(lab)
+    for first, second in [
+        ("app/ --prefix", "--queue app/ --prefix"),
+        ("mail/ --prefix", "--queue mail"),
+        ("--topic events", "--topic events/ --prefix"),
+    ]:
+        users.root(f"role grant-permission app readwrite {first}")
+        before = users.root("role get app")
+        expect("what was not granted cannot be revoked",
+               attempt(*users.holdfast, "root:secret", *f"role revoke-permission app {second}".split()).returncode, 1)
+        users.root(f"role grant-permission app read {second}")
+        users.root(f"role revoke-permission app {second}")
+        expect(f"{first} outlasts {second}", users.root("role get app"), before)
+    for access in ["readwrite", "read"]:
+        users.root(f"role grant-permission app {access} --queue jobs")
+    expect("its own permissions can be lowered", users.app("queue put jobs item").returncode, 1)
+
+
+def test_denial_comes_early(lab: Lab) -> None:
+    users = Users(lab, "role grant-permission app readwrite boss/ --prefix")
+    expect("a lock that may not be read is not called free", users.app("lock --who boss/job").returncode, 1)
+    lab.start("leader", *users.holdfast, "root:secret", "elect", "boss", "one").wait_for_output("[0-9]")
+    standby = users.app("elect boss two --lock-delay 1s -- true").stderr
+    expect("a standby learns what it lacks before the failover", "--lock holdfast/elections/boss" in standby)

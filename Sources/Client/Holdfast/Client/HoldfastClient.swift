@@ -145,6 +145,16 @@ extension HoldfastClient {
     /// Whether writes of this task wait for a quota's rate. Long-running calls set it, which would otherwise repeat much more than the write.
     @TaskLocal package static var waitsForRate = false
 
+    /// Ends that wait as a cancellation does, for a caller with a time limit.
+    @TaskLocal static var isRateWaitOver: @Sendable () -> Bool = { false }
+
+    package static func waitingForRate<Success>(
+        until isOver: @escaping @Sendable () -> Bool, isolation: isolated (any Actor)? = #isolation,
+        _ body: () async throws -> Success
+    ) async rethrows -> Success {
+        try await $waitsForRate.withValue(true) { try await $isRateWaitOver.withValue(isOver) { try await body() } }
+    }
+
     @TaskLocal private static var finishesRequests = false
 
     /// Runs `body` with requests that continue when the task is cancelled.
@@ -162,18 +172,25 @@ extension HoldfastClient {
         -> CallResponse
     {
         let isFinal = isFinal || Self.finishesRequests
+        do throws(HoldfastError) {
+            if let id { return try await perform(request, named: id) }
+            return try await performAtRate(request, isFinal: isFinal)
+        } catch {
+            guard request.isFenced, !request.takesID, error.rejectsTokensForMethod else { throw error }
+            return try await sendAfterCheckingTokens(request)
+        }
+    }
+
+    /// Repeats a write that a quota's rate has rejected, if this task waits for that.
+    func performAtRate(_ request: CallRequest, isFinal: Bool = false) async throws(HoldfastError) -> CallResponse {
         // A member delays each such rejection by 250 ms.
         var attemptsAfterCancellation = isFinal ? 20 : 0
         while true {
             do throws(HoldfastError) {
-                if let id { return try await perform(request, named: id) }
                 return try await runtime.perform(request, isFinal: isFinal)
             } catch {
-                if request.isFenced, !request.takesID, error.rejectsTokensForMethod {
-                    return try await sendAfterCheckingTokens(request)
-                }
-                if Task.isCancelled { attemptsAfterCancellation -= 1 }
-                guard Self.waitsForRate, error.isWriteRate, error.outcome == .notApplied || id != nil,
+                if Task.isCancelled || Self.isRateWaitOver() { attemptsAfterCancellation -= 1 }
+                guard Self.waitsForRate, error.isWriteRate, error.outcome == .notApplied || request.namedID != nil,
                     attemptsAfterCancellation >= 0
                 else { throw error }
             }

@@ -97,7 +97,7 @@ extension HoldfastClient {
                     var request = request
                     request.namedID = text
                     do throws(HoldfastError) {
-                        return try await runtime.perform(request)
+                        return try await performAtRate(request)
                     } catch {
                         failure = error
                         return error.code == .requestMismatch ? nil : .some(nil)

@@ -152,7 +152,11 @@ struct SessionLease: Sendable {
                 _ = try await client.runtime.perform(grant, first: first)
                 return
             } catch {
-                if HoldfastClient.waitsForRate, error.isWriteRate, error.outcome == .notApplied { continue }
+                if HoldfastClient.waitsForRate, error.isWriteRate, error.outcome == .notApplied,
+                    !HoldfastClient.isRateWaitOver()
+                {
+                    continue
+                }
                 if error.code == .cancelled, error.outcome == .unknown {
                     let _: LeaseRevokeResponse? = try? await client.write(
                         .leaseRevoke, LeaseRevokeRequest(id: session.lease.number), within: .seconds(1),

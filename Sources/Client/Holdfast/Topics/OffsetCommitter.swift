@@ -98,8 +98,11 @@ package final class OffsetCommitter: Sendable {
     }
 
     /// Commits the rest, even if the task is cancelled.
-    func finish() async throws(HoldfastError) {
+    func finish() async throws {
         let last = state.withLock { $0 }
-        if last.processed > last.committed { try await topic.commit(last.processed, of: consumer, isFinal: true) }
+        guard last.processed > last.committed else { return }
+        try await HoldfastClient.$waitsForRate.withValue(true) {
+            try await topic.commit(last.processed, of: consumer, isFinal: true)
+        }
     }
 }
