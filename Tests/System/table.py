@@ -70,6 +70,7 @@ PARTS = [
     Part("applications", tests("applications/applications.py"), GATE, after=RELEASE),
     Part("programs", tests("applications/programs.py"), GATE, after=RELEASE),
     Part("life-cycle", tests("applications/life_cycle.py"), GATE, after=RELEASE, short=["deployment", "killed"]),
+    Part("surroundings", tests("applications/surroundings.py"), GATE, after=RELEASE),
     Part("deployments", tests("applications/deployments.py"), after=RELEASE, needs=["postgresql", "systemd-analyze"]),
     Part("registries", tests("applications/registries/suite.py"), after=RELEASE, needs=[*GO, "python", "protoc"]),
     # `swift test` reads NormalizationTest.txt from the same package.

@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
@@ -24,6 +25,9 @@ int clinux_spawn(
     int descriptor_count, const char *directory, int own_group) {
     SIMULATED(SPAWN, 0, 0, 0, 0);
     if (descriptor_count < 0 || descriptor_count > DESCRIPTORS_MAX) return EINVAL;
+    // If our parent has ignored SIGCHLD, the kernel would discard the exit code.
+    struct sigaction on_child;
+    if (sigaction(SIGCHLD, NULL, &on_child) == 0 && on_child.sa_handler == SIG_IGN) signal(SIGCHLD, SIG_DFL);
     posix_spawn_file_actions_t actions;
     posix_spawnattr_t attributes;
     int copies[DESCRIPTORS_MAX];
@@ -109,14 +113,23 @@ int32_t clinux_await_end(int32_t pid) {
     return waitid(pid == 0 ? P_ALL : P_PID, (id_t)pid, &ending, WEXITED | WNOWAIT) == 0 ? ending.si_pid : -1;
 }
 
-void clinux_suspend(void) {
-    sigset_t stop, before;
-    sigemptyset(&stop);
-    sigaddset(&stop, SIGTSTP);
-    pthread_sigmask(SIG_UNBLOCK, &stop, &before);
-    raise(SIGTSTP);
+static void raise_unblocked(int number) {
+    sigset_t one, before;
+    sigemptyset(&one);
+    sigaddset(&one, number);
+    pthread_sigmask(SIG_UNBLOCK, &one, &before);
+    raise(number);
     pthread_sigmask(SIG_SETMASK, &before, NULL);
 }
+
+void clinux_suspend(void) { raise_unblocked(SIGTSTP); }
+
+void clinux_end_by(int number) {
+    signal(number, SIG_DFL);
+    raise_unblocked(number);
+}
+
+int clinux_memory_file(void) { return memfd_create("input", MFD_CLOEXEC); }
 
 int clinux_adopt_orphans(void) { return prctl(PR_SET_CHILD_SUBREAPER, 1); }
 

@@ -10,7 +10,7 @@ package struct HealthCheck: Sendable {
     struct Failure: Error, CustomStringConvertible { var description: String }
 
     package var command: String
-    /// Between two checks. One that takes longer has failed.
+    /// Between the starts of two checks. One that takes longer has failed.
     package var interval = Duration.seconds(5)
     /// So many in a row make the program unhealthy.
     package var failures = 3
@@ -19,16 +19,18 @@ package struct HealthCheck: Sendable {
 
     package init(_ command: String) { self.command = command }
 
-    /// Checks until the task is cancelled, and reports each change: nil for healthy, otherwise the cause. A program that is stopping is not checked.
+    /// Checks until the task is cancelled, and reports each change: nil for healthy, otherwise the cause. A program that is stopping or has ended is not checked.
     func follow(by runner: ProgramRunner, variables: [String: String], _ report: (String?) throws -> Void) async throws
     {
         let clock = HoldfastClock()
         let startEnd = clock.now + startTime + interval * failures
         var (isHealthy, failed) = (Bool?.none, 0)
+        var last = clock.now
         while true {
             // A service should be listed soon after it is ready.
-            try await clock.sleep(for: isHealthy == nil ? min(interval, .milliseconds(500)) : interval)
-            guard runner.stopSignal == nil else { continue }
+            try await clock.sleep(until: last + (isHealthy == nil ? min(interval, .milliseconds(500)) : interval))
+            last = clock.now
+            guard runner.checksHealth else { continue }
             let failure = await check(by: runner.launcher, variables: variables)
             try Task.checkCancellation()
             failed = failure == nil ? 0 : failed + 1
@@ -36,7 +38,7 @@ package struct HealthCheck: Sendable {
                 if failed > 0, isHealthy == true, hasMutation(.ignoresFailedHealthCheck) { continue }
             #endif
             if let failure {
-                guard failed >= failures, isHealthy ?? (clock.now >= startEnd), runner.stopSignal == nil else {
+                guard failed >= failures, isHealthy ?? (clock.now >= startEnd), runner.checksHealth else {
                     continue
                 }
                 isHealthy = false

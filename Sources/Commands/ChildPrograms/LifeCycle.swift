@@ -20,6 +20,8 @@ package struct LifeCycle: Sendable {
         /// `isTyped` says whether the terminal has sent it, to the whole group of this process.
         case signal(Signal, isTyped: Bool, at: Duration)
         case programStarted
+        /// The program itself has ended. Processes that it has started may still run.
+        case programExited
         case programEnded
     }
 
@@ -32,28 +34,42 @@ package struct LifeCycle: Sendable {
         case cancel
         /// End the process now. Its lease will expire.
         case exit
-        /// Stop this process until SIGCONT. Its programs must not run on while their session expires.
-        case suspend(stopsPrograms: Bool)
+        /// Stop this process and its programs until SIGCONT. They must not run on while their session expires.
+        case suspend(after: Duration)
     }
 
     /// Those that end a command. SIGHUP is also the request to reload.
     package static let stopSignals: [Signal] = [.terminate, .interrupt, .quit, .hangup]
     /// Those that mean something only to the program.
     package static let passedSignals: [Signal] = [.user1, .user2, .alarm, .windowChange]
+    package static let suspendSignals: [Signal] = [.suspend, .backgroundRead, .backgroundWrite]
+    /// For a program that has got Ctrl-Z, and restores the terminal before it stops.
+    private static let suspendTime = Duration.milliseconds(100)
     /// `timeout` sends its signal twice. That is not a user who cannot wait.
     private static let echoTime = Duration.seconds(1)
 
     private let kind: Kind
     private let hasProgram: Bool
     private let isAtTerminal: Bool
+    private let grace: Duration
     private var programs = 0
     private var hasStarted = false
-    package private(set) var stop: (signal: Signal, at: Duration)?
+    private var hasExited = false
+    /// A program that has got the signal may decide to go on.
+    package private(set) var stop: (signal: Signal, at: Duration, wasPassed: Bool)?
 
     /// - Parameter hasProgram: false for a command that only holds its resource until a stop signal.
-    package init(_ kind: Kind, hasProgram: Bool = true, isAtTerminal: Bool) {
-        (self.kind, self.hasProgram, self.isAtTerminal) = (kind, hasProgram, isAtTerminal)
+    package init(_ kind: Kind, hasProgram: Bool = true, isAtTerminal: Bool, grace: Duration = Supervisor.defaultGrace) {
+        (self.kind, self.hasProgram, self.isAtTerminal, self.grace) = (kind, hasProgram, isAtTerminal, grace)
     }
+
+    /// Whether the program has had no stop signal, or has run on for longer than a stop takes.
+    package func checksHealth(at time: Duration) -> Bool {
+        !hasExited && stop.map { $0.wasPassed && time - $0.at >= grace } ?? true
+    }
+
+    /// Whether a service's address may be listed. SIGQUIT stops nginx, but a JVM prints its threads and goes on.
+    package func isServing(at time: Duration) -> Bool { checksHealth(at: time) && stop?.signal ?? .quit == .quit }
 
     /// Several programs cannot share a terminal.
     package var sharesTerminal: Bool { kind == .once && hasProgram && isAtTerminal }
@@ -61,6 +77,9 @@ package struct LifeCycle: Sendable {
     package mutating func step(_ input: Input) -> [Effect] {
         switch input {
         case .programStarted: (programs, hasStarted) = (programs + 1, true)
+        case .programExited:
+            hasExited = kind == .once
+            if hasExited { return [.withdraw] }
         case .programEnded: programs -= 1
         case .signal(let signal, let isTyped, let time): return take(signal, isTyped: isTyped, at: time)
         }
@@ -68,19 +87,25 @@ package struct LifeCycle: Sendable {
     }
 
     private mutating func take(_ signal: Signal, isTyped: Bool, at time: Duration) -> [Effect] {
-        // At a hangup the kernel signals only the leader of the session.
-        let hasReachedProgram = isTyped && sharesTerminal && signal != .hangup
-        let toProgram: [Effect] = programs > 0 && !hasReachedProgram ? [.pass(signal, to: .program)] : []
-        if signal == .suspend { return [.suspend(stopsPrograms: !hasReachedProgram)] }
+        // At a hangup the kernel signals only the leader of the session, and that may repeat the shell's signal.
+        let isTyped = isTyped && signal != .hangup
+        let hasReachedProgram = isTyped && sharesTerminal
+        let toProgram: [Effect] =
+            programs > 0 ? [.pass(signal, to: hasReachedProgram ? .programOutsideOwnGroup : .program)] : []
+        if Self.suspendSignals.contains(signal) {
+            return [.suspend(after: hasReachedProgram && signal == .suspend ? Self.suspendTime : .zero)]
+        }
         guard Self.stopSignals.contains(signal) else { return hasProgram ? toProgram : [] }
         if signal == .hangup, kind == .once, hasProgram {
-            if programs > 0 { return [.pass(signal, to: .all)] }
+            // A reload would kill the program's children.
+            if programs > 0 { return [.pass(signal, to: isAtTerminal ? .all : .program)] }
             // A reload of a service must not end its standbys.
             if !isAtTerminal { return [] }
         }
-        let earlier = stop
-        stop = earlier ?? (signal, time)
-        if kind == .once, programs > 0 {
+        let isPassed = kind == .once && programs > 0
+        let earlier = isPassed && stop?.signal == .quit ? nil : stop
+        stop = earlier ?? (signal, time, isPassed)
+        if isPassed {
             let toAll = Effect.pass(signal, to: hasReachedProgram ? .allOutsideOwnGroup : .all)
             let effects = signal == .quit ? toProgram : [toAll]
             #if Mutations

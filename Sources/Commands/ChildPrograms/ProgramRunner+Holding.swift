@@ -11,6 +11,8 @@ extension ProgramRunner {
         package let session: Session
         package let runner: ProgramRunner
         private let isHeld = Atomic(false)
+        /// If the program has ended by itself: its exit code, and until when the session was certain to last.
+        fileprivate let ending = Mutex<(code: Int32, expiry: HoldfastClock.Instant?)?>(nil)
 
         fileprivate init(_ session: Session, _ runner: ProgramRunner) {
             (self.session, self.runner) = (session, runner)
@@ -32,10 +34,10 @@ extension ProgramRunner {
         package func run(variables: [String: String]) async throws -> Int32 {
             try begin()
             guard let health = runner.settings.health else {
-                return try await runner.runOnce(in: session, variables: variables)
+                return try await runOnce(variables: variables)
             }
             return try await withThrowingTaskGroup(of: Int32.self) { [self] group in
-                group.addTask { [self] in try await runner.runOnce(in: session, variables: variables) }
+                group.addTask { [self] in try await runOnce(variables: variables) }
                 group.addTask { [self] in
                     try await health.follow(by: runner, variables: variables) { failure in
                         if let failure { throw HealthCheck.Failure(description: failure) }
@@ -45,6 +47,13 @@ extension ProgramRunner {
                 defer { group.cancelAll() }
                 return try await group.next() ?? 0
             }
+        }
+
+        func runOnce(variables: [String: String]) async throws -> Int32 {
+            let code = try await runner.runOnce(in: session, variables: variables)
+            let remaining = Task.isCancelled ? .zero : session.remaining
+            ending.withLock { $0 = (code, remaining > .zero ? HoldfastClock().now + remaining : nil) }
+            return code
         }
     }
 
@@ -66,21 +75,30 @@ extension ProgramRunner {
         _ body: @escaping @Sendable (Attempt) async throws -> Int32
     ) async throws -> Int32 {
         let stopped = settings.command.isEmpty ? "" : "; the program was stopped"
+        // Even a single try takes several writes.
+        let rateDeadline = deadline.map { max($0, .now + client.configuration.requestTimeout) }
+        let isOver: @Sendable () -> Bool = { [self] in !hasStarted && rateDeadline.map { .now >= $0 } ?? false }
         var last: Attempt?
         var (hasWaitedBefore, backoff) = (false, Backoff())
         while true {
             do {
-                return try await client.withSession(timeToLive: settings.timeToLive, lockDelay: settings.lockDelay) {
-                    session in
-                    let attempt = Attempt(session, self)
-                    last = attempt
-                    return try await body(attempt)
+                return try await HoldfastClient.waitingForRate(until: isOver) {
+                    try await client.withSession(timeToLive: settings.timeToLive, lockDelay: settings.lockDelay) {
+                        session in
+                        let attempt = Attempt(session, self)
+                        last = attempt
+                        return try await body(attempt)
+                    }
                 }
             } catch let failure as HealthCheck.Failure {
                 throw Loss(description: "gave up \(resource)\(stopped): \(failure)")
             } catch let error as HoldfastError {
                 if last?.wasHeld == true {
                     guard error.code == .sessionExpired else { throw error }
+                    let ending = last?.ending.withLock { $0 }
+                    // The work was done in time, and only the release has met an outage.
+                    if let ending, let expiry = ending.expiry, expiry - .now < .milliseconds(100) { return ending.code }
+                    let stopped = ending == nil ? stopped : ""
                     throw Loss(description: "lost \(resource)\(stopped): \(error.message)")
                 }
                 let isOwnLoss = error.code == .sessionExpired || (error.kind == .lost && !isFenced)

@@ -32,12 +32,14 @@ extension ProgramRunner {
         }
     }
 
-    /// Runs the program until it exits with 0 by itself. Each failure is reported, and followed by a longer pause.
+    /// Runs the program until it exits with 0 by itself. Each failure is reported, and followed by a pause that grows while the runs are short.
     ///
     /// - Parameter subject: for messages, such as `partition 3`.
     package func runUntilDone(_ subject: String, in session: Session, variables: [String: String]) async throws {
-        var backoff = Backoff(from: .seconds(1), to: .seconds(30))
+        let first = Backoff(from: .seconds(1), to: .seconds(30))
+        var backoff = first
         while true {
+            let start = HoldfastClock().now
             do {
                 let ending = try await runProgram(in: session, variables: variables, input: [])
                 if let interruption = ending.interruption { throw interruption }
@@ -48,6 +50,7 @@ extension ProgramRunner {
                 #if Mutations
                     if error is Failure, hasMutation(.failedPartitionEndsMember) { throw error }
                 #endif
+                if .now - start > .seconds(60) { backoff = first }
                 let pause = backoff.next()
                 if stopSignal == nil {
                     let cause = (error as? HoldfastError)?.message ?? "\(error)"

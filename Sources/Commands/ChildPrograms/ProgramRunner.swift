@@ -53,7 +53,9 @@ package final class ProgramRunner: Sendable {
         note: @escaping @Sendable (String) -> Void
     ) {
         (self.settings, self.launcher, self.note) = (settings, launcher, note)
-        let lifeCycle = LifeCycle(settings.kind, hasProgram: !settings.command.isEmpty, isAtTerminal: isAtTerminal)
+        let lifeCycle = LifeCycle(
+            settings.kind, hasProgram: !settings.command.isEmpty, isAtTerminal: isAtTerminal,
+            grace: settings.grace ?? Supervisor.defaultGrace)
         state = Mutex(State(lifeCycle: lifeCycle))
     }
 
@@ -67,6 +69,12 @@ package final class ProgramRunner: Sendable {
     }
 
     var stopSignal: Signal? { state.withLock { $0.lifeCycle.stop?.signal } }
+
+    var hasStarted: Bool { state.withLock { $0.started > 0 } }
+
+    var checksHealth: Bool { state.withLock { $0.lifeCycle.checksHealth(at: .now - began) } }
+
+    var isServing: Bool { state.withLock { $0.lifeCycle.isServing(at: .now - began) } }
 
     /// Runs the command, once. Its client must run outside, because `body` needs it after a cancellation.
     ///
@@ -106,13 +114,14 @@ package final class ProgramRunner: Sendable {
         switch effect {
         case .withdraw: await withdraw?()
         case .pass(let signal, let receivers): for program in programs { program.process.send(signal, to: receivers) }
-        case .suspend(let stopsPrograms):
+        case .suspend(let delay):
+            if delay > .zero { try? await HoldfastClock().sleep(for: delay) }
             // Under the lock, so that no other program starts in between.
             state.withLock { state in
                 let programs = state.programs.keys.sorted().compactMap { state.programs[$0] }
-                for program in programs where stopsPrograms { program.process.send(.stop, to: .all) }
+                for program in programs { program.process.send(.stop, to: .all) }
                 launcher.suspendThisProcess()
-                for program in programs where stopsPrograms {
+                for program in programs {
                     program.process.send(program.session?.remaining == .zero ? .kill : .resume, to: .all)
                 }
             }
@@ -155,6 +164,8 @@ package final class ProgramRunner: Sendable {
                 ? max(settings.finishingTime, settings.grace ?? Supervisor.defaultGrace) : settings.finishingTime
         } onShortage: { [self] shortage in
             if settings.kind == .once { note("\(shortage.message), stopping \(settings.command[0])") }
+        } onExit: { [self] in
+            for effect in state.withLock({ $0.lifeCycle.step(.programExited) }) { effects.continuation.yield(effect) }
         }
     }
 }

@@ -1,7 +1,7 @@
 package import Holdfast
 internal import Synchronization
 
-/// Keeps the address of a service in the store while its program runs, is healthy, and has had no stop signal.
+/// Keeps the address of a service in the store while its program runs, is healthy, and is not stopping.
 ///
 /// While another process has the address, the program runs too. If it cannot, it ends, and the other process stays listed.
 package final class ServiceListing: Sendable {
@@ -31,14 +31,18 @@ package final class ServiceListing: Sendable {
         // So that a missing permission, for example, keeps the program from starting.
         let isOwn = runner.settings.health == nil ? try await registration.write() : nil
         try attempt.begin()
-        return try await run(in: attempt.session, with: attempt.session.client) { [self] in
+        return try await run(with: attempt.session.client) {
+            try await attempt.runOnce(variables: [:])
+        } keep: { [self] in
             do { return try await list(registration, isOwn: isOwn) } catch { return error as? HoldfastError }
         }
     }
 
     /// Runs the program whatever happens to the key, and writes that again. Even a permission that is missing may be granted.
     package func runThroughOutages(with client: HoldfastClient) async throws -> Int32 {
-        try await run(in: nil, with: client) { [self] in
+        try await run(with: client) {
+            try await runner.runOnce(in: nil, variables: [:])
+        } keep: { [self] in
             var backoff = Backoff(to: .seconds(5))
             repeat {
                 do {
@@ -56,7 +60,8 @@ package final class ServiceListing: Sendable {
 
     /// - Parameter keep: keeps the key until it is cancelled, and then removes it. An error that it returns ends the program.
     private func run(
-        in session: Session?, with client: HoldfastClient, keep: @escaping @Sendable () async -> HoldfastError?
+        with client: HoldfastClient, program: () async throws -> Int32,
+        keep: @escaping @Sendable () async -> HoldfastError?
     )
         async throws -> Int32
     {
@@ -69,9 +74,7 @@ package final class ServiceListing: Sendable {
         }
         if runner.settings.health == nil { events.continuation.yield(.ready(true)) }
         async let _ = reportHealth()
-        return try await client.run(
-            { try await runner.runOnce(in: session, variables: [:]) }, until: { [self] in await follow(keep) }
-        ).get()
+        return try await client.run(program, until: { [self] in await follow(keep) }).get()
     }
 
     private func reportHealth() async {
@@ -89,20 +92,32 @@ package final class ServiceListing: Sendable {
     private func follow(_ keep: @escaping @Sendable () async -> HoldfastError?) async -> HoldfastError? {
         defer { isWithdrawn.store(true, ordering: .releasing) }
         var next = events.stream.makeAsyncIterator()
-        var event = await next.next()
-        while case .ready(let isReady)? = event {
-            event = await withTaskGroup(of: Void.self) { group in
+        var (event, isReady) = (await next.next(), false)
+        while let current = event {
+            switch current {
+            case .ready(let isNow): isReady = isNow
+            case .stopping: isWithdrawn.store(true, ordering: .releasing)
+            case .failed(let error): return error
+            }
+            event = await withTaskGroup(of: Void.self) { [isReady] group in
                 group.addTask { [self] in
-                    if isReady, let error = await keep(), !Task.isCancelled {
-                        events.continuation.yield(.failed(error))
-                    }
+                    guard isReady, await waitUntilServing() else { return }
+                    if let error = await keep(), !Task.isCancelled { events.continuation.yield(.failed(error)) }
                 }
                 defer { group.cancelAll() }
                 return await next.next()
             }
         }
-        guard case .failed(let error)? = event else { return nil }
-        return error
+        return nil
+    }
+
+    /// Returns false if the task is cancelled before. A key that has been written already is removed by `keep`, so that must run once.
+    private func waitUntilServing() async -> Bool {
+        while isWithdrawn.load(ordering: .acquiring), !runner.isServing {
+            guard (try? await HoldfastClock().sleep(for: .milliseconds(200))) != nil else { return false }
+        }
+        isWithdrawn.store(false, ordering: .releasing)
+        return true
     }
 
     /// Returns when the key has been deleted by someone else. Removes it after a cancellation or an error.

@@ -18,8 +18,8 @@ package enum SignalReceivers: Hashable, Sendable {
     /// The program itself, but not what it has started.
     case program
     case all
-    /// Those that the terminal has not reached.
-    case allOutsideOwnGroup
+    /// The same, without those that the terminal has reached.
+    case programOutsideOwnGroup, allOutsideOwnGroup
 }
 
 /// Starts programs: as child processes, or in a simulation.

@@ -42,9 +42,10 @@ package struct Supervisor: Sendable {
     /// - Parameters:
     ///   - finishingTime: how long the program may go on after a cancellation, before it gets SIGTERM.
     ///   - onShortage: is called before the program is stopped for a lack of renewals.
+    ///   - onExit: is called when the program itself has ended.
     package func supervise(
         _ process: any SupervisedProcess, finishingTime: @escaping @Sendable () -> Duration = { .zero },
-        onShortage: @escaping @Sendable (HoldfastError) -> Void = { _ in }
+        onShortage: @escaping @Sendable (HoldfastError) -> Void = { _ in }, onExit: @escaping @Sendable () -> Void = {}
     ) async throws -> Ending {
         let end = End()
         return try await withThrowingTaskGroup(of: (code: Int32?, interruption: (any Error)?).self) { group in
@@ -52,6 +53,7 @@ package struct Supervisor: Sendable {
                 defer { end.report() }
                 let code = try await process.exitCode()
                 end.hasExited.store(true, ordering: .releasing)
+                onExit()
                 await withoutCancellation { await endChildren(of: process, end) }
                 return (code, nil)
             }

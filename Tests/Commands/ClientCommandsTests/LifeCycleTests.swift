@@ -33,19 +33,40 @@ import Testing
     @Test func `a reload keeps a standby, and a hangup ends it`() {
         #expect(effects(.once, .hangup) == [])
         #expect(effects(.once, isAtTerminal: true, .hangup) == [.cancel])
-        #expect(effects(.once, after: [.programStarted], .hangup) == [.pass(.hangup, to: .all)])
+        #expect(effects(.once, after: [.programStarted], .hangup) == [.pass(.hangup, to: .program)])
+        #expect(effects(.once, isAtTerminal: true, after: [.programStarted], .hangup) == [.pass(.hangup, to: .all)])
     }
 
     @Test func `a program that runs once decides about the end, and gets each signal once`() {
         #expect(effects(.once, after: [.programStarted], .terminate) == [.withdraw, .pass(.terminate, to: .all)])
         #expect(effects(.once, after: [.programStarted, stop], .terminate, at: 5) == [.pass(.terminate, to: .all)])
         #expect(effects(.once, after: [.programStarted, .programEnded], .terminate) == [])
-        #expect(effects(.once, isAtTerminal: true, after: [.programStarted], .quit, isTyped: true) == [.withdraw])
+        #expect(
+            effects(.once, isAtTerminal: true, after: [.programStarted], .quit, isTyped: true) == [
+                .withdraw, .pass(.quit, to: .programOutsideOwnGroup),
+            ])
     }
 
     @Test func `a worker stops its programs, and kills them at a later signal`() {
         #expect(effects(.repeated, after: [.programStarted], .hangup) == [.cancel])
         #expect(effects(.repeated, after: [.programStarted], .quit) == [.pass(.quit, to: .program), .cancel])
         #expect(effects(.repeated, after: [.programStarted, stop], .terminate, at: 5) == [.pass(.kill, to: .all)])
+    }
+
+    @Test func `a terminal that closes is no user who insists`() {
+        let hangup = LifeCycle.Input.signal(.hangup, isTyped: false, at: .zero)
+        #expect(effects(.repeated, after: [.programStarted, hangup], .hangup, isTyped: true, at: 0.1) == [])
+    }
+
+    @Test(arguments: [Signal.quit, .terminate])
+    func `a program that survives a stop signal is checked again, and listed again only after SIGQUIT`(signal: Signal) {
+        var lifeCycle = LifeCycle(.once, isAtTerminal: false, grace: .seconds(10))
+        for input in [.programStarted, LifeCycle.Input.signal(signal, isTyped: false, at: .zero)] {
+            _ = lifeCycle.step(input)
+        }
+        #expect([9, 10].map { lifeCycle.checksHealth(at: .seconds($0)) } == [false, true])
+        #expect([9, 10].map { lifeCycle.isServing(at: .seconds($0)) } == [false, signal == .quit])
+        #expect(lifeCycle.step(.programExited) == [.withdraw])
+        #expect(!lifeCycle.checksHealth(at: .seconds(11)))
     }
 }

@@ -184,8 +184,17 @@ int32_t clinux_await_end(int32_t pid);
 // Returns their number, at most `found_max`. It allocates nothing, so a child may call it after fork.
 int clinux_marked_processes(
     int32_t session, const char *mark, const int32_t *skipped, int skipped_count, int32_t *found, int found_max);
-// Forks a process that waits for the end of the pipe, and then kills the processes of this session that have the mark.
-int32_t clinux_start_guard(int reader, const char *mark);
+// Whether a program of this name runs its command in a new session and waits for it, as `su -c` does. That command is no daemon.
+int clinux_is_session_wrapper(const char *name);
+// Forks a process that waits until `socket` is closed. It then kills the processes of this session that have the mark, the owners of the
+// descriptors that it has got, and what those have started.
+int32_t clinux_start_guard(const char *mark, int *socket);
+// For descriptors that have had clinux_kill_on_event. The guard closes them some time after they have lost their owner.
+int clinux_send_to_guard(int socket, int first, int second);
+// A file in memory, without a name. Child processes do not inherit it.
+int clinux_memory_file(void);
+// Ends this process by the default action of the signal. Returns if that is impossible, as for process 1.
+void clinux_end_by(int signal);
 // Stops this process as SIGTSTP does by default, and returns when it continues.
 void clinux_suspend(void);
 // Descendants whose parent ends become children of this process.

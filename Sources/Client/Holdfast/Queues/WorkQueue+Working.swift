@@ -12,6 +12,13 @@ extension WorkQueue {
         }
     }
 
+    /// The worker is at fault, and not the item. The work ends with the cause, and the attempt does not count.
+    package struct UnfitWorker: Error {
+        package let cause: any Error
+
+        package init(_ cause: any Error) { self.cause = cause }
+    }
+
     /// Processes items one after the other, oldest first, until the task is cancelled. It waits through outages.
     ///
     /// An item is complete when `process` returns. If `process` throws, or this program fails, the item is tried again.
@@ -86,10 +93,10 @@ extension WorkQueue {
         } catch {
             guard !item.isComplete else { return true }
             // An attempt that was only interrupted is no reason to give up on the item, or to wait.
-            guard !Task.isCancelled else {
+            guard !Task.isCancelled, !(error is UnfitWorker) else {
                 if !countsCancellation, Holding.current?.isLost != true { await item.takeBackAttempt() }
                 await item.release(in: session)
-                throw error
+                throw (error as? UnfitWorker)?.cause ?? error
             }
             client.configuration.log(
                 .warning, "an item of a queue failed", ["queue": "\(name)", "item": item.id, "reason": "\(error)"])

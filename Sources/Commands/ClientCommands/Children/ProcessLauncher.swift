@@ -21,9 +21,16 @@ final class ProcessLauncher: ProgramLauncher {
         let number = started.add(1, ordering: .relaxed).newValue
         if number == 1 { processGuard.withLock { $0 = try? ProcessGuard(of: mark) } }
         let own = mark.numbered(number)
-        return try RunningChild(
+        let child = try RunningChild(
             program.command, adding: program.variables.merging([own.name: own.value]) { $1 }, input: program.input,
             supervision: .init(ownGroup: !program.sharesTerminal, mark: own, siblings: children), in: context)
+        processGuard.withLock { processGuard in
+            switch processGuard {
+            case .some(let running): child.protect(with: running)
+            case .none: break
+            }
+        }
+        return child
     }
 
     func suspendThisProcess() { Signal.suspendThisProcess() }

@@ -7,6 +7,8 @@ internal import Synchronization
 final class RunningChild: SupervisedProcess {
     /// The file descriptors that this process needs for each program.
     static let descriptors = 2
+    /// One command may run another, as in `elect … -- holdfast queue work`.
+    private static let ownName = try? ProcessStatistics(pid: ThisProcess.id).name
 
     /// For a program that relies on something that this process holds.
     struct Supervision {
@@ -45,12 +47,12 @@ final class RunningChild: SupervisedProcess {
         environment.merge(context.options.variables(beside: context.environment)) { $1 }
         environment.merge(additions) { _, new in new }
         let variables = environment.map { "\($0.key)=\($0.value)" }.sorted()
-        let file = try input.map(Self.file(with:))
-        defer { if let file { fclose(file) } }
-        let streams = ChildProcess.Streams(input: file.map { fileno($0) } ?? 0)
         let ownGroup = supervision?.ownGroup == true
         self.supervision = supervision
         do throws(SystemError) {
+            let file = try input.map(InputFile.init)
+            defer { extendLifetime(file) }
+            let streams = ChildProcess.Streams(input: file?.descriptor ?? 0)
             let killOnExit = try KillOnExit()
             let adopted = supervision?.ownGroup == false ? try ProcessFamily.ofNextChild() : nil
             var started: ChildProcess?
@@ -71,29 +73,21 @@ final class RunningChild: SupervisedProcess {
         }
     }
 
-    /// A temporary file without a name. Unlike a pipe it has all the input even if this process is killed, and the program need not read it.
-    private static func file(with bytes: [UInt8]) throws(CommandError) -> UnsafeMutablePointer<FILE> {
-        guard let file = tmpfile() else {
-            throw CommandError("cannot create a temporary file for the input of the program")
-        }
-        // Other programs that start at the same time must not inherit it.
-        _ = fcntl(fileno(file), F_SETFD, FD_CLOEXEC)
-        guard fwrite(bytes, 1, bytes.count, file) == bytes.count, fflush(file) == 0,
-            lseek(fileno(file), 0, SEEK_SET) == 0
-        else {
-            fclose(file)
-            throw CommandError("cannot write the input of the program to a temporary file")
-        }
-        return file
-    }
+    func protect(with processGuard: borrowing ProcessGuard) { processGuard.share(killOnExit) }
 
     func send(_ signal: Signal, to receivers: SignalReceivers) {
         state.withLock { state in
-            guard receivers != .program else { return _ = try? state.process.send(signal) }
+            if receivers == .programOutsideOwnGroup, getpgid(pid) == getpgrp() { return }
+            guard receivers == .all || receivers == .allOutsideOwnGroup else {
+                return _ = try? state.process.send(signal)
+            }
             if signal == .terminate { state.wasDismissed = true }
-            state.family?.send(signal, sparingOwnGroup: receivers == .allOutsideOwnGroup)
+            let canBeHandled = ![.kill, .stop, .resume].contains(signal)
+            state.family?.send(
+                signal, sparingOwnGroup: receivers == .allOutsideOwnGroup,
+                leavingChildrenTo: canBeHandled ? Self.ownName : nil)
             // A process that was stopped, for example because it read from a terminal, handles no signal.
-            if receivers == .all, ![.kill, .stop, .resume].contains(signal) { state.family?.send(.resume) }
+            if receivers == .all, canBeHandled { state.family?.send(.resume) }
             // The program itself counts also in a session of its own.
             if state.family == nil || getsid(pid) != getsid(0) { try? state.process.send(signal) }
         }
@@ -143,7 +137,9 @@ final class RunningChild: SupervisedProcess {
             // The process is reaped under the lock. So its PID is not reused before, and no signal can reach another process.
             let siblings = supervision?.siblings
             func isOrphan(_ other: Int32) -> Bool { siblings?.pids.withLock { $0.contains(other) } == false }
-            try ChildProcess.awaitEnd(of: pid, isOrphan: supervision?.ownGroup == false ? isOrphan : nil)
+            // The first process of a container gets all orphans.
+            let adoptsOrphans = supervision.map { !$0.ownGroup || ThisProcess.id == 1 } ?? false
+            try ChildProcess.awaitEnd(of: pid, isOrphan: adoptsOrphans ? isOrphan : nil)
             defer { siblings?.pids.withLock { _ = $0.remove(pid) } }
             return .success(try state.withLock { state throws(SystemError) in Self.code(try state.process.wait()) })
         } catch {

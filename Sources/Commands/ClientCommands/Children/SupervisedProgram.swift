@@ -58,6 +58,14 @@ struct SupervisedProgram: Sendable {
         throw CommandError("program not found: \(UsageError.quoted(name))")
     }
 
+    /// For a standby, which would fail only when it is needed. It goes on waiting, because its program may come with the failover.
+    private func warnIfMissing(in context: CommandContext) async {
+        do { try checkExists(in: context) } catch {
+            guard (try? await HoldfastClock().sleep(for: .seconds(1))) != nil else { return }
+            context.note("holdfast: warning: \(error.text)")
+        }
+    }
+
     /// Runs `body` for each attempt to get a resource, until the program has run. See ``ProgramRunner/hold(_:until:isFenced:with:_:)``.
     func hold(
         _ resource: String, until deadline: HoldfastClock.Instant? = nil, in context: CommandContext,
@@ -65,6 +73,7 @@ struct SupervisedProgram: Sendable {
     ) async throws -> ExitCode {
         // etcdctl never waits again.
         let deadline = context.dialect == .etcdctl ? HoldfastClock().now : deadline
+        async let _ = warnIfMissing(in: context)
         return try await run(in: context, logsWarnings: false) { runner, client in
             try await runner.hold(resource, until: deadline, isFenced: !context.fences.isEmpty, with: client, body)
         }
@@ -89,7 +98,8 @@ struct SupervisedProgram: Sendable {
         try await context.withQueuedErrors { context in
             let processes = ProcessLauncher(context)
             defer { processes.close() }
-            let isAtTerminal = context.console.isTerminal(.error) || context.console.isInputTyped
+            let console = context.console
+            let isAtTerminal = console.isTerminal(.error) || console.isInputTyped || console.isInForeground()
             let runner = ProgramRunner(settings, isAtTerminal: isAtTerminal, context.launcher ?? processes) {
                 context.note("holdfast: \($0)")
             }

@@ -64,6 +64,7 @@ private struct ServiceRegisterCommand: SupervisingCommand {
     var formats: [OutputFormat] { [.simple] }
 
     func run(in context: CommandContext) async throws -> ExitCode {
+        try program.checkExists(in: context)
         guard keepsRunning else {
             return try await program.hold("the registration", in: context) { attempt in
                 try await ServiceListing(of: key, as: value, attempt.runner).run(attempt)

@@ -15,6 +15,8 @@ public struct Console: Sendable {
     let readSecret: @Sendable (String) throws -> [UInt8]?
     /// Whether standard input is a terminal.
     var isInputTyped = false
+    /// Whether the process can use a terminal even if its streams are redirected.
+    var isInForeground: @Sendable () -> Bool = { false }
     /// Reads a line of standard input that is not a terminal, and leaves the rest to the command or its child.
     var readPipedSecret: @Sendable () throws -> [UInt8]? = { nil }
 
@@ -36,6 +38,7 @@ public struct Console: Sendable {
     public static var standard: Console {
         var console = streams
         console.isInputTyped = Terminal.isInputTyped
+        console.isInForeground = { ThisProcess.isInForeground }
         console.readPipedSecret = { try Terminal.readFirstLine(while: { !Task.isCancelled }) }
         return console
     }

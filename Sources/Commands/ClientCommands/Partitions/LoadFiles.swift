@@ -32,7 +32,7 @@ struct LoadFiles: Sendable {
 
     init(_ context: CommandContext) throws(CommandError) {
         let parent = context.environment["TMPDIR"].flatMap { $0.isEmpty ? nil : $0 }
-        let made = [parent, "/tmp"].lazy.compactMap { parent -> String? in
+        let made = [parent, "/tmp", "/dev/shm"].lazy.compactMap { parent -> String? in
             guard var template = parent.map({ Array("\($0)/holdfast-load-XXXXXX".utf8CString) }) else { return nil }
             return template.withUnsafeMutableBufferPointer {
                 $0.baseAddress.flatMap { mkdtemp($0) }.map { String(cString: $0) }

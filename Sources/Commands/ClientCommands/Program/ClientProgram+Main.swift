@@ -29,7 +29,8 @@ extension ClientProgram {
     ) throws(SystemError) -> Int32 {
         let handled =
             runsPrograms
-            ? LifeCycle.stopSignals + LifeCycle.passedSignals + [.suspend] : [.interrupt, .terminate, .hangup]
+            ? LifeCycle.stopSignals + LifeCycle.passedSignals + LifeCycle.suspendSignals
+            : [.interrupt, .terminate, .hangup]
         // Must be first, because new threads inherit the mask that blocks these signals.
         let signals = try SignalDescriptor(handled.filter { $0 != .hangup || !Signal.ignoresHangup })
         let end = CommandEnd(bell: try EventCounter(.nonBlocking))
@@ -42,11 +43,22 @@ extension ClientProgram {
             end.code.store(code.rawValue, ordering: .releasing)
             end.bell.ring()
         }
+        var (code, hadControlC) = (Int32?.none, false)
         while true {
             _ = try poll.wait(milliseconds: -1)
-            if end.bell.take() { return end.code.load(ordering: .acquiring) }
-            guard let (signal, isFromTerminal) = try signals.nextWithOrigin() else { continue }
-            if !interruption.report(signal, isFromTerminal: isFromTerminal) { return 128 + signal.rawValue }
+            if end.bell.take() { code = end.code.load(ordering: .acquiring) }
+            if let (signal, isFromTerminal) = try signals.nextWithOrigin() {
+                hadControlC = hadControlC || (signal == .interrupt && isFromTerminal)
+                if code == nil, !interruption.report(signal, isFromTerminal: isFromTerminal) {
+                    code = 128 + signal.rawValue
+                }
+            }
+            guard let code else { continue }
+            // A shell ends its script at Ctrl-C only if the signal has ended the command.
+            if hadControlC, code == 128 + Signal.interrupt.rawValue, !ThisProcess.leadsGroup {
+                Signal.interrupt.endThisProcess()
+            }
+            return code
         }
     }
 }

@@ -87,7 +87,11 @@ private struct QueuePutCommand: ClientCommand {
         }
         return try await ChangeCommand("OK") { client in
             guard let requestID else { return try await client.queue(queue).put(value) }
-            try await client.queue(queue).put(value, id: requestID)
+            // It takes two writes, and the second must not fail at a rate that allows one.
+            let limit = HoldfastClock().now + client.configuration.requestTimeout * 2
+            try await HoldfastClient.waitingForRate(until: { .now >= limit }) {
+                try await client.queue(queue).put(value, id: requestID)
+            }
         }.run(in: context)
     }
 }
@@ -159,7 +163,7 @@ private struct QueueWorkCommand: SupervisingCommand {
 
     func run(in context: CommandContext) async throws -> ExitCode {
         try await program.serve(in: context) { runner, client in
-            var (left, knowsTokens, startError) = (limit, false, CommandError?.none)
+            var (left, knowsTokens) = (limit, false)
             try await client.queue(queue).work(retries, timeToLive: program.timeToLive, while: { left > 0 }) {
                 item, session in
                 left -= 1
@@ -174,11 +178,9 @@ private struct QueueWorkCommand: SupervisingCommand {
                     try await runner.runToCompletion(in: session, variables: variables, input: item.value.bytes)
                 } catch let error as CommandError {
                     // The program cannot be started, and every item would fail.
-                    (left, startError) = (0, error)
-                    throw error
+                    throw WorkQueue.UnfitWorker(error)
                 }
             }
-            if let startError { throw startError }
         }
     }
 }

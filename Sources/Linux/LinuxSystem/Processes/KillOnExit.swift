@@ -15,6 +15,8 @@ public struct KillOnExit: ~Copyable, Sendable {
 
     public borrowing func cancel() { setOwner(0) }
 
+    var ends: (read: Int32, write: Int32) { (pipe.withRaw { $0 }, pipe.withWriteEnd { $0 }) }
+
     /// On both ends, because the kernel may close them in any order. Has no effect on a kernel without signal-driven I/O for pipes.
     private borrowing func setOwner(_ owner: Int32) {
         pipe.withRaw { clinux_kill_on_event($0, owner) }

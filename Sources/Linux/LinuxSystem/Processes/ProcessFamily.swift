@@ -2,6 +2,7 @@ internal import CLinux
 internal import Glibc
 
 /// A child of this process, and the processes that it has started, except daemons: those begin a session of their own.
+/// What `su -c` or `sudo` runs in a new session is no daemon.
 public struct ProcessFamily: Sendable {
     private enum Extent {
         /// The child's group, and those that its descendants had made when a signal was sent. `timeout` makes one.
@@ -11,6 +12,8 @@ public struct ProcessFamily: Sendable {
     }
 
     private var extent: Extent
+    /// Those that `su` and its like have begun. They stay known when `su` has ended.
+    private var sessions: Set<Int32> = [getsid(0)]
     /// Checked first, which saves reading all of /proc.
     private var lastSeen: (pid: Int32, group: Int32)?
 
@@ -25,18 +28,35 @@ public struct ProcessFamily: Sendable {
         return ProcessFamily(.descendants(except: Set(allProcesses().filter { $1.parent == ThisProcess.id }.keys)))
     }
 
-    /// - Parameter sparingOwnGroup: for a signal that the group of this process has got already.
-    public mutating func send(_ signal: Signal, sparingOwnGroup: Bool = false) {
+    /// - Parameters:
+    ///   - sparingOwnGroup: for a signal that the group of this process has got already.
+    ///   - supervisor: the name of a program that passes the signal to its children itself, in its own order.
+    public mutating func send(
+        _ signal: Signal, sparingOwnGroup: Bool = false, leavingChildrenTo supervisor: String? = nil
+    ) {
         switch extent {
         case .groups(var groups, let child):
-            if groups.contains(child) { groups.formUnion(Self.groupsOfDescendants(of: child)) }
+            let found = groups.contains(child) ? Self.descendants(of: child) : [:]
+            let direct = found.filter { !Self.isBelow(supervisor, $0.key, in: found) }
+            let spared = Set(found.values.map(\.group)).subtracting(direct.values.map(\.group))
+            groups.formUnion(found.values.map(\.group).filter { $0 != getpgrp() })
             extent = .groups(groups, child: child)
-            for group in groups { _ = clinux_kill(-group, signal.rawValue) }
+            for group in groups.subtracting(spared) { _ = clinux_kill(-group, signal.rawValue) }
         case .descendants:
-            for (pid, group) in running() where !sparingOwnGroup || group != getpgrp() {
-                _ = clinux_kill(pid, signal.rawValue)
+            let found = running()
+            for (pid, process) in found where !sparingOwnGroup || process.group != getpgrp() {
+                if !Self.isBelow(supervisor, pid, in: found) { _ = clinux_kill(pid, signal.rawValue) }
             }
         }
+    }
+
+    private static func isBelow(_ name: String?, _ pid: Int32, in processes: [Int32: ProcessStatistics]) -> Bool {
+        name != nil && lineage(of: pid, in: processes).dropFirst().contains { processes[$0]?.name == name }
+    }
+
+    /// The process and its ancestors.
+    private static func lineage(of pid: Int32, in processes: [Int32: ProcessStatistics]) -> some Sequence<Int32> {
+        sequence(first: pid) { processes[$0]?.parent }.prefix(processes.count + 1)
     }
 
     /// Adds groups that were found in another way, to a family of a child with `ownGroup`.
@@ -57,26 +77,26 @@ public struct ProcessFamily: Sendable {
             return true
         }
         // Twice, because a process may start another and end while /proc is read.
-        lastSeen = running().first ?? running().first
+        lastSeen = (running().first ?? running().first).map { ($0.key, $0.value.group) }
         return lastSeen != nil
     }
 
-    private func running() -> [(pid: Int32, group: Int32)] {
+    private mutating func running() -> [Int32: ProcessStatistics] {
         let (all, own) = (Self.allProcesses(), ThisProcess.id)
-        return all.filter { pid, process in
-            guard process.isRunning else { return false }
-            switch extent {
-            case .groups(let groups, _): return groups.contains(process.group)
-            case .descendants(let earlier):
-                guard process.session == all[own]?.session else { return false }
-                let ancestors = sequence(first: pid) { all[$0]?.parent }.prefix(all.count)
-                return ancestors.first { all[$0]?.parent == own }.map { !earlier.contains($0) } ?? false
+        switch extent {
+        case .groups(let groups, _): return all.filter { $1.isRunning && groups.contains($1.group) }
+        case .descendants(let earlier):
+            let found = all.filter { pid, process in
+                let child = Self.lineage(of: pid, in: all).first { all[$0]?.parent == own }
+                return process.isRunning && child.map { !earlier.contains($0) } == true
             }
-        }.map { ($0.key, $0.value.group) }
-    }
-
-    private static func groupsOfDescendants(of child: Int32) -> Set<Int32> {
-        Set(descendants(of: child).values.map(\.group)).subtracting([getpgrp()])
+            // Parents first.
+            for process in found.values.sorted(by: { $0.startedAt < $1.startedAt }) {
+                guard let parent = found[process.parent], sessions.contains(parent.session) else { continue }
+                if parent.isSessionWrapper { sessions.insert(process.session) }
+            }
+            return found.filter { [sessions] in sessions.contains($1.session) }
+        }
     }
 
     /// The child and its descendants, by their process IDs.
@@ -85,8 +105,9 @@ public struct ProcessFamily: Sendable {
     public static func descendants(of child: Int32) -> [Int32: ProcessStatistics] {
         var (found, next) = ([Int32: ProcessStatistics](), [child])
         while let pid = next.popLast() {
-            guard found[pid] == nil, let process = try? ProcessStatistics(pid: pid), process.session == getsid(0)
-            else { continue }
+            guard found[pid] == nil, let process = try? ProcessStatistics(pid: pid) else { continue }
+            let parent = found[process.parent]
+            guard process.session == parent?.session ?? getsid(0) || parent?.isSessionWrapper == true else { continue }
             found[pid] = process
             for task in (try? Directory.open("/proc/\(pid)/task").items()) ?? [] {
                 let list =
@@ -104,4 +125,8 @@ public struct ProcessFamily: Sendable {
         }
         return all
     }
+}
+
+extension ProcessStatistics {
+    fileprivate var isSessionWrapper: Bool { clinux_is_session_wrapper(name) != 0 }
 }

@@ -28,29 +28,27 @@ public struct ProcessMark: Sendable {
     }
 }
 
-/// A process that kills the marked ones when this process ends in any way, or when this value is destroyed.
+/// A process that kills programs and what they have started when this process ends in any way, or when this value is destroyed.
 ///
 /// ``KillOnExit`` reaches only one group, but works also if the guard is killed.
 public struct ProcessGuard: ~Copyable, Sendable {
     private let pid: Int32
-    private let writer: Int32
+    private let socket: Int32
 
     public init(of mark: ProcessMark) throws(SystemError) {
-        var (reader, writer): (Int32, Int32) = (-1, -1)
-        _ = try Syscall.perform("pipe") { clinux_pipe(&reader, &writer) }
-        defer { close(reader) }
-        let pid: Int32
-        do throws(SystemError) {
-            pid = try Syscall.perform("fork") { clinux_start_guard(reader, mark.text) }
-        } catch {
-            close(writer)
-            throw error
-        }
-        (self.pid, self.writer) = (pid, writer)
+        var socket: Int32 = -1
+        pid = try Syscall.perform("fork") { clinux_start_guard(mark.text, &socket) }
+        self.socket = socket
+    }
+
+    /// The kernel then kills the program only when the guard has ended too. So the guard still finds the program's children by their parent.
+    public borrowing func share(_ killOnExit: borrowing KillOnExit) {
+        let ends = killOnExit.ends
+        _ = clinux_send_to_guard(socket, ends.read, ends.write)
     }
 
     deinit {
-        close(writer)
+        close(socket)
         while waitpid(pid, nil, 0) < 0, errno == EINTR {}
     }
 }

@@ -2,6 +2,8 @@ internal import CLinux
 
 /// Kernel statistics of a process (/proc/PID/stat).
 public struct ProcessStatistics: Hashable, Sendable {
+    /// The first 15 bytes of the program's file name, unless the process has changed that.
+    public var name = ""
     /// R running, S sleeping, D waiting for a disk, T stopped, Z zombie.
     public var state: Character
     public var parent: Int32
@@ -53,9 +55,11 @@ public struct ProcessStatistics: Hashable, Sendable {
             let pages = Int(fields[21]), let parent = Int32(fields[1]), let group = Int32(fields[2]),
             let session = Int32(fields[3])
         else { return nil }
-        return ProcessStatistics(
+        var statistics = ProcessStatistics(
             state: state, parent: parent, group: group, session: session, userNanoseconds: user &* tick,
             systemNanoseconds: system &* tick,
             residentBytes: pages &* Int(clinux_page_size()), threads: threads, startedAt: start &* tick)
+        statistics.name = String(text[..<nameEnd].drop { $0 != "(" }.dropFirst())
+        return statistics
     }
 }

@@ -5,6 +5,17 @@ internal import Glibc
 public enum ThisProcess {
     public static var id: Int32 { clinux_pid() }
 
+    /// False for a command of a script, which shares the group of its shell.
+    public static var leadsGroup: Bool { getpgrp() == id }
+
+    /// Whether it is in the foreground of a terminal, wherever its standard streams lead.
+    public static var isInForeground: Bool {
+        let terminal = open("/dev/tty", O_RDONLY | O_NONBLOCK | O_CLOEXEC)
+        guard terminal >= 0 else { return false }
+        defer { close(terminal) }
+        return tcgetpgrp(terminal) == getpgrp()
+    }
+
     public static var hostName: String {
         var name = [CChar](repeating: 0, count: 256)
         _ = clinux_host_name(&name, name.count - 1)

@@ -15,6 +15,9 @@ public struct Signal: RawRepresentable, Hashable, Sendable, CustomStringConverti
     public static let stop = Signal(rawValue: SIGSTOP)
     /// Ctrl-Z.
     public static let suspend = Signal(rawValue: SIGTSTP)
+    /// A process in the background reads from its terminal, or changes its settings.
+    public static let backgroundRead = Signal(rawValue: SIGTTIN)
+    public static let backgroundWrite = Signal(rawValue: SIGTTOU)
     public static let resume = Signal(rawValue: SIGCONT)
     public static let user1 = Signal(rawValue: SIGUSR1)
     public static let user2 = Signal(rawValue: SIGUSR2)
@@ -48,6 +51,9 @@ public struct Signal: RawRepresentable, Hashable, Sendable, CustomStringConverti
 
     /// Stops this process as Ctrl-Z does, although it handles that signal. Returns when it continues.
     public static func suspendThisProcess() { clinux_suspend() }
+
+    /// Ends this process as if it did not handle the signal. Returns only in process 1.
+    public func endThisProcess() { clinux_end_by(rawValue) }
 
     /// Sends the signal to the calling thread.
     public func raise() { _ = clinux_raise(rawValue) }

@@ -1,0 +1,189 @@
+"""Programs under `holdfast` as people start them: through wrappers, from an interactive shell, and in containers."""
+
+import contextlib
+import os
+import pty
+import shlex
+import signal
+import subprocess
+from collections.abc import Iterator
+from pathlib import Path
+
+from programs import command
+
+from harness import Lab, attempt, expect, run, skip, wait_until
+from harness.cluster import Member
+
+JOB = "echo $$ >pid; exec sleep 600"
+
+
+def state(pid: int) -> str:
+    with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+        return Path(f"/proc/{pid}/stat").read_text(encoding="utf-8").rpartition(") ")[2][0]
+    return "Z"
+
+
+def take_pid(name: str = "pid") -> int:
+    file = Path(name)
+    pid = int(wait_until("the job runs", lambda: file.exists() and file.read_text(encoding="utf-8")))
+    file.unlink()
+    return pid
+
+
+def wait_for_state(pid: int, wanted: str, what: str) -> None:
+    wait_until(what, lambda: state(pid) == wanted)
+
+
+def revoke_all(member: Member) -> None:
+    for lease in member.call("lease/leases")["leases"]:
+        member.call("lease/revoke", ID=lease["ID"])
+
+
+@contextlib.contextmanager
+def typed(line: str) -> Iterator[int]:
+    """Types a line into an interactive shell, and yields its keyboard."""
+    keyboard, terminal = pty.openpty()
+    words = ["env", "--default-signal", "HISTFILE=", "setsid", "--ctty", "bash", "--norc", "-i"]
+    with subprocess.Popen(words, stdin=terminal, stdout=terminal, stderr=terminal) as shell:
+        try:
+            os.write(keyboard, f"{line}\n".encode())
+            yield keyboard
+        finally:
+            os.close(keyboard)
+            os.close(terminal)
+            shell.send_signal(signal.SIGHUP)
+
+
+def test_wrappers(lab: Lab) -> None:
+    """These jobs are in another session, or in another group and without their environment."""
+    member = lab.member().start()
+    wrappers = [["sh", "-c", f"timeout 600 env -i sh -c '{JOB}'; true"], ["script", "-qc", JOB, "/dev/null"]]
+    if os.geteuid() == 0:
+        wrappers.append(["su", "root", "-c", JOB])
+    for wrapper in wrappers:
+        for event in ["a loss", "SIGKILL"]:
+            holder = lab.start("holder", *command(member, "lock job", *wrapper))
+            job = take_pid()
+            if event == "SIGKILL":
+                holder.stop(signal.SIGKILL)
+            revoke_all(member)
+            wait_for_state(job, "Z", f"after {event} the job under {wrapper[0]} ends")
+
+
+def test_daemon_stays(lab: Lab) -> None:
+    member = lab.member().start()
+    for number in [signal.SIGTERM, signal.SIGKILL]:
+        holder = lab.start("holder", *command(member, f"lock job{number}", "sh", "-c", f"setsid sh -c '{JOB}' & wait"))
+        daemon = take_pid()
+        holder.stop(number)
+        run(*command(member, "put time passes"))
+        expect(f"a daemon outlives {number.name}", state(daemon), "S")
+        os.kill(daemon, signal.SIGKILL)
+
+
+def test_nested_commands(lab: Lab) -> None:
+    member = lab.member().start()
+    run(*command(member, "queue put mail item"))
+    job = "echo $$ >pid; until [ -e go ]; do sleep 0.05; done"
+    worker = command(member, "queue work mail --finish 1h", "sh", "-c", job)
+    leader = lab.start("leader", *command(member, "elect boss one", *worker))
+    take_pid()
+    leader.terminate()
+    run(*command(member, "put time passes"))
+    Path("go").touch()
+    leader.exit_code()
+    expect("the inner command lets its item finish", run(*command(member, "queue status mail"))[:9], "0 waiting")
+
+
+def test_suspension(lab: Lab) -> None:
+    """`timeout` leaves the group that the terminal stops."""
+    member = lab.member().start()
+    for name, rest, keys in [("typed", "", b"\x1a"), ("reading", " &", b"")]:
+        script = f"timeout 600 sh -c '{JOB}' & until [ -e {name} ]; do sleep 0.05; done; read line"
+        with typed(shlex.join(command(member, f"lock {name}", "sh", "-c", script)) + rest) as keyboard:
+            job = take_pid()
+            Path(name).touch()
+            os.write(keyboard, keys)
+            wait_for_state(job, "T", "the job stops with its command")
+            os.write(keyboard, b"kill -9 %1\n")
+            wait_for_state(job, "Z", "and ends with it")
+
+
+def test_control_c_ends_a_script(lab: Lab) -> None:
+    member = lab.member().start()
+    script = f"echo $$ >shell; {shlex.join(command(member, 'lock job', 'sh', '-c', JOB))}; touch next"
+    with typed(shlex.join(["bash", "-c", script])) as keyboard:
+        shell, _ = take_pid("shell"), take_pid()
+        os.write(keyboard, b"\x03")
+        wait_for_state(shell, "Z", "the script ends")
+    expect("its next step has not run", not Path("next").exists())
+
+
+def test_prompt_in_a_pipeline(lab: Lab) -> None:
+    holder = command(lab.member().start(), "lock job", "sh", "-c", "echo $$ >pid; head -n1 /dev/tty >answer")
+    with typed(f"echo data | {shlex.join(holder)} 2>&1 | cat") as keyboard:
+        take_pid()
+        os.write(keyboard, b"17\n")
+        expect("the program reads from the terminal", take_pid("answer"), 17)
+
+
+def test_parent_ignores_sigchld(lab: Lab) -> None:
+    holder = command(lab.member().start(), "lock job", "sh", "-c", "exit 3")
+    expect("the exit code is the program's", attempt("env", "--ignore-signal=CHLD", *holder).returncode, 3)
+
+
+def test_container(lab: Lab) -> None:
+    """The command is process 1, and has no /tmp."""
+    container = ["unshare", "--pid", "--fork", "--kill-child", "--mount-proc"]
+    if attempt(*container, "true").returncode != 0:
+        skip("container: no permission for namespaces")
+        return
+    member = lab.member().start()
+    for _ in range(6):
+        run(*command(member, "queue put mail item"))
+    job = "cat /proc/[0-9]*/stat 2>/dev/null | grep -c ') Z '; true & exec sleep 0.1"
+    read_only = ["sh", "-c", 'mount --bind /tmp /tmp && mount -o remount,bind,ro /tmp && exec "$@"', "sh"]
+    zombies = run(*container, *read_only, *command(member, "queue work mail --limit 6", "sh", "-c", job)).split()
+    expect("all items are processed, and orphans are reaped", (len(zombies), int(zombies[-1]) <= 2), (6, True))
+
+
+def test_program_that_cannot_start(lab: Lab) -> None:
+    member = lab.member().start()
+    Path("broken").write_text("#!/no/such/shell\n", encoding="utf-8")
+    Path("broken").chmod(0o755)
+    run(*command(member, "queue put mail item"))
+    codes = [attempt(*command(member, "queue work mail --attempts 1", "./broken")).returncode for _ in range(2)]
+    status = run(*command(member, "queue status mail"))
+    expect("the worker fails, and not its item", (codes, status), ([1, 1], "1 waiting, 0 taken, 0 failed\n"))
+    lab.start("leader", *command(member, "elect boss one", "sh", "-c", JOB))
+    take_pid()
+    lab.start("standby", *command(member, "elect boss two", "./missing")).wait_for_output("warning: program not found")
+
+
+def test_events_after_the_end(lab: Lab) -> None:
+    """The program has ended, and its child still runs, or its lock has still to be released."""
+    member = lab.member().start()
+    with_child = ["sh", "-c", f"(trap '' TERM; exec sh -c '{JOB}') & until [ -e go ]; do sleep 0.05; done"]
+    service = lab.start("service", *command(member, "service register web one --grace 1h", *with_child))
+    child = take_pid()
+    Path("go").touch()
+    wait_until("the address goes with the program", lambda: not attempt(*command(member, "service list web")).stdout)
+    os.kill(child, signal.SIGKILL)
+    expect("the exit code is the program's", service.exit_code(), 0)
+
+    hanging = f"kill -STOP {member.process.pid}"
+    done = attempt(*command(member, "lock job --ttl 4s", "sh", "-c", hanging))
+    member.process.send_signal(signal.SIGCONT)
+    expect("an outage during the release does not change it", (done.returncode, done.stderr), (0, ""))
+
+
+def test_delay_of_an_election(lab: Lab) -> None:
+    member = lab.member().start()
+    leader = lab.start("leader", *command(member, "elect boss one --lock-delay 10m", "sh", "-c", JOB))
+    take_pid()
+    leader.stop(signal.SIGKILL)
+    revoke_all(member)
+    standby = lab.start("standby", *command(member, "elect boss two", "true"))
+    expect("--who shows the delay", "lock delay" in run(*command(member, "lock --who boss")))
+    run(*command(member, "lock --clear boss"))
+    expect("--clear ends it", standby.exit_code(), 0)
