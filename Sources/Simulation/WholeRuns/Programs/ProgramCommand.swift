@@ -8,6 +8,7 @@ internal import Workloads
 final class ProgramCommand: ProgramLauncher {
     static let minimumTime = Duration.seconds(4)
     static let lockDelay = Duration.seconds(6)
+    static let failure: Int32 = 3
     static let serviceKey = "services/\(ProgramWorkload.name)/host:1"
 
     struct Record {
@@ -26,12 +27,16 @@ final class ProgramCommand: ProgramLauncher {
     let label: String
     let worker: Worker
     let began: Duration
+    /// Its program must not begin before.
+    let delayEnd: Duration?
     let flags: [String]
     let record = Guarded(Record())
     private let pauses: Int
     private unowned let workload: ProgramWorkload
 
-    init(_ job: ProgramWorkload.Job, label: String, _ worker: Worker, _ workload: ProgramWorkload) {
+    init(_ job: ProgramWorkload.Job, label: String, delayEnd: Duration?, _ worker: Worker, _ workload: ProgramWorkload)
+    {
+        self.delayEnd = delayEnd
         (self.job, self.label, self.worker, self.workload) = (job, label, worker, workload)
         (began, pauses) = (worker.host.now, worker.host.pausesOfCaller)
         let (health, delay) = ("--health=check", "--lock-delay=\(Self.lockDelay.components.seconds)s")
@@ -94,10 +99,11 @@ final class ProgramCommand: ProgramLauncher {
         // Some stops come while it connects, or takes its place in the queue.
         try await worker.client.clock.sleep(for: .microseconds(100))
         try await worker.pause(upTo: worker.pick([.milliseconds(20), .seconds(4), .seconds(4), .seconds(12)]))
-        if worker.happens(oneIn: 3) {
+        if worker.happens(oneIn: 3) != has("health") {
             _ = signals.report(worker.pick([.user1, .user2]))
             record.change { [now = worker.host.now] in $0.unhealthySince = now }
-            try await worker.pause(upTo: .seconds(6))
+            if has("health") { try await worker.client.clock.sleep(for: .seconds(3)) }
+            try await worker.pause(upTo: .seconds(4))
             workload.checkHealth(of: self)
         }
         record.change { [now = worker.host.now] in $0.stoppedAt = now }
@@ -114,7 +120,7 @@ final class ProgramCommand: ProgramLauncher {
         let (time, fails) = (longest * worker.draw(below: 1_000) / 1_000, start.variables["HOLDFAST_PARTITION"] == "0")
         let childTime = Duration.seconds(worker.pick([0, 0, 0, 0, 5, 1_000]))
         let program = SimulatedProgram(
-            start, for: fails ? .zero : time, code: fails ? 3 : 0, childTime: childTime, worker
+            start, for: fails ? .zero : time, code: fails ? Self.failure : 0, childTime: childTime, worker
         ) { [weak self] in
             if let self { workload.checkWithdrawal(of: self) }
         }

@@ -15,6 +15,9 @@ extension ProgramWorkload {
             }
             return
         }
+        if let end = command.delayEnd, host.now < end, !hasRecovered.value {
+            host.violate(.delay, "a leader begins \(end - host.now) before the end of a lock delay")
+        }
         let subject =
             "\(command.job) \(program.variables["HOLDFAST_PARTITION"] ?? program.variables["HOLDFAST_ITEM"] ?? "")"
         for (earlier, owner) in programs.value[subject] ?? [] where earlier.token < program.token {
@@ -105,6 +108,9 @@ extension ProgramWorkload {
         // A command that is paused cannot stop its program, as the manual says.
         if !command.wasPausedOrKilled, let overlap = record.overlaps.first {
             host.violate(.oneHolder, "the program for \(overlap) ran beside that of the next holder")
+        }
+        if command.job == .partition, code == ProgramCommand.failure {
+            host.violate(.goesOn, "one partition has ended its member: \(summary)")
         }
         guard command.isUndisturbed, !Self.shortages.contains(where: { record.errors.contains($0) }) else { return }
         let isUnhealthy = code == 1 && record.errors.contains("the health check has failed")

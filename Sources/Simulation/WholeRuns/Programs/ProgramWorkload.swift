@@ -56,15 +56,34 @@ final class ProgramWorkload: Workload {
     private func deploy(_ job: Job, _ worker: Worker) async throws {
         if job == .queue { try await produce(worker) }
         if job == .feed { _ = try await worker.client.put("\(Self.name)-source", "") }
+        let delayEnd = job == .elect && worker.happens(oneIn: 3) ? try await leaveDelay(worker) : nil
         let number = commands.change { commands in
             commands = (commands.started + 1, commands.running + 1)
             return commands.started
         }
-        let command = ProgramCommand(job, label: "command-\(number)", worker, self)
+        let command = ProgramCommand(job, label: "command-\(number)", delayEnd: delayEnd, worker, self)
         let code = await command.run()
         commands.change { $0.running -= 1 }
         try Task.checkCancellation()
         try await check(command, code: code)
+    }
+
+    /// Does what the crash of a leader does, which is rare. Returns when its lock delay ends at the earliest.
+    private func leaveDelay(_ worker: Worker) async throws -> Duration? {
+        let (client, delay) = (worker.client, Duration.seconds(2))
+        let lease = try await client.grantLease(timeToLive: .seconds(3)).id
+        var request = AcquireRequest()
+        (request.name, request.lease) = (client.lockName(ofElection: Key(Self.name)), lease.number)
+        (request.tryOnly, request.delayMilliseconds) = (true, UInt64(delay / .milliseconds(1)))
+        let began = host.now
+        do {
+            _ = try await client.change(.locksAcquire, request)
+            try await client.revoke(lease)
+        } catch {
+            guard [.taken, .expired, .notFound].contains(error.code) else { throw error }
+            return nil
+        }
+        return began + delay * 0.9
     }
 
     /// The item is sent twice, with one request ID.
