@@ -132,6 +132,24 @@ def test_from_dcc07189(lab: Lab) -> None:
         for step, server in [("upgrade", newer), ("back", older), ("second upgrade", newer)]:
             restart_each(step, cluster, writer, server)
 
+    hourly = [newer.path, "lock", "hourly", "--wait", "0s", "--min-hold", "30m", *at, "--", "echo", "ran"]
+    early = attempt(*hourly)
+    expect("a minimum time waits for the level", (early.stdout, "upgrade finish" in early.stderr), ("", True))
+    run(newer.path, "partition", "configure", "orders", "--partitions", "2", *at)
+    table = [newer.path, "partition", "table", "orders", *at]
+    worker = lab.start("worker", newer.path, "partition", "join", "orders", "first", *at, "--", "sleep", "600")
+    wait_until("the worker has joined", lambda: "first" in run(*table))
+    worker.stop()
+    expect("below the level a worker that stops is gone at once", "first" not in run(*table))
+
+    run(newer.path, "upgrade", "finish", *at)
+    expect("the job runs once", [attempt(*hourly).returncode for _ in range(2)], [0, 75])
+    last = cluster[2]
+    last.stop()
+    last.server = older
+    last.launch().process.exit_code()
+    expect("the older release ends, and logs why", "this release is too old for the cluster" in last.process.output())
+
 
 def second_site_of_abf8708(lab: Lab) -> Member:
     second = lab.member(server=Server(programs.released("abf8708"))).start()
