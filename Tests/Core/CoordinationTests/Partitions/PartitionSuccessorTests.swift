@@ -109,6 +109,7 @@ import Testing
         throws
     {
         var log = try PartitionLog(8) { $0.approval = .rebalancing }
+        try log.log.add(.raiseFeatureLevel(Feature.partitionSuccessors.level))
         for lease in Int64(1)...2 { _ = try log.join(lease) }
         let plan = log.group.plan.id
         try stopFirst(&log)
@@ -120,5 +121,16 @@ import Testing
         let result = try log.ask(.decide(PartitionDecision(.rollBack, plan: plan)))
         try log.releaseAll()
         #expect(((try? result.get()) != nil, count(of: "m1", log)) == (returns, returns ? 8 : 0))
+    }
+
+    @Test func `planned moves wait for a member that is away`() throws {
+        var log = try PartitionLog(12) { $0.movesMax = 1 }
+        for lease: Int64 in [2, 1] { _ = try log.join(lease) }
+        try stopFirst(&log)
+        try log.releaseAll()
+        #expect(log.partitions.allSatisfy { log.group.name(of: $0.owner) == "m2" })
+        _ = try log.join(12, name: "m1")
+        try log.releaseAll()
+        #expect(log.counts == [6, 6])
     }
 }

@@ -68,7 +68,8 @@ extension PartitionCommand {
             guard var partition = blocks.partition(grant.partition), partition.owner == member,
                 partition.epoch == grant.epoch
             else { continue }
-            guard partition.reshaping == nil, blocks.has(member: partition.next), partition.epoch < registry.revision
+            guard partition.reshaping == nil, blocks.has(member: partition.next),
+                !blocks.isAway(member: partition.next), partition.epoch < registry.revision
             else { return nil }
             partition.free()
             partition.grant(at: registry.revision)

@@ -13,14 +13,12 @@ extension PartitionGroup {
         forgetTheGone()
         forgetTheClosed()
         let away = Set(members.filter(\.isAway).map(\.number))
-        for index in partitions.indices where !away.isEmpty && away.contains(partitions[index].owner) {
-            if partitions[index].reshaping != nil { partitions[index].stay() }
-        }
+        if !away.isEmpty { cancelChanges(of: away) }
         reshape()
         plan(isApproved: isApproved)
         if !away.isEmpty, !settings.isPaused { takeBack(from: away, at: revision) }
         grant(at: revision)
-        recall()
+        recall(notFor: away)
         standBy(isApproved: isApproved)
     }
 
@@ -41,6 +39,15 @@ extension PartitionGroup {
             partitions[move.partition].next = move.to == partitions[move.partition].owner ? .zero : move.to
         }
         cancelBrokenChanges(of: partitions.indices.filter { partitions[$0].reshaping != nil })
+    }
+
+    /// Members that are away split and merge nothing. A partition whose owner has gone does not wait for one of them.
+    private mutating func cancelChanges(of away: Set<Revision>) {
+        for (index, partition) in partitions.enumerated() {
+            let isWaiting =
+                partition.owner == .zero && away.contains(partition.next) && settings.approval != .everything
+            if isWaiting || (away.contains(partition.owner) && partition.reshaping != nil) { partitions[index].stay() }
+        }
     }
 
     /// No process would respond to a recall from a member that is away.
@@ -68,15 +75,17 @@ extension PartitionGroup {
         }
     }
 
-    /// Asks owners to release the partitions that should move, a limited number at a time.
-    private mutating func recall() {
+    /// Asks owners to release the partitions that should move, a limited number at a time. A move to a member that is away waits for its return.
+    private mutating func recall(notFor away: Set<Revision>) {
         // The member that should have got the partition has left, so the partition stays.
         for index in partitions.indices where partitions[index].next == .zero { partitions[index].isRecalled = false }
         guard !settings.isPaused else { return }
         var room = settings.movesMax == 0 ? Int.max : settings.movesMax
         for partition in partitions where partition.isRecalled { room -= 1 }
         for index in partitions.indices where room > 0 && partitions[index].next != .zero {
-            guard !partitions[index].isRecalled, partitions[index].owner != .zero else { continue }
+            guard !partitions[index].isRecalled, partitions[index].owner != .zero,
+                !away.contains(partitions[index].next)
+            else { continue }
             if case .merge(let other) = partitions[index].reshaping, partitions[other].owner != .zero {
                 // A merge needs both, even with a limit of one.
                 guard room > 1 || settings.movesMax == 1 else { continue }

@@ -89,6 +89,10 @@ struct PartitionBlocks {
 
     func has(member: Revision) -> Bool { member != .zero && store.get(keys.member(member)) != nil }
 
+    func isAway(member: Revision) -> Bool {
+        store.get(keys.member(member)).flatMap { PartitionMember($0.value) }?.isAway == true
+    }
+
     /// Nil if there is no such partition.
     mutating func partition(_ number: Int) -> Partition? {
         let (index, place) = number.quotientAndRemainder(dividingBy: PartitionBlock.partitionsMax)

@@ -115,6 +115,10 @@ struct PartitionChecker {
         if !settings.isPaused, group.partitions.contains(where: { $0.next != .zero && away.contains($0.owner) }) {
             return (.a4, "waits until a member that is away releases a partition")
         }
+        for (old, new) in zip(last.partitions, group.partitions)
+        where new.isRecalled && !old.isRecalled && new.reshaping == nil {
+            if away.contains(new.next) { return (.a4, "recalls a partition for a member that is away") }
+        }
         if case .decide(let decision) = action, decision.verdict != .approve { return nil }
         let closed = settings.cordoned + settings.draining
         guard settings.assignor != .manual, group.members.contains(where: { !$0.isAway && !closed.contains($0.name) })
