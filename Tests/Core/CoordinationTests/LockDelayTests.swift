@@ -102,4 +102,15 @@ import Testing
         let next = try lock.acquire(2)
         #expect([105, 106].map(lock.holders) == [[], [next]])
     }
+
+    @Test func `a waiter that comes after an outage waits only for the rest of a minimum time`() throws {
+        var lock = try Lock()
+        try lock.log.add(.timeOfDay(TimeOfDay(epoch: 1 << 60, random: 1)))
+        lock.log.seconds = 100
+        #expect(try lock.keep(lock.acquire(1), seconds: 24))
+        try lock.end(1, at: 101)
+        try lock.log.add(.timeOfDay(TimeOfDay(epoch: 1 << 60 + 15_000_000_000, random: 1)))
+        let next = try lock.acquire(2)
+        #expect([108, 109].map(lock.holders) == [[], [next]])
+    }
 }

@@ -51,7 +51,7 @@ extension FencedLockRequest {
             return .done([], output(own.token, queue.standing(of: own.token, in: store, at: registry.time)))
         }
         var (delays, changes) = (queue.delays(in: store), [MVCC.Operation]())
-        if delays.isPerHolder, delays.endMinimumTimes(at: registry.time, timeOfDay: registry.timeOfDay) {
+        if delays.isPerHolder, delays.shortenMinimumTimes(at: registry.time, timeOfDay: registry.timeOfDay) {
             changes.append(.put(PutOperation(key: queue.delayKey, value: delays.encoded)))
         }
         let (count, former) = (store.count(range), queue.formerHolders(delays, in: store, at: registry.time))

@@ -98,16 +98,14 @@ public struct LockDelays: Hashable, Sendable {
         }
     }
 
-    /// Returns whether a minimum time has passed by the time of day only, and was ended.
-    mutating func endMinimumTimes(at time: UInt64, timeOfDay: UInt64?) -> Bool {
+    /// Takes the time of outages off the minimum times. Returns whether one has changed.
+    mutating func shortenMinimumTimes(at time: UInt64, timeOfDay: UInt64?) -> Bool {
         #if Mutations
             if hasMutation(.minimumTimeWaitsForOutage) { return false }
         #endif
-        let passed = all.indices.filter {
-            all[$0].end > time && (1..<max(timeOfDay ?? 0, 1)).contains(all[$0].minimumEnd)
-        }
-        for index in passed { (all[index].end, all[index].minimumEnd) = (all[index].delayEnd, 0) }
-        return !passed.isEmpty
+        let before = all
+        for index in all.indices { all[index].end = all[index].end(at: time, timeOfDay: timeOfDay) }
+        return all != before
     }
 }
 

@@ -50,10 +50,12 @@ struct LockModel {
                     minimumEnd: max(last?.minimumEnd ?? 0, epoch.map { $0 &+ end } ?? 0)))
         }
 
-        /// A new entry ends the minimum times that have passed by the time of day.
-        mutating func endMinimumTimes(before timeOfDay: UInt64?) {
-            for (index, delay) in delays.enumerated() where delay.minimumEnd != 0 && delay.minimumEnd < timeOfDay ?? 0 {
-                (delays[index].end, delays[index].minimumEnd) = (delay.delayEnd, 0)
+        /// After a new entry, no minimum time ends later than by the time of day.
+        mutating func shortenMinimumTimes(epoch: UInt64?, at time: UInt64) {
+            guard let epoch else { return }
+            for (index, delay) in delays.enumerated() where delay.minimumEnd != 0 {
+                let left = max(0, Int64(bitPattern: delay.minimumEnd &- epoch &- time))
+                delays[index].end = min(delay.end, max(delay.delayEnd, time + UInt64(left)))
             }
         }
     }
@@ -126,7 +128,7 @@ struct LockModel {
             return own.mode == request.mode ? nil : .exists
         }
         if case .permit = request.mode, let first = queue.places.first, first.mode != request.mode { return .exists }
-        queue.endMinimumTimes(before: epoch.map { $0 &+ time })
+        queue.shortenMinimumTimes(epoch: epoch, at: time)
         queue.places.append(Place(token: .max, mode: request.mode, lease: request.lease, delay: 0))
         return request.mayWait || queue.holders(at: time).contains(.max) ? nil : .taken
     }
@@ -150,7 +152,7 @@ struct LockModel {
             queue.places.append(
                 Place(token: token, mode: request.mode, lease: request.lease, delay: request.delayMilliseconds))
             queue.tokens.append(token)
-            queue.endMinimumTimes(before: epoch.map { $0 &+ time })
+            queue.shortenMinimumTimes(epoch: epoch, at: time)
             queues[request.queue] = queue
             fronts.formUnion(queue.holders(at: .max))
         }
