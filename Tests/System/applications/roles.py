@@ -1,11 +1,13 @@
 """A permission for a named thing allows its commands, and none for another name."""
 
+import itertools
 import re
 import shlex
 import subprocess
 
 from harness import Lab, attempt, encode, expect, rejection, run
 
+ACCESSES = ["read", "write", "readwrite"]
 USES = {
     "topic": ["topic configure NAME", "topic publish NAME text", "topic subscribe NAME --consumer c --no-follow"],
     "lock": ["lock NAME true"],
@@ -162,18 +164,22 @@ def test_single_writes_at_the_rate(lab: Lab) -> None:
 def test_shared_ranges(lab: Lab) -> None:
     """The permission for a resource takes nothing from a role that has some of its keys for another reason."""
     users = Users(lab)
-    for first, second in [
+    for (first, second), access, other in itertools.product([
         ("app/ --prefix", "--queue app/ --prefix"),
         ("mail/ --prefix", "--queue mail"),
         ("--topic events", "--topic events/ --prefix"),
-    ]:
-        users.root(f"role grant-permission app readwrite {first}")
+        ("--queue post/ --prefix", "--queue post"),
+        ("holdfast/feeds/search", "--feed search"),
+    ], ACCESSES, ACCESSES):
+        users.root(f"role grant-permission app {access} {first}")
         before = users.root("role get app")
         expect("what was not granted cannot be revoked",
                attempt(*users.holdfast, "root:secret", *f"role revoke-permission app {second}".split()).returncode, 1)
-        users.root(f"role grant-permission app read {second}")
+        users.root(f"role grant-permission app {other} {second}")
+        expect("both are shown as they were granted", len(users.root("role get app").splitlines()) <= 7)
         users.root(f"role revoke-permission app {second}")
         expect(f"{first} outlasts {second}", users.root("role get app"), before)
+        users.root(f"role revoke-permission app {first}")
     for access in ["readwrite", "read"]:
         users.root(f"role grant-permission app {access} --queue jobs")
     expect("its own permissions can be lowered", users.app("queue put jobs item").returncode, 1)
@@ -182,6 +188,8 @@ def test_shared_ranges(lab: Lab) -> None:
 def test_denial_comes_early(lab: Lab) -> None:
     users = Users(lab, "role grant-permission app readwrite boss/ --prefix")
     expect("a lock that may not be read is not called free", users.app("lock --who boss/job").returncode, 1)
+    users.root("role grant-permission app readwrite --lock boss")
+    expect("a delay that may not be read is not called cleared", users.app("lock --clear boss").returncode, 1)
     lab.start("leader", *users.holdfast, "root:secret", "elect", "boss", "one").wait_for_output("[0-9]")
     standby = users.app("elect boss two --lock-delay 1s -- true").stderr
     expect("a standby learns what it lacks before the failover", "--lock holdfast/elections/boss" in standby)

@@ -69,8 +69,11 @@ struct LockCommand: SupervisingCommand {
                 throw line.problem("--clear does not take the lock, so it runs no program")
             }
             return ChangeCommand("Former holders no longer keep lock \(command.name) taken") { client in
-                let locks = try await client.delays(ofLockOrElection: command.name, mustReadLock: false).map(\.lock)
-                for lock in locks.isEmpty ? [command.name] : locks {
+                let delays = try await NameDelays(command.name, client)
+                // With nothing to clear, the delay may be one that this user cannot see.
+                let unseen = delays.denialOfElection == nil ? [] : [client.lockName(ofElection: Key(command.name))]
+                let locks = delays.found.map(\.lock)
+                for lock in locks.isEmpty ? unseen + [command.name] : locks {
                     var request = KeepLockRequest()
                     request.name = lock
                     _ = try await client.change(.locksKeep, request)

@@ -13,9 +13,9 @@ struct LockHoldersCommand: ClientCommand {
         (request.name, request.exact, request.linearizable) = (Array(name.utf8), true, true)
         let (listing, delay): (LockListing, UInt64) = try await context.withClient { client in
             let listing: LockListing = try await client.inspect(.inspectLocks, request)
-            // The name may be that of an election, for which the user has no other permission. But then nothing says that it is free.
-            let delays = try await client.delays(ofLockOrElection: name, mustReadLock: listing.locks.isEmpty)
-            return (listing, delays.map(\.milliseconds).max() ?? 0)
+            let delays = try await NameDelays(name, client)
+            if listing.locks.isEmpty, delays.found.isEmpty, let denial = delays.denialOfLock { throw denial }
+            return (listing, delays.found.map(\.milliseconds).max() ?? 0)
         }
         let now = Clocks.realtime() / 1_000_000_000
         let entries = listing.locks.flatMap { lock in lock.entries.map { (isEtcd: lock.etcd, entry: $0) } }
@@ -52,23 +52,25 @@ struct LockHoldersCommand: ClientCommand {
     }
 }
 
-extension HoldfastClient {
-    /// The locks that a minimum time or a delay keeps taken: the one with this name, and that of the election.
-    func delays(ofLockOrElection name: String, mustReadLock: Bool) async throws -> [(
-        lock: String, milliseconds: UInt64
-    )] {
-        var found: [(String, UInt64)] = []
-        for lock in [name, lockName(ofElection: Key(name))] {
+/// The minimum times and lock delays of a name: those of the lock, and those of the election.
+struct NameDelays {
+    private(set) var found: [(lock: String, milliseconds: UInt64)] = []
+    /// A user may have permission for only one of the two.
+    private(set) var denialOfLock: HoldfastError?
+    private(set) var denialOfElection: HoldfastError?
+
+    init(_ name: String, _ client: HoldfastClient) async throws {
+        for lock in [name, client.lockName(ofElection: Key(name))] {
             var request = DescribeLockRequest()
             request.name = lock
             do throws(HoldfastError) {
-                let delay = try await ask(.locksDescribe, request).delayedMilliseconds
+                let delay = try await client.ask(.locksDescribe, request).delayedMilliseconds
                 if delay > 0 { found.append((lock, delay)) }
             } catch {
-                let isOptional = error.kind == .permissionDenied && !(mustReadLock && lock == name)
-                guard isOptional || error.kind == .invalid || error.code == .unsupported else { throw error }
+                guard error.kind != .invalid, error.code != .unsupported else { continue }
+                guard error.kind == .permissionDenied else { throw error }
+                if lock == name { denialOfLock = error } else { denialOfElection = error }
             }
         }
-        return found
     }
 }

@@ -164,12 +164,15 @@ struct NeededPermission {
         }
         let own = word(isReading ? .read : .readWrite)
         func isOf(_ prefix: String) -> Bool { key.starts(with: prefix.utf8) }
-        if group == "queue", isOf(name) || isOf("\0holdfast/lock/holdfast/queues/") {
-            return "\(own) --queue \(name.shellWord)"
+        // The grant of a queue or feed replaces only an earlier one for that.
+        func whole(_ kind: ProtectedResource.Kind) -> String {
+            let first = ProtectedResource(kind: kind, name: Array(name.utf8)).permissions(.read)[0]
+            let writes = granted.contains { $0.key == first.key && $0.kind != .read }
+            return "\(isReading && !writes ? "read" : "readwrite") --\(kind.rawValue) \(name.shellWord)"
         }
-        if group == "feed", isOf("holdfast/feeds/") || isOf("\0holdfast/lock/holdfast/feeds/") {
-            return "\(own) --feed \(name.shellWord)"
-        }
+        if line.command == "queue put", isOf(name + "/") { return "\(word(.write)) \((name + "/").shellWord) --prefix" }
+        if group == "queue", isOf(name) || isOf("\0holdfast/lock/holdfast/queues/") { return whole(.queue) }
+        if group == "feed", isOf("holdfast/feeds/") || isOf("\0holdfast/lock/holdfast/feeds/") { return whole(.feed) }
         if let resource {
             return
                 "\(word(access)) --\(resource.kind.rawValue) \(String(decoding: resource.name, as: UTF8.self).shellWord)"

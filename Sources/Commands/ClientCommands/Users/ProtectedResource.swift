@@ -58,9 +58,17 @@ struct ProtectedResource: Hashable, Sendable {
         }
     }
 
-    /// Whether it is the permission to read the rules of a namespace.
-    func isRules(_ permission: Permission) -> Bool {
-        kind == .namespace && permission.key.starts(with: "\0holdfast/unique/n/".utf8)
+    /// The same keys in other ranges, which only this kind of resource uses. A role has one permission for each range, and may have
+    /// the keys of a queue for another reason too.
+    func parts(of whole: Permission) -> [Permission] {
+        guard !whole.rangeEnd.isEmpty else {
+            return [Permission(kind: whole.kind, key: whole.key, rangeEnd: whole.key + [0])]
+        }
+        let middle = whole.key + [0] + Array("\(kind.rawValue)\(isPrefix ? "s" : "")".utf8)
+        return [
+            Permission(kind: whole.kind, key: whole.key, rangeEnd: middle),
+            Permission(kind: whole.kind, key: middle, rangeEnd: whole.rangeEnd),
+        ]
     }
 
     /// Finds the resources for which a role has permissions. Those of the registries count also if only their own keys were granted.
@@ -77,7 +85,10 @@ struct ProtectedResource: Hashable, Sendable {
                     Self(kind: kind, name: Array(rest.dropLast(marker[1].count))),
                     Self(kind: kind, name: Array(rest), isPrefix: true),
                 ] {
-                    let needed = resource.permissions(permission.kind).map(Grant.init)
+                    let needed = resource.permissions(permission.kind).flatMap { whole in
+                        let parts = resource.parts(of: whole).map(Grant.init)
+                        return left.isSuperset(of: parts) ? parts : [Grant(whole)]
+                    }
                     guard !resource.name.isEmpty || resource.isPrefix, needed[0] == Grant(permission),
                         left.contains(needed[0]),
                         (kind != .queue && kind != .feed) || left.isSuperset(of: needed)
@@ -139,7 +150,7 @@ struct ResourcePermissionCommand: ResponseCommand {
         guard access != nil else {
             let sentence = "Permission of \(resource.description(context.notation)) is revoked from role \(role)"
             return try await CallCommand(sentence) { client in
-                try await send(steps(with: client, in: context)) {
+                try await send(steps(with: client)) {
                     try await client.change(
                         .roleRevokePermission,
                         AuthRoleRevokePermissionRequest(role: role, key: $0.key, rangeEnd: $0.rangeEnd))
@@ -148,7 +159,7 @@ struct ResourcePermissionCommand: ResponseCommand {
             }.run(in: context)
         }
         return try await CallCommand("Role \(role) updated") { client in
-            try await send(steps(with: client, in: context)) {
+            try await send(steps(with: client)) {
                 try await client.change(
                     .roleGrantPermission, AuthRoleGrantPermissionRequest(name: role, permission: $0))
                     as AuthRoleGrantPermissionResponse
@@ -156,16 +167,9 @@ struct ResourcePermissionCommand: ResponseCommand {
         }.run(in: context)
     }
 
-    private func steps(with client: HoldfastClient, in context: CommandContext) async throws -> [Permission] {
-        let current = (try await client.ask(.roleGet, AuthRoleGetRequest(role: role)) as AuthRoleGetResponse)
-            .permissions
-        let change = ResourcePermissionChange(resource, to: access, in: current)
-        for kept in change.kept where !resource.isRules(kept) {
-            context.note(
-                "the role keeps \(kept.kind.name) for \(context.notation.text(key: kept.key)), which it has for another reason"
-            )
-        }
-        return change.steps
+    private func steps(with client: HoldfastClient) async throws -> [Permission] {
+        let role: AuthRoleGetResponse = try await client.ask(.roleGet, AuthRoleGetRequest(role: role))
+        return resource.steps(to: access, from: role.permissions)
     }
 
     private func send<Response>(

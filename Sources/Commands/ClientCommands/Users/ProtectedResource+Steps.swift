@@ -1,0 +1,28 @@
+internal import EtcdAPI
+
+extension ProtectedResource {
+    /// The permissions to grant or to revoke, at least one. None of them replaces one that the role has for another reason: a range
+    /// that is in use is granted in ``parts(of:)``.
+    ///
+    /// - Parameter access: nil to revoke.
+    func steps(to access: Permission.Kind?, from current: [Permission]) -> [Permission] {
+        func granted(_ wanted: Permission) -> Permission? {
+            current.first { $0.key == wanted.key && $0.rangeEnd == wanted.rangeEnd }
+        }
+        let wanted = permissions(access ?? .read)
+        let own = granted(wanted[0]).map { permissions($0.kind) }
+        var steps: [Permission] = []
+        for (index, whole) in wanted.enumerated().dropFirst() {
+            let parts = parts(of: whole)
+            // Of a grant that has stopped halfway the first part is there, and of a revocation too.
+            let kinds = own.map { [$0[index].kind] + (access == nil ? [] : [whole.kind]) } ?? []
+            let isWhole = granted(parts[0]) == nil && granted(whole).map { kinds.contains($0.kind) } ?? true
+            steps += isWhole ? [whole] : access == nil ? parts.reversed() : parts
+        }
+        if access == nil { steps.removeAll { own == nil || granted($0) == nil } }
+        // The permission that identifies the resource says what its others are. So it comes first and changes last, and a command that
+        // has stopped halfway can be run again. To revoke one that is missing gives the cluster's usual error.
+        steps.insert(wanted[0], at: own == nil ? 0 : steps.count)
+        return steps
+    }
+}
