@@ -7,7 +7,7 @@ internal import Synchronization
 extension HoldfastClient {
     /// Runs `body` in the caller's isolation, and cancels it when `loss` returns an error. That error is then the result.
     ///
-    /// - Parameter loss: is cancelled when `body` has ended.
+    /// - Parameter loss: is cancelled when `body` has ended. After a cancellation of the caller it may be called once more.
     package func run<Success>(
         _ body: () async throws -> Success, until loss: @escaping @Sendable () async -> HoldfastError?,
         isolation: isolated (any Actor)? = #isolation
@@ -20,14 +20,41 @@ extension HoldfastClient {
                     return (true, nil)
                 }
                 group.addTask { (false, await loss()) }
-                defer { group.cancelAll() }
-                for await ended in group where ended.isBody || ended.loss != nil {
+                var end: AsyncStream<Never>.Continuation?
+                defer {
+                    group.cancelAll()
+                    end?.finish()
+                }
+                while let ended = await group.next() {
                     if ended.loss != nil { holding.lose() }
-                    return ended.loss
+                    if ended.isBody || ended.loss != nil { return ended.loss }
+                    guard Task.isCancelled, end == nil else { continue }
+                    let channel = AsyncStream.makeStream(of: Never.self)
+                    end = channel.continuation
+                    group.addTask {
+                        await withoutCancellation {
+                            await Self.watchWhileStopping(loss, of: holding, until: channel.stream)
+                        }
+                        return (false, nil)
+                    }
                 }
                 return nil as HoldfastError?
             }
             return lost.map { .failure($0) } ?? work.result
+        }
+    }
+
+    /// A cancelled body may take long to stop, and must still learn of a loss.
+    private static func watchWhileStopping(
+        _ loss: @escaping @Sendable () async -> HoldfastError?, of holding: Holding, until end: AsyncStream<Never>
+    ) async {
+        await withTaskGroup(of: Void.self) { race in
+            race.addTask {
+                guard (try? await HoldfastClock().sleep(for: unwatchedTime)) != nil else { return }
+                if await loss() != nil { holding.lose() }
+            }
+            for await _ in end {}
+            race.cancelAll()
         }
     }
 
