@@ -5,6 +5,7 @@
 #include "CLinux.h"
 
 #include <dirent.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
 #include <string.h>
@@ -208,6 +209,20 @@ static void close_all_but_input(void) {
     for (rlim_t descriptor = 1; descriptor < limit.rlim_cur && descriptor < 65536; descriptor++) close((int)descriptor);
 }
 
+// Also its command line, or `pkill -f` for the command would kill the guard too. The arguments are adjacent in memory (execve(2)).
+static void rename_this_process(const char *name) {
+    prctl(PR_SET_NAME, name);
+    char bytes[4096];
+    size_t length = 0;
+    int file = open("/proc/self/cmdline", O_RDONLY | O_CLOEXEC);
+    for (ssize_t count; (count = read(file, bytes, sizeof bytes)) > 0;) length += (size_t)count;
+    close(file);
+    if (length > 0) {
+        memset(program_invocation_name, 0, length);
+        strncpy(program_invocation_name, name, length - 1);
+    }
+}
+
 static _Noreturn void guard(int32_t session, int32_t group, const char *mark) {
     struct rlimit limit;
     if (getrlimit(RLIMIT_NOFILE, &limit) == 0) setrlimit(RLIMIT_NOFILE, &(struct rlimit){limit.rlim_max, limit.rlim_max});
@@ -235,6 +250,8 @@ int32_t clinux_start_guard(const char *mark, int *socket) {
     pid_t session = getsid(0), group = getpgrp(), pid = fork();
     if (pid != 0) {
         close(ends[0]);
+        // The guard is in its own session before the first program starts.
+        if (pid > 0) recv(ends[1], &(char){0}, 1, 0);
         if (pid < 0) close(ends[1]);
         *socket = ends[1];
         return pid;
@@ -244,8 +261,9 @@ int32_t clinux_start_guard(const char *mark, int *socket) {
     sigfillset(&all);
     sigprocmask(SIG_SETMASK, &all, NULL);
     setsid();
-    prctl(PR_SET_NAME, "program-guard");
+    rename_this_process("program-guard");
     dup2(ends[0], 0);
     close_all_but_input();
+    send(0, "", 1, MSG_NOSIGNAL);
     guard(session, group, mark);
 }

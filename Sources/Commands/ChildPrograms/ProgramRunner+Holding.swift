@@ -51,8 +51,8 @@ extension ProgramRunner {
 
         func runOnce(variables: [String: String]) async throws -> Int32 {
             let code = try await runner.runOnce(in: session, variables: variables)
-            let remaining = Task.isCancelled ? .zero : session.remaining
-            ending.withLock { $0 = (code, remaining > .zero ? HoldfastClock().now + remaining : nil) }
+            let (now, remaining) = (HoldfastClock().now, Task.isCancelled ? .zero : session.remaining)
+            ending.withLock { $0 = (code, remaining > .zero ? now + remaining : nil) }
             return code
         }
     }

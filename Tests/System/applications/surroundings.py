@@ -70,6 +70,59 @@ def test_wrappers(lab: Lab) -> None:
             wait_for_state(job, "Z", f"after {event} the job under {wrapper[0]} ends")
 
 
+def test_orphans(lab: Lab) -> None:
+    member = lab.member().start()
+    script = f"(timeout 600 sh -c '{JOB}' &); trap '' TERM; sleep 600"
+    holder = lab.start("holder", *command(member, "lock job", "sh", "-c", script))
+    job = take_pid()
+    holder.terminate()
+    wait_for_state(job, "Z", "one in another group gets the signals of its program")
+    if os.geteuid() == 0:
+        script = f"su root -c \"sh -c '{JOB}'; true\" & until [ -s pid ]; do sleep 0.05; done"
+        run(*command(member, "lock other --grace 200ms", "sh", "-c", script))
+        expect("the job of an `su` that outlives the program ends before the release", state(take_pid()), "Z")
+
+
+def test_foreign_orphan_stays(lab: Lab) -> None:
+    """The command has a child from before its start, as after `helper & exec holdfast`."""
+    helper = f"until [ -e runs ]; do sleep 0.05; done; (sh -c '{JOB}' &); touch left"
+    holder = command(lab.member().start(), "lock job", "sh", "-c", "touch runs; until [ -e left ]; do sleep 0.05; done")
+    with typed(shlex.join(["sh", "-c", f"({helper}) & exec {shlex.join(holder)}"]) + "; echo 1 >ended"):
+        orphan, _ = take_pid(), take_pid("ended")
+        expect("its orphan is not the program's", state(orphan) != "Z")
+        os.kill(orphan, signal.SIGKILL)
+
+
+def test_loss_while_stopping(lab: Lab) -> None:
+    member = lab.member().start()
+    run(*command(member, "queue put mail item"))
+    worker = lab.start("worker", *command(member, "queue work mail --finish 1h --ttl 1h", "sh", "-c", JOB))
+    job = take_pid()
+    worker.terminate()
+    run(*command(member, "put time passes"))
+    revoke_all(member)
+    wait_for_state(job, "Z", "a program that may finish is killed when its item is lost")
+
+
+def test_script_ends_before_its_step(lab: Lab) -> None:
+    """Otherwise it runs its next line, and exits with 0."""
+    member = lab.member().start()
+    run(*command(member, "queue put mail item"))
+    for _ in range(20):
+        worker = lab.start("worker", *command(member, "queue work mail", "sh", "-c", f"timeout 600 sh -c '{JOB}'; true"))
+        take_pid()
+        worker.stop()
+    expect("the item is not complete", run(*command(member, "queue status mail"))[:9], "1 waiting")
+
+
+def test_guard_has_its_own_command_line(lab: Lab) -> None:
+    holder = lab.start("holder", *command(lab.member().start(), "lock job", "sh", "-c", JOB))
+    take_pid()
+    lists = [file.read_text(encoding="utf-8") for file in Path(f"/proc/{holder.pid}/task").glob("*/children")]
+    lines = [Path(f"/proc/{pid}/cmdline").read_bytes().rstrip(b"\0") for pid in " ".join(lists).split()]
+    expect("`pkill -f holdfast` misses it", b"program-guard" in lines)
+
+
 def test_daemon_stays(lab: Lab) -> None:
     member = lab.member().start()
     for number in [signal.SIGTERM, signal.SIGKILL]:
@@ -149,8 +202,10 @@ def test_container(lab: Lab) -> None:
 
 def test_program_that_cannot_start(lab: Lab) -> None:
     member = lab.member().start()
-    Path("broken").write_text("#!/no/such/shell\n", encoding="utf-8")
-    Path("broken").chmod(0o755)
+    for name, text in [("broken", "#!/no/such/shell\n"), ("plain", "exit 3\n")]:
+        Path(name).write_text(text, encoding="utf-8")
+        Path(name).chmod(0o755)
+    expect("a script needs no #!", attempt(*command(member, "lock job", "./plain")).returncode, 3)
     run(*command(member, "queue put mail item"))
     codes = [attempt(*command(member, "queue work mail --attempts 1", "./broken")).returncode for _ in range(2)]
     status = run(*command(member, "queue status mail"))
@@ -172,7 +227,7 @@ def test_events_after_the_end(lab: Lab) -> None:
     expect("the exit code is the program's", service.exit_code(), 0)
 
     hanging = f"kill -STOP {member.process.pid}"
-    done = attempt(*command(member, "lock job --ttl 4s", "sh", "-c", hanging))
+    done = attempt(*command(member, "lock job", "sh", "-c", hanging))
     member.process.send_signal(signal.SIGCONT)
     expect("an outage during the release does not change it", (done.returncode, done.stderr), (0, ""))
 

@@ -63,8 +63,6 @@ final class UserProcess {
     }
 
     func send(_ signal: Signal) {
-        // It forgets the groups that have ended, whose IDs may be used again.
-        _ = family.isRunning()
         family.send(signal)
         // A process may have made a new group just before it was stopped.
         if signal == .stop { family.send(signal) }
@@ -74,7 +72,7 @@ final class UserProcess {
     func poll() throws(SystemError) -> Int? {
         if Clocks.monotonic() >= nextSurvey {
             nextSurvey = Clocks.monotonic() + Self.surveyInterval
-            // Sends nothing, but records the groups while their parent still leads to them.
+            // Sends nothing, but records the processes while their parent still leads to them.
             send(Signal(rawValue: 0))
         }
         guard let ending = try child.poll() else { return nil }

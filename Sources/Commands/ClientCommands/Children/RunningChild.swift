@@ -54,12 +54,21 @@ final class RunningChild: SupervisedProcess {
             defer { extendLifetime(file) }
             let streams = ChildProcess.Streams(input: file?.descriptor ?? 0)
             let killOnExit = try KillOnExit()
-            let adopted = supervision?.ownGroup == false ? try ProcessFamily.ofNextChild() : nil
+            let ownsOrphans = supervision?.ownGroup == false && ProcessFamily.adoptOrphans()
             var started: ChildProcess?
             // Under the lock, or a child that ends at once could be taken for an orphan.
             try (supervision?.siblings ?? ProcessLauncher.Children()).pids.withLock { pids throws(SystemError) in
-                let process = try ChildProcess(
-                    path: path, arguments: command, environment: variables, streams: streams, ownGroup: ownGroup)
+                let process: ChildProcess
+                do throws(SystemError) {
+                    process = try ChildProcess(
+                        path: path, arguments: command, environment: variables, streams: streams, ownGroup: ownGroup)
+                } catch {
+                    // As in a shell and execvp(3), this is a script without `#!`.
+                    guard error.errno.rawValue == ENOEXEC else { throw error }
+                    process = try ChildProcess(
+                        path: "/bin/sh", arguments: ["/bin/sh", path] + command.dropFirst(), environment: variables,
+                        streams: streams, ownGroup: ownGroup)
+                }
                 pids.insert(process.pid)
                 started = process
             }
@@ -67,7 +76,12 @@ final class RunningChild: SupervisedProcess {
             if supervision != nil { killOnExit.apply(to: process.pid, toGroup: ownGroup) }
             self.killOnExit = killOnExit
             pid = process.pid
-            state = Mutex(State(process: process, family: ownGroup ? ProcessFamily(ofLeader: process.pid) : adopted))
+            let family = supervision.map { [pid] in
+                ownGroup
+                    ? ProcessFamily(ofLeader: pid, mark: $0.mark)
+                    : ProcessFamily(of: pid, mark: $0.mark, ownsOrphans: ownsOrphans)
+            }
+            state = Mutex(State(process: process, family: family))
         } catch {
             throw CommandError("cannot start \(name): \(error)")
         }
@@ -86,6 +100,8 @@ final class RunningChild: SupervisedProcess {
             state.family?.send(
                 signal, sparingOwnGroup: receivers == .allOutsideOwnGroup,
                 leavingChildrenTo: canBeHandled ? Self.ownName : nil)
+            // A process may have made a new group just before it was stopped.
+            if signal == .stop { state.family?.send(signal) }
             // A process that was stopped, for example because it read from a terminal, handles no signal.
             if receivers == .all, canBeHandled { state.family?.send(.resume) }
             // The program itself counts also in a session of its own.
@@ -99,16 +115,6 @@ final class RunningChild: SupervisedProcess {
         state.withLock { state in
             if state.family?.isRunning() == true { return true }
             killOnExit.cancel()
-            // Reading all of /proc would delay the signals of other programs, so the mark is the last resort.
-            if state.family != nil, let supervision, supervision.ownGroup,
-                case let groups = supervision.mark.groups(
-                    except: [getpgrp()] + supervision.siblings.pids.withLock { $0 }),
-                !groups.isEmpty
-            {
-                state.family?.add(groups: groups)
-                state.wasDismissed = false
-                return true
-            }
             state.family = nil
             return false
         }

@@ -19,12 +19,16 @@ public struct ProcessMark: Sendable {
 
     fileprivate var text: String { "\(name)=\(value)" }
 
-    /// The groups of the marked processes.
-    public func groups(except skipped: [Int32]) -> Set<Int32> {
-        let most: Int32 = 256
-        var found = [Int32](repeating: 0, count: Int(most))
-        let count = clinux_marked_processes(getsid(0), text, skipped, Int32(skipped.count), &found, most)
-        return Set(found.prefix(Int(count)).map { getpgid($0) }.filter { $0 > 0 })
+    /// The processes of all programs.
+    func processesByValue(atMost most: Int) -> [String: [Int32]] {
+        var found = [Int32](repeating: 0, count: most)
+        let count = clinux_marked_processes(getsid(0), "\(name)=", [], 0, &found, Int32(most))
+        let prefix = Array("\(name)=".utf8)
+        return Dictionary(grouping: found.prefix(Int(count))) { pid in
+            let variables = try? File.open("/proc/\(pid)/environ", .read).readAll(bytesMax: 1 << 24)
+            let own = variables?.split(separator: 0).first { $0.starts(with: prefix) }
+            return String(decoding: own?.dropFirst(prefix.count) ?? [], as: UTF8.self)
+        }
     }
 }
 
@@ -39,6 +43,10 @@ public struct ProcessGuard: ~Copyable, Sendable {
         var socket: Int32 = -1
         pid = try Syscall.perform("fork") { clinux_start_guard(mark.text, &socket) }
         self.socket = socket
+    }
+
+    static func isStarted(by pid: Int32) -> Bool {
+        ProcessTable.children(of: pid).contains { (try? ProcessStatistics(pid: $0).name) == "program-guard" }
     }
 
     /// The kernel then kills the program only when the guard has ended too. So the guard still finds the program's children by their parent.
