@@ -87,7 +87,7 @@ int clinux_is_session_wrapper(const char *name) {
 // What the guard knows about a process ID, which is also the ID of a group and of a session.
 struct process {
     int32_t parent, group, session;
-    char is_wrapper, is_doomed, is_doomed_group;
+    char is_wrapper, is_zombie, is_doomed, is_doomed_group;
 };
 
 struct table {
@@ -103,7 +103,7 @@ static int32_t next_number(const char **text) {
     return number <= PROCESSES_MAX ? number : 0;
 }
 
-// Reads `PID (NAME) STATE PARENT GROUP SESSION` (proc_pid_stat(5)). Returns 0 if the process has ended.
+// Reads `PID (NAME) STATE PARENT GROUP SESSION` (proc_pid_stat(5)). Returns 0 if the process is gone.
 static int read_process(int proc, const char *name, struct process *process) {
     char path[NAME_BYTES_MAX + sizeof "/stat"], line[256] = "";
     int file = openat(proc, strcat(strcpy(path, name), "/stat"), O_RDONLY | O_CLOEXEC);
@@ -118,7 +118,8 @@ static int read_process(int proc, const char *name, struct process *process) {
     process->parent = next_number(&numbers);
     process->group = next_number(&numbers);
     process->session = next_number(&numbers);
-    return end[2] != 'Z';
+    process->is_zombie = end[2] == 'Z';
+    return 1;
 }
 
 static void read_processes(struct table *table, int32_t session, const char *mark) {
@@ -156,7 +157,9 @@ static int kill_doomed(struct table *table, int32_t spared_group) {
     }
     int killed = 0;
     for (int i = 0; i < table->count; i++) {
-        if (table->by_pid[table->running[i]].is_doomed) killed += kill(table->running[i], SIGKILL) == 0;
+        // A process whose first thread has ended looks like a zombie, while its other threads run.
+        const struct process *process = &table->by_pid[table->running[i]];
+        if (process->is_doomed) killed += kill(table->running[i], SIGKILL) == 0 && !process->is_zombie;
     }
     return killed;
 }

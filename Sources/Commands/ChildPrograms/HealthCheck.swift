@@ -4,6 +4,7 @@
 
 internal import Holdfast
 internal import LinuxSystem
+internal import Synchronization
 
 /// A shell command that says by its exit code whether a program works.
 package struct HealthCheck: Sendable {
@@ -25,13 +26,13 @@ package struct HealthCheck: Sendable {
         let clock = HoldfastClock()
         let startEnd = clock.now + startTime + interval * failures
         var (isHealthy, failed) = (Bool?.none, 0)
-        var last = clock.now
+        var (last, run) = (clock.now, Run?.none)
         while true {
             // A service should be listed soon after it is ready.
             try await clock.sleep(until: last + (isHealthy == nil ? min(interval, .milliseconds(500)) : interval))
             last = clock.now
             guard runner.checksHealth else { continue }
-            let failure = await check(by: runner.launcher, variables: variables)
+            let failure = await check(after: &run, by: runner.launcher, variables: variables)
             try Task.checkCancellation()
             failed = failure == nil ? 0 : failed + 1
             #if Mutations
@@ -51,27 +52,59 @@ package struct HealthCheck: Sendable {
         }
     }
 
-    /// Returns why it has failed.
-    private func check(by launcher: any ProgramLauncher, variables: [String: String]) async -> String? {
+    /// One run of the command, in a task of its own: no failure may wait for a check that cannot be killed, as on a hung disk.
+    private struct Run {
+        let task: Task<Void, Never>
+        /// Has one element at the end: why it has failed, or nil.
+        let result: AsyncStream<String?>
+        let end: End
+
+        final class End: Sendable { let hasHappened = Atomic(false) }
+
+        init(_ process: any SupervisedProcess) {
+            let (channel, end) = (AsyncStream.makeStream(of: String?.self), End())
+            (result, self.end) = (channel.stream, end)
+            task = Task(executorPreference: CurrentSimulation.system?.executor) {
+                var failure: String?
+                do {
+                    let code = try await Supervisor(nil, grace: .zero).supervise(process).code
+                    if code != 0 { failure = "it exited with code \(code)" }
+                } catch {
+                    failure = "\(error)"
+                }
+                end.hasHappened.store(true, ordering: .releasing)
+                channel.continuation.yield(failure)
+            }
+        }
+    }
+
+    /// Returns why it has failed. No check starts while the one before runs.
+    private func check(after last: inout Run?, by launcher: any ProgramLauncher, variables: [String: String]) async
+        -> String?
+    {
+        let (clock, tooSlow) = (HoldfastClock(), "it took longer than its interval")
+        let deadline = clock.now + interval
+        while last?.end.hasHappened.load(ordering: .acquiring) == false {
+            guard clock.now < deadline, (try? await clock.sleep(for: .milliseconds(10))) != nil else { return tooSlow }
+        }
         // Standard output belongs to the program.
         let start = ProgramStart(
             command: ["/bin/sh", "-c", "exec >/dev/null; \(command)"], variables: variables, input: [])
-        do {
-            let process = try launcher.start(start)
-            return try await withThrowingTaskGroup(of: String?.self) { race in
-                race.addTask {
-                    let code = try await Supervisor(nil, grace: .zero).supervise(process).code
-                    return code == 0 ? nil : "it exited with code \(code)"
-                }
-                race.addTask {
-                    try await HoldfastClock().sleep(for: interval)
-                    return "it took longer than its interval"
-                }
-                defer { race.cancelAll() }
-                return try await race.next() ?? nil
+        let run: Run
+        do { run = Run(try launcher.start(start)) } catch { return "\(error)" }
+        last = run
+        defer { run.task.cancel() }
+        return await withTaskGroup(of: String?.self) { race in
+            race.addTask {
+                for await failure in run.result { return failure }
+                return tooSlow
             }
-        } catch {
-            return "\(error)"
+            race.addTask {
+                try? await HoldfastClock().sleep(for: interval)
+                return tooSlow
+            }
+            defer { race.cancelAll() }
+            return await race.next() ?? nil
         }
     }
 }

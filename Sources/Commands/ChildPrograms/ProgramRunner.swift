@@ -160,7 +160,7 @@ package final class ProgramRunner: Sendable {
             }
         }
         return try await supervisor.supervise(process) { [self] in
-            stopSignal == .quit
+            stopSignal == .quit && settings.kind == .repeated
                 ? max(settings.finishingTime, settings.grace ?? Supervisor.defaultGrace) : settings.finishingTime
         } onShortage: { [self] shortage in
             if settings.kind == .once { note("\(shortage.message), stopping \(settings.command[0])") }

@@ -29,12 +29,14 @@ package final class ServiceListing: Sendable {
     package func run(_ attempt: ProgramRunner.Attempt) async throws -> Int32 {
         let registration = Registration(of: key, as: value, in: attempt.session)
         // So that a missing permission, for example, keeps the program from starting.
-        let isOwn = runner.settings.health == nil ? try await registration.write() : nil
+        let isOwn = Mutex(runner.settings.health == nil ? try await registration.write() : nil)
         try attempt.begin()
         return try await run(with: attempt.session.client) {
             try await attempt.runOnce(variables: [:])
         } keep: { [self] in
-            do { return try await list(registration, isOwn: isOwn) } catch { return error as? HoldfastError }
+            do { return try await list(registration, isOwn: isOwn.withLock { $0.take() }) } catch {
+                return error as? HoldfastError
+            }
         }
     }
 

@@ -108,8 +108,9 @@ def test_script_ends_before_its_step(lab: Lab) -> None:
     """Otherwise it runs its next line, and exits with 0."""
     member = lab.member().start()
     run(*command(member, "queue put mail item"))
+    script = f"timeout 600 sh -c '{JOB}'; true"
     for _ in range(20):
-        worker = lab.start("worker", *command(member, "queue work mail", "sh", "-c", f"timeout 600 sh -c '{JOB}'; true"))
+        worker = lab.start("worker", *command(member, "queue work mail", "sh", "-c", script))
         take_pid()
         worker.stop()
     expect("the item is not complete", run(*command(member, "queue status mail"))[:9], "1 waiting")
@@ -121,6 +122,34 @@ def test_guard_has_its_own_command_line(lab: Lab) -> None:
     lists = [file.read_text(encoding="utf-8") for file in Path(f"/proc/{holder.pid}/task").glob("*/children")]
     lines = [Path(f"/proc/{pid}/cmdline").read_bytes().rstrip(b"\0") for pid in " ".join(lists).split()]
     expect("`pkill -f holdfast` misses it", b"program-guard" in lines)
+
+
+def test_thread_dump(lab: Lab) -> None:
+    member = lab.member().start()
+    program = "trap 'echo dump' QUIT; echo $$ >pid; while sleep 0.05; do :; done"
+    service = lab.start("service", *command(member, "service register web one --grace 200ms", "sh", "-c", program))
+    take_pid()
+    service.send_signal(signal.SIGQUIT)
+    service.wait_for_output("dump")
+    wait_until("the service is listed again", lambda: attempt(*command(member, "service list web")).stdout)
+    expect("and runs on", service.is_running())
+
+
+def test_check_that_cannot_be_killed(lab: Lab) -> None:
+    without_kill = ["setpriv", "--bounding-set", "-kill"]
+    as_nobody = "setpriv --reuid 65534"
+    if attempt(*without_kill, *as_nobody.split(), "true").returncode != 0:
+        skip("a check as another user: no permission")
+        return
+    flags = ["--health", f"echo $$ >pid; exec {as_nobody} sleep 600", "--health-interval", "200ms"]
+    words = command(lab.member().start(), "elect boss one")
+    leader = lab.start("leader", *without_kill, *words, *flags, "--", "sleep", "600")
+    check = take_pid()
+    try:
+        expect("the leader gives up", (leader.exit_code(), "health check has failed" in leader.output()), (1, True))
+    finally:
+        with contextlib.suppress(ProcessLookupError):
+            os.kill(check, signal.SIGKILL)
 
 
 def test_daemon_stays(lab: Lab) -> None:
