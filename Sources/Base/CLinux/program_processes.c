@@ -87,7 +87,7 @@ int clinux_is_session_wrapper(const char *name) {
 // What the guard knows about a process ID, which is also the ID of a group and of a session.
 struct process {
     int32_t parent, group, session;
-    char is_wrapper, is_zombie, is_doomed, is_doomed_group;
+    char is_wrapper, is_zombie, is_doomed, is_doomed_group, is_doomed_session;
 };
 
 struct table {
@@ -141,15 +141,21 @@ static void read_processes(struct table *table, int32_t session, const char *mar
     close(proc);
 }
 
-// Extends the doomed processes by their children and groups, and kills them. Returns how many it could signal.
-static int kill_doomed(struct table *table, int32_t spared_group) {
+// Extends the doomed processes by their children, groups and sessions, and kills them. Returns how many it could signal.
+static int kill_doomed(struct table *table, int32_t spared_group, int32_t spared_session) {
     for (int has_grown = 1; has_grown;) {
         has_grown = 0;
         for (int i = 0; i < table->count; i++) {
             struct process *process = &table->by_pid[table->running[i]];
             struct process *parent = &table->by_pid[process->parent], *group = &table->by_pid[process->group];
+            struct process *session = &table->by_pid[process->session];
             int is_child = parent->is_doomed && (parent->session == process->session || parent->is_wrapper);
-            if (!process->is_doomed && (is_child || group->is_doomed_group)) has_grown = process->is_doomed = 1;
+            if (!process->is_doomed && (is_child || group->is_doomed_group || session->is_doomed_session)) {
+                has_grown = process->is_doomed = 1;
+            }
+            if (process->is_doomed && process->session != 0 && process->session != spared_session) {
+                if (!session->is_doomed_session) has_grown = session->is_doomed_session = 1;
+            }
             if (process->is_doomed && process->group != 0 && process->group != spared_group && !group->is_doomed_group) {
                 has_grown = group->is_doomed_group = 1;
             }
@@ -241,7 +247,7 @@ static _Noreturn void guard(int32_t session, int32_t group, const char *mark) {
     // A process may start another just before it is killed.
     for (int pass = 0; pass < PASSES_MAX; pass++) {
         read_processes(table, session, mark);
-        if (kill_doomed(table, group) == 0) break;
+        if (kill_doomed(table, group, session) == 0) break;
         nanosleep(&(struct timespec){.tv_nsec = 1000000}, NULL);
     }
     _exit(0);

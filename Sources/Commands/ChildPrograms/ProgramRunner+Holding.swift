@@ -22,9 +22,7 @@ extension ProgramRunner {
 
         /// From now on an outage ends the command.
         func begin() throws {
-            guard runner.settings.command.isEmpty || Supervisor(session, grace: nil).mayStart else {
-                throw Supervisor.shortage()
-            }
+            if !runner.settings.command.isEmpty { try Supervisor(session, grace: nil).checkStart() }
             isHeld.store(true, ordering: .releasing)
         }
 

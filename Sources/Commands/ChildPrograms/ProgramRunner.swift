@@ -140,7 +140,7 @@ package final class ProgramRunner: Sendable {
     {
         try Task.checkCancellation()
         let supervisor = Supervisor(settings.command.isEmpty ? nil : session, grace: settings.grace)
-        guard supervisor.mayStart else { throw Supervisor.shortage() }
+        try supervisor.checkStart()
         // Under the lock, so that a stop signal either prevents the start or reaches the program.
         let (number, process) = try state.withLock { state -> (Int, any SupervisedProcess) in
             guard state.lifeCycle.stop == nil else { throw CancellationError() }

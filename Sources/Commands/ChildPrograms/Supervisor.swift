@@ -32,6 +32,9 @@ package struct Supervisor: Sendable {
     /// Whether the session has enough time left to start a program.
     package var mayStart: Bool { session.map { $0.remaining > $0.timeToLive / 4 } ?? true }
 
+    /// Throws ``shortage(_:)`` unless a program may start.
+    package func checkStart() throws(HoldfastError) { if !mayStart { throw Self.shortage() } }
+
     /// The error of a command whose session has too little time left.
     package static func shortage(_ cause: String? = nil) -> HoldfastError {
         HoldfastError(.sessionExpired, .notApplied, cause ?? "no response from the cluster for too long")
@@ -101,9 +104,11 @@ package struct Supervisor: Sendable {
     }
 
     private func stop(_ process: any SupervisedProcess, within grace: Duration, _ end: End) async {
-        let holding = Holding.current
+        // What outlives a program that has ended by itself gets its usual time: it may be writing the program's output.
+        let (holding, hasExited) = (Holding.current, end.hasExited.load(ordering: .acquiring))
+        let grace = grace + (hasExited ? min(Self.lingering, grace) : .zero)
         await withTaskCancellationHandler {
-            process.dismiss()
+            if !hasExited { process.dismiss() }
             await withoutCancellation {
                 await withTaskGroup(of: Void.self) { race in
                     race.addTask { for await _ in end.events {} }

@@ -55,7 +55,7 @@ def test_cron(lab: Lab) -> None:
         shown = run(
             "sh", "-c", "holdfast lock --who jobs/report; holdfast lock --clear jobs/report", environment=variables
         )
-        expect("the remaining time is shown", "keeps lock jobs/report taken for 1" in shown)
+        expect("the remaining time is shown", "keeps jobs/report taken for 1" in shown)
 
 
 def test_standby(lab: Lab) -> None:

@@ -59,7 +59,7 @@ def test_wrappers(lab: Lab) -> None:
     member = lab.member().start()
     wrappers = [["sh", "-c", f"timeout 600 env -i sh -c '{JOB}'; true"], ["script", "-qc", JOB, "/dev/null"]]
     if os.geteuid() == 0:
-        wrappers.append(["su", "root", "-c", JOB])
+        wrappers += [["su", "root", "-c", job] for job in [JOB, f"(timeout 600 sh -c '{JOB}' &); sleep 600"]]
     for wrapper in wrappers:
         for event in ["a loss", "SIGKILL"]:
             holder = lab.start("holder", *command(member, "lock job", *wrapper))
@@ -122,6 +122,21 @@ def test_guard_has_its_own_command_line(lab: Lab) -> None:
     lists = [file.read_text(encoding="utf-8") for file in Path(f"/proc/{holder.pid}/task").glob("*/children")]
     lines = [Path(f"/proc/{pid}/cmdline").read_bytes().rstrip(b"\0") for pid in " ".join(lists).split()]
     expect("`pkill -f holdfast` misses it", b"program-guard" in lines)
+
+
+def test_filter_finishes(lab: Lab) -> None:
+    member = lab.member().start()
+    run(*command(member, "queue put mail item"))
+    script = "echo $$ >pid; { until [ -e go ]; do sleep 0.05; done; echo sent; } >fifo"
+    os.mkfifo("fifo")
+    program = ["sh", "-c", f"{{ read line; sleep 0.05; echo $line >output; }} <fifo & {script}"]
+    worker = lab.start("worker", *command(member, "queue work mail --finish 1h", *program))
+    take_pid()
+    worker.terminate()
+    run(*command(member, "put time passes"))
+    Path("go").touch()
+    worker.exit_code()
+    expect("what writes the output of a finished program is not stopped with it", Path("output").exists())
 
 
 def test_thread_dump(lab: Lab) -> None:

@@ -179,7 +179,11 @@ struct LockCommand: SupervisingCommand {
                 "warning: a client of etcd holds a lock \(name) too, or leads an election of that name. The two do not exclude each other: use --etcd to wait for it."
             )
         }
-        if minimum > .zero { try await session.keep(lock, for: minimum) }
+        if minimum > .zero {
+            // Otherwise the period would pass without a run.
+            try Supervisor(session, grace: nil).checkStart()
+            try await session.keep(lock, for: minimum)
+        }
         if program.command.isEmpty {
             if let key, printsKey(context) {
                 try await context.showKey(key, session)

@@ -166,13 +166,20 @@ private struct QueueWorkCommand: SupervisingCommand {
             var (left, knowsTokens) = (limit, false)
             try await client.queue(queue).work(retries, timeToLive: program.timeToLive, while: { left > 0 }) {
                 item, session in
-                left -= 1
                 var variables = [
                     "HOLDFAST_ITEM": item.id, "HOLDFAST_ATTEMPT": "\(item.attempt)",
                     "HOLDFAST_ITEM_TOKEN": "\(item.token.number)",
                 ]
-                // Below feature level 5 members reject every write with such a token.
-                if !knowsTokens { knowsTokens = try await client.history(at: Revision(item.token.number)) ?? 0 != 0 }
+                do {
+                    // Below feature level 5 members reject every write with such a token.
+                    if !knowsTokens {
+                        knowsTokens = try await client.history(at: Revision(item.token.number)) ?? 0 != 0
+                    }
+                    try Supervisor(session, grace: nil).checkStart()
+                } catch {
+                    throw WorkQueue.UnfitWorker(error)
+                }
+                left -= 1
                 if knowsTokens { variables[CommandContext.fenceVariable] = context.fenceText(adding: item.token) }
                 do {
                     try await runner.runToCompletion(in: session, variables: variables, input: item.value.bytes)
