@@ -23,6 +23,18 @@ def state(pid: int) -> str:
     return "Z"
 
 
+def children(pid: int) -> list[str]:
+    found = []
+    for file in Path(f"/proc/{pid}/task").glob("*/children"):
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+            found += file.read_text(encoding="utf-8").split()
+    return found
+
+
+def name_of(pid: str) -> bytes:
+    return Path(f"/proc/{pid}/cmdline").read_bytes().partition(b"\0")[0]
+
+
 def take_pid(name: str = "pid") -> int:
     file = Path(name)
     pid = int(wait_until("the job runs", lambda: file.exists() and file.read_text(encoding="utf-8")))
@@ -96,12 +108,31 @@ def test_foreign_orphan_stays(lab: Lab) -> None:
 def test_loss_while_stopping(lab: Lab) -> None:
     member = lab.member().start()
     run(*command(member, "queue put mail item"))
-    worker = lab.start("worker", *command(member, "queue work mail --finish 1h --ttl 1h", "sh", "-c", JOB))
-    job = take_pid()
-    worker.terminate()
-    run(*command(member, "put time passes"))
-    revoke_all(member)
-    wait_for_state(job, "Z", "a program that may finish is killed when its item is lost")
+    run(*command(member, "partition configure work --partitions 1"))
+    for words in ["queue work mail --finish 1h", "partition join work one --grace 1h"]:
+        worker = lab.start("worker", *command(member, f"{words} --ttl 1h", "sh", "-c", f"trap '' TERM; {JOB}"))
+        job = take_pid()
+        worker.terminate()
+        run(*command(member, "put time passes"))
+        revoke_all(member)
+        wait_for_state(job, "Z", f"`{words}` kills its program at the loss")
+
+
+def test_limit_on_tasks(lab: Lab) -> None:
+    """Some programs start although the thread that would wait for them cannot."""
+    limited = ["prlimit", "--nproc=30", "setpriv", "--reuid", "54321"]
+    limited += ["--inh-caps", "+dac_override", "--ambient-caps", "+dac_override"]
+    if attempt(*limited, "true").returncode != 0:
+        skip("a limit on tasks: no permission to change the user")
+        return
+    member = lab.member().start()
+    run(*command(member, "partition configure work --partitions 30"))
+    worker = lab.start("worker", *limited, *command(member, "partition join work one", "sleep", "600"))
+    worker.wait_for_output("starting it again")
+    run(*command(member, "partition configure work --drain one"))
+    lab.start("other", *command(member, "partition join work two", "true"))
+    wait_until("it has released its partitions", lambda: "one, 0," in run(*command(member, "partition members work")))
+    expect("none of its programs runs", [pid for pid in children(worker.pid) if name_of(pid) == b"sleep"], [])
 
 
 def test_script_ends_before_its_step(lab: Lab) -> None:
@@ -119,9 +150,7 @@ def test_script_ends_before_its_step(lab: Lab) -> None:
 def test_guard_has_its_own_command_line(lab: Lab) -> None:
     holder = lab.start("holder", *command(lab.member().start(), "lock job", "sh", "-c", JOB))
     take_pid()
-    lists = [file.read_text(encoding="utf-8") for file in Path(f"/proc/{holder.pid}/task").glob("*/children")]
-    lines = [Path(f"/proc/{pid}/cmdline").read_bytes().rstrip(b"\0") for pid in " ".join(lists).split()]
-    expect("`pkill -f holdfast` misses it", b"program-guard" in lines)
+    expect("`pkill -f holdfast` misses it", b"program-guard" in map(name_of, children(holder.pid)))
 
 
 def test_filter_finishes(lab: Lab) -> None:

@@ -19,7 +19,8 @@ final class ProcessLauncher: ProgramLauncher {
 
     func start(_ program: ProgramStart) throws -> any SupervisedProcess {
         let number = started.add(1, ordering: .relaxed).newValue
-        if number == 1 { processGuard.withLock { $0 = try? ProcessGuard(of: mark) } }
+        // The fork may fail at the limit on tasks, and is then tried again with the next program.
+        processGuard.withLock { if $0 == nil { $0 = try? ProcessGuard(of: mark) } }
         let own = mark.numbered(number)
         let child = try RunningChild(
             program.command, adding: program.variables.merging([own.name: own.value]) { $1 }, input: program.input,

@@ -1,5 +1,6 @@
 internal import ChildPrograms
 internal import Glibc
+internal import Holdfast
 internal import LinuxSystem
 internal import Synchronization
 
@@ -125,17 +126,32 @@ final class RunningChild: SupervisedProcess {
     /// Waits for the process to end, even if the task is cancelled. To end the process, send a signal.
     func ending() async throws(SystemError) -> ExitCode {
         var thread: SystemThread?
-        let result = await withCheckedContinuation { continuation in
+        let result: Result<ExitCode, SystemError>? = await withCheckedContinuation { continuation in
             do throws(SystemError) {
                 thread = try SystemThread(name: "holdfast-child") { [self] in
                     continuation.resume(returning: waitForEnd())
                 }
             } catch {
-                continuation.resume(returning: .failure(error))
+                continuation.resume(returning: nil)
             }
         }
         if let ended = thread.take() { ended.join() }
-        return try result.get()
+        if let result { return try result.get() }
+        return try await withoutCancellation { [self] in await pollForEnd() }.get()
+    }
+
+    /// At the limit on tasks the process may have started although no thread can.
+    private func pollForEnd() async -> Result<ExitCode, SystemError> {
+        defer { supervision?.siblings.pids.withLock { _ = $0.remove(pid) } }
+        while true {
+            do throws(SystemError) {
+                let ending = try state.withLock { state throws(SystemError) in try state.process.poll() }
+                if let ending { return .success(Self.code(ending)) }
+            } catch {
+                return .failure(error)
+            }
+            try? await HoldfastClock().sleep(for: .milliseconds(50))
+        }
     }
 
     private func waitForEnd() -> Result<ExitCode, SystemError> {
