@@ -22,6 +22,8 @@ package struct LifeCycle: Sendable {
         case programStarted
         /// The program itself has ended. Processes that it has started may still run.
         case programExited
+        /// It is being stopped, because the session has too little time left.
+        case shortage
         case programEnded
     }
 
@@ -54,7 +56,9 @@ package struct LifeCycle: Sendable {
     private let grace: Duration
     private var programs = 0
     private var hasStarted = false
-    private var hasExited = false
+    /// Whether the one run of the program has ended, or is certain to.
+    private var isOver = false
+    private var firstArrivals: [Signal: Duration] = [:]
     /// A program that has got the signal may decide to go on.
     package private(set) var stop: (signal: Signal, at: Duration, wasPassed: Bool)?
 
@@ -65,7 +69,7 @@ package struct LifeCycle: Sendable {
 
     /// Whether the program has had no stop signal, or has run on for longer than a stop takes.
     package func checksHealth(at time: Duration) -> Bool {
-        !hasExited && stop.map { $0.wasPassed && time - $0.at >= grace } ?? true
+        !isOver && stop.map { $0.wasPassed && time - $0.at >= grace } ?? true
     }
 
     /// Whether a service's address may be listed. SIGQUIT stops nginx, but a JVM prints its threads and goes on.
@@ -77,9 +81,9 @@ package struct LifeCycle: Sendable {
     package mutating func step(_ input: Input) -> [Effect] {
         switch input {
         case .programStarted: (programs, hasStarted) = (programs + 1, true)
-        case .programExited:
-            hasExited = kind == .once
-            if hasExited { return [.withdraw] }
+        case .programExited, .shortage:
+            isOver = kind == .once
+            if isOver { return [.withdraw] }
         case .programEnded: programs -= 1
         case .signal(let signal, let isTyped, let time): return take(signal, isTyped: isTyped, at: time)
         }
@@ -102,6 +106,9 @@ package struct LifeCycle: Sendable {
             // A reload of a service must not end its standbys.
             if !isAtTerminal { return [] }
         }
+        // An enclosing command follows SIGINT with SIGTERM. Only the same signal again is a user who cannot wait.
+        let first = firstArrivals[signal] ?? time
+        firstArrivals[signal] = first
         let isPassed = kind == .once && programs > 0
         let earlier = isPassed && stop?.signal == .quit ? nil : stop
         stop = earlier ?? (signal, time, isPassed)
@@ -113,11 +120,11 @@ package struct LifeCycle: Sendable {
             #endif
             return (earlier == nil ? [.withdraw] : []) + effects
         }
-        guard let earlier else {
+        guard earlier != nil else {
             // After its one run the command is releasing its resource already, and has the exit code of the program.
             return kind == .once && hasStarted ? [] : (signal == .quit ? toProgram : []) + [.cancel]
         }
-        guard isTyped || time - earlier.at >= Self.echoTime else { return [] }
+        guard isTyped || time - first >= Self.echoTime else { return [] }
         return programs > 0 ? [.pass(.kill, to: .all)] : [.exit]
     }
 }

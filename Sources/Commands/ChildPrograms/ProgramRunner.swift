@@ -164,9 +164,14 @@ package final class ProgramRunner: Sendable {
                 ? max(settings.finishingTime, settings.grace ?? Supervisor.defaultGrace) : settings.finishingTime
         } onShortage: { [self] shortage in
             if settings.kind == .once { note("\(shortage.message), stopping \(settings.command[0])") }
+            report(.shortage)
         } onExit: { [self] in
-            for effect in state.withLock({ $0.lifeCycle.step(.programExited) }) { effects.continuation.yield(effect) }
+            report(.programExited)
         }
+    }
+
+    private func report(_ input: LifeCycle.Input) {
+        for effect in state.withLock({ $0.lifeCycle.step(input) }) { effects.continuation.yield(effect) }
     }
 }
 

@@ -69,4 +69,16 @@ import Testing
         #expect(lifeCycle.step(.programExited) == [.withdraw])
         #expect(!lifeCycle.checksHealth(at: .seconds(11)))
     }
+
+    @Test func `the SIGTERM with which an enclosing command follows SIGINT kills nothing`() {
+        let interrupt = LifeCycle.Input.signal(.interrupt, isTyped: true, at: .zero)
+        #expect(effects(.repeated, after: [.programStarted, interrupt], .terminate, at: 5) == [])
+    }
+
+    @Test func `a service that is stopped in an outage is withdrawn`() {
+        var lifeCycle = LifeCycle(.once, isAtTerminal: false)
+        _ = lifeCycle.step(.programStarted)
+        #expect(lifeCycle.step(.shortage) == [.withdraw])
+        #expect(!lifeCycle.isServing(at: .seconds(60)))
+    }
 }

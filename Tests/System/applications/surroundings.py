@@ -275,14 +275,15 @@ def test_container(lab: Lab) -> None:
 
 def test_program_that_cannot_start(lab: Lab) -> None:
     member = lab.member().start()
-    for name, text in [("broken", "#!/no/such/shell\n"), ("plain", "exit 3\n")]:
+    for name, text in [("broken", "#!/no/such/shell\n"), ("binary", "\x7fELF\0"), ("empty", ""), ("plain", "exit 3\n")]:
         Path(name).write_text(text, encoding="utf-8")
         Path(name).chmod(0o755)
     expect("a script needs no #!", attempt(*command(member, "lock job", "./plain")).returncode, 3)
     run(*command(member, "queue put mail item"))
-    codes = [attempt(*command(member, "queue work mail --attempts 1", "./broken")).returncode for _ in range(2)]
+    worker = command(member, "queue work mail --attempts 1")
+    codes = [attempt(*worker, "--", program).returncode for program in ["./broken", "./binary", "./empty"]]
     status = run(*command(member, "queue status mail"))
-    expect("the worker fails, and not its item", (codes, status), ([1, 1], "1 waiting, 0 taken, 0 failed\n"))
+    expect("the worker fails, and not its item", (codes, status), ([1, 1, 1], "1 waiting, 0 taken, 0 failed\n"))
     lab.start("leader", *command(member, "elect boss one", "sh", "-c", JOB))
     take_pid()
     lab.start("standby", *command(member, "elect boss two", "./missing")).wait_for_output("warning: program not found")

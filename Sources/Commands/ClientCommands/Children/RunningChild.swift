@@ -65,7 +65,7 @@ final class RunningChild: SupervisedProcess {
                         path: path, arguments: command, environment: variables, streams: streams, ownGroup: ownGroup)
                 } catch {
                     // As in a shell and execvp(3), this is a script without `#!`.
-                    guard error.errno.rawValue == ENOEXEC else { throw error }
+                    guard error.errno.rawValue == ENOEXEC, Self.isText(path) else { throw error }
                     process = try ChildProcess(
                         path: "/bin/sh", arguments: ["/bin/sh", path] + command.dropFirst(), environment: variables,
                         streams: streams, ownGroup: ownGroup)
@@ -86,6 +86,12 @@ final class RunningChild: SupervisedProcess {
         } catch {
             throw CommandError("cannot start \(name): \(error)")
         }
+    }
+
+    /// False for a program for another processor, and for an empty file, which would succeed without doing anything.
+    private static func isText(_ path: String) -> Bool {
+        let bytes = (try? File.contents(of: path, bytesMax: 1 << 24)) ?? []
+        return !bytes.isEmpty && !bytes.prefix(80).contains(0)
     }
 
     func protect(with processGuard: borrowing ProcessGuard) { processGuard.share(killOnExit) }
