@@ -17,7 +17,7 @@ public struct UniqueNamespace: Hashable, Sendable {
     /// Whether, while authentication is enabled, users can claim values only under their own names, and cannot transfer them to others.
     public var ownersAreUsers: Bool
     /// Cluster time in nanoseconds until which there are no new claims, because a member reads all claims for a new policy. 0 for none.
-    var standsStillUntil: UInt64 = 0
+    public internal(set) var standsStillUntil: UInt64 = 0
     public var policy: NamingPolicy
 
     public init(

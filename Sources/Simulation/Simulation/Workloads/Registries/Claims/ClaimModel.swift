@@ -91,7 +91,10 @@ struct ClaimModel {
         (isFirstHistory, keepsPermanent) = (state.appliedIndex == 0, state.allows(.lastingConfirmations))
         let prefix = ClaimName.namespaceKey([])
         for name in state.view.list(.prefix(prefix)).map({ Array($0.key.dropFirst(prefix.count)) }) {
-            namespaces[name] = Namespace(name, in: state.view, at: state.time)
+            var namespace = Namespace(name, in: state.view, at: state.time)
+            // A backup may have been made during a change of the policy.
+            if namespace?.rules.standsStillUntil ?? 0 > state.time { namespace?.mayStandStill = true }
+            namespaces[name] = namespace
         }
     }
 
