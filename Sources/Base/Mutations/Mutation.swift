@@ -280,6 +280,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case awayMemberGetsPartitions = 444
     case waitsForAwayMember = 445
     case minimumTimeWaitsForOutage = 446
+    case ignoresLossWhileStopping = 447
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

@@ -327,6 +327,8 @@
                 Row("a partition is recalled from a member that is away", whole: "registry-calls", seeds: 100)
             case .minimumTimeWaitsForOutage:
                 Row("a minimum time stands still in an outage", whole: "registry-calls,outage", seeds: 100)
+            case .ignoresLossWhileStopping:
+                Row("a program that is stopping runs on after a loss of its resource", whole: "program", seeds: 100)
             default: nil
             }
         }

@@ -53,28 +53,11 @@ struct PartitionWorker {
     /// Runs until the task is cancelled or something fails.
     mutating func run() async throws {
         let (holding, stop) = (Holding(), AsyncStream.makeStream(of: Void.self))
-        async let _ = withoutCancellation { [group, member] in
-            await Self.watchWhileStopping(member, of: group, holding, stop.stream)
+        async let _ = holding.watch(during: stop.stream) { [group, member] in
+            try? await group.followTables { if $0.routes.member(member) == nil { holding.lose() } }
         }
         defer { stop.continuation.finish() }
         try await Holding.$current.withValue(holding) { try await follow { stop.continuation.yield() } }
-    }
-
-    /// Cancelled work may take long to end, and must still learn that the member has lost its partitions.
-    ///
-    /// - Parameter stop: has an element when the work is cancelled, and finishes when it has ended.
-    private static func watchWhileStopping(
-        _ member: Int64, of group: PartitionGroup, _ holding: Holding, _ stop: AsyncStream<Void>
-    ) async {
-        await withTaskGroup(of: Void.self) { watches in
-            for await _ in stop {
-                watches.addTask {
-                    guard (try? await group.client.clock.sleep(for: .milliseconds(100))) != nil else { return }
-                    try? await group.followTables { if $0.routes.member(member) == nil { holding.lose() } }
-                }
-            }
-            watches.cancelAll()
-        }
     }
 
     private mutating func follow(onStop: () -> Void) async throws {

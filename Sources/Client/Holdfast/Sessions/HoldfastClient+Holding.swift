@@ -20,7 +20,7 @@ extension HoldfastClient {
                     return (true, nil)
                 }
                 group.addTask { (false, await loss()) }
-                var end: AsyncStream<Never>.Continuation?
+                var end: AsyncStream<Void>.Continuation?
                 defer {
                     group.cancelAll()
                     end?.finish()
@@ -29,12 +29,11 @@ extension HoldfastClient {
                     if ended.loss != nil { holding.lose() }
                     if ended.isBody || ended.loss != nil { return ended.loss }
                     guard Task.isCancelled, end == nil else { continue }
-                    let channel = AsyncStream.makeStream(of: Never.self)
+                    let channel = AsyncStream.makeStream(of: Void.self)
                     end = channel.continuation
+                    end?.yield()
                     group.addTask {
-                        await withoutCancellation {
-                            await Self.watchWhileStopping(loss, of: holding, until: channel.stream)
-                        }
+                        await holding.watch(during: channel.stream) { if await loss() != nil { holding.lose() } }
                         return (false, nil)
                     }
                 }
@@ -43,23 +42,6 @@ extension HoldfastClient {
             return lost.map { .failure($0) } ?? work.result
         }
     }
-
-    /// A cancelled body may take long to stop, and must still learn of a loss.
-    private static func watchWhileStopping(
-        _ loss: @escaping @Sendable () async -> HoldfastError?, of holding: Holding, until end: AsyncStream<Never>
-    ) async {
-        await withTaskGroup(of: Void.self) { race in
-            race.addTask {
-                guard (try? await HoldfastClock().sleep(for: unwatchedTime)) != nil else { return }
-                if await loss() != nil { holding.lose() }
-            }
-            for await _ in end {}
-            race.cancelAll()
-        }
-    }
-
-    /// Most locks are released before this time, and need no watch.
-    private static let unwatchedTime = Duration.milliseconds(100)
 
     /// Returns an error once the key with which this client holds something is gone; nil if the task is cancelled.
     ///
@@ -70,7 +52,7 @@ extension HoldfastClient {
         #if Mutations
             if hasMutation(.holderIgnoresDeletedEntry) { return nil }
         #endif
-        var (pause, hasWarned) = (Self.unwatchedTime, false)
+        var (pause, hasWarned) = (Holding.unwatchedTime, false)
         while (try? await clock.sleep(for: pause)) != nil {
             do {
                 let read = try await get(key)
@@ -100,6 +82,9 @@ extension HoldfastClient {
 package final class Holding: Sendable {
     @TaskLocal package static var current: Holding?
 
+    /// Most resources are released before this time, and need no watch.
+    fileprivate static let unwatchedTime = Duration.milliseconds(100)
+
     private let outer = Holding.current
     private let wasLost = Atomic(false)
 
@@ -107,6 +92,28 @@ package final class Holding: Sendable {
     package var isLost: Bool { wasLost.load(ordering: .acquiring) || outer?.isLost == true }
 
     func lose() { wasLost.store(true, ordering: .releasing) }
+
+    /// Cancelled work may take long to stop, and must still learn of a loss. This ignores the cancellation of its own task.
+    ///
+    /// - Parameters:
+    ///   - stop: has an element when the work is cancelled, and finishes when it has ended.
+    ///   - noticeLoss: calls ``lose()``, unless it is cancelled before.
+    func watch(during stop: AsyncStream<Void>, _ noticeLoss: @escaping @Sendable () async -> Void) async {
+        #if Mutations
+            if hasMutation(.ignoresLossWhileStopping) { return }
+        #endif
+        await withoutCancellation {
+            await withTaskGroup(of: Void.self) { watches in
+                for await _ in stop {
+                    watches.addTask {
+                        guard (try? await HoldfastClock().sleep(for: Self.unwatchedTime)) != nil else { return }
+                        await noticeLoss()
+                    }
+                }
+                watches.cancelAll()
+            }
+        }
+    }
 }
 
 /// A closure of the caller that runs in a child task, and its result.

@@ -18,6 +18,8 @@ final class ProgramCommand: ProgramLauncher {
         var unhealthySince: Duration?
         /// Whether it has ended without any fault.
         var wasUndisturbed = false
+        /// Whether an operator has tried to delete its entry.
+        var wasRemoved = false
         /// Those whose successors have started too early.
         var overlaps: [String] = []
     }
@@ -108,6 +110,7 @@ final class ProgramCommand: ProgramLauncher {
         }
         record.change { [now = worker.host.now] in $0.stoppedAt = now }
         for _ in 0...worker.draw(below: 2) { _ = signals.report(.terminate) }
+        if worker.happens(oneIn: 2) { try await workload.removeEntry(of: self) }
     }
 
     func start(_ start: ProgramStart) -> any SupervisedProcess {

@@ -96,6 +96,25 @@ extension ProgramWorkload {
         }
     }
 
+    /// Deletes the entry of a command that is stopping, as an operator may. Its program must then end at once.
+    func removeEntry(of command: ProgramCommand) async throws {
+        let client = command.worker.client
+        try await client.clock.sleep(for: .milliseconds(200))
+        guard [.elect, .queue].contains(command.job), let program = command.record.value.programs.last,
+            program.isRunning, let entry = try await entry(of: command)
+        else { return }
+        command.record.change { $0.wasRemoved = true }
+        let wasDeleted = try await client.transaction { scope in
+            guard try await scope.range(.key(entry.key)).first?.modified == entry.modified else { return false }
+            scope.delete(entry.key)
+            return true
+        }
+        try await client.clock.sleep(for: .seconds(1.5))
+        if wasDeleted, command.isUndisturbed, program.isRunning {
+            host.violate(.oneHolder, "the program of `\(command.job)` runs on after a loss during its stop")
+        }
+    }
+
     /// After the end of a command.
     func check(_ command: ProgramCommand, code: Int32) async throws {
         let record = command.record.value
@@ -106,13 +125,14 @@ extension ProgramWorkload {
             host.violate(.oneHolder, "a program or its child still runs when \(summary)")
         }
         // A command that is paused cannot stop its program, as the manual says.
-        if !command.wasPausedOrKilled, let overlap = record.overlaps.first {
+        if !command.wasPausedOrKilled, !record.wasRemoved, let overlap = record.overlaps.first {
             host.violate(.oneHolder, "the program for \(overlap) ran beside that of the next holder")
         }
         if command.job == .partition, code == ProgramCommand.failure {
             host.violate(.goesOn, "one partition has ended its member: \(summary)")
         }
-        guard command.isUndisturbed, !Self.shortages.contains(where: { record.errors.contains($0) }) else { return }
+        guard command.isUndisturbed, !record.wasRemoved, !Self.shortages.contains(where: { record.errors.contains($0) })
+        else { return }
         let isUnhealthy = code == 1 && record.errors.contains("the health check has failed")
         let isStopped = code == 143 && record.stoppedAt != nil
         let isDone =
@@ -131,22 +151,28 @@ extension ProgramWorkload {
     private static let shortages = ["exhausted", "retry later", "OPID_FORGOTTEN"]
 
     private func hasEntry(_ command: ProgramCommand) async throws -> Bool {
+        guard command.job == .partition, command.has("rejoin") else { return try await entry(of: command) != nil }
+        return try await command.worker.client.partitions(of: Self.name).table().members.contains {
+            $0.metadata == Value(command.label)
+        }
+    }
+
+    /// The key with which a command holds or awaits its resource.
+    private func entry(of command: ProgramCommand) async throws -> Holdfast.KeyValue? {
         let (client, label) = (command.worker.client, Value(command.label))
         switch command.job {
         case .lock:
             let entries = try await client.list(.prefix("\0holdfast/lock/\(Self.name)\0")).content
-            return entries.contains { $0.value.description.hasSuffix(command.label) }
-        case .elect: return try await client.list(.prefix("\(Self.name)/")).content.contains { $0.value == label }
-        case .service: return try await client.get(Key(ProgramCommand.serviceKey)).content?.value == label
-        case .partition:
-            guard command.has("rejoin") else { return false }
-            return try await client.partitions(of: Self.name).table().members.contains { $0.metadata == label }
+            return entries.first { $0.value.description.hasSuffix(command.label) }
+        case .elect: return try await client.list(.prefix("\(Self.name)/")).content.first { $0.value == label }
+        case .service:
+            return try await client.get(Key(ProgramCommand.serviceKey)).content.flatMap { $0.value == label ? $0 : nil }
         case .queue:
             let tokens = command.record.value.programs.map(\.token)
-            return try await client.list(.prefix("\(Self.name)-queue.taken/")).content.contains {
+            return try await client.list(.prefix("\(Self.name)-queue.taken/")).content.first {
                 tokens.contains($0.modified.number)
             }
-        case .feed: return false
+        case .partition, .feed: return nil
         }
     }
 }
