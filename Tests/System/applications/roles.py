@@ -161,6 +161,16 @@ def test_single_writes_at_the_rate(lab: Lab) -> None:
            [(0, 3), (0, 0)])
 
 
+def test_wait_ends_at_the_rate(lab: Lab) -> None:
+    """Other commands of the user compete for its rate, so that a lock seldom gets its writes within `--wait`."""
+    users = Users(lab, "role grant-permission app readwrite --lock '' --prefix", "quota set user app --writes 1")
+    for number in range(12):
+        lab.start(f"other-{number}", *users.holdfast, "app:secret", "lock", f"other-{number}", "--", "true")
+    tries = (users.app("lock job --wait 1s --timeout 1s -- echo ran") for _ in range(5))
+    expect("it gives up, and names the quota",
+           any(done.returncode == 1 and not done.stdout and "writes per second" in done.stderr for done in tries))
+
+
 def test_shared_ranges(lab: Lab) -> None:
     """The permission for a resource takes nothing from a role that has some of its keys for another reason."""
     users = Users(lab)
