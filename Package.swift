@@ -475,7 +475,11 @@ let simulationTests = inFolder(
             exclude: ["Seeds", "MutationSeeds"]),
         tests(
             "WholeSimulationTests",
-            ["Holdfast", "HoldfastTestKit", "LinuxSystem", "Simulation", "WholeRuns", "Workloads"]),
+            [
+                "EtcdAPI", "Holdfast", "HoldfastAPI", "HoldfastTestKit", "LinuxSystem", "Simulation", "TimeTestKit",
+                "WholeRuns",
+                "Workloads",
+            ]),
         tests("ModelCheckingTests", ["ModelChecking", "Raft"]),
         tests("FaultyNetworkTests", ["FaultyNetwork", "LinuxSystem", "TimeTestKit", "Determinism"]),
         tests("ChaosCoreTests", ["ChaosCore", "FaultyNetwork", "EtcdAPI", "GRPC", "LinuxSystem", "LocalCluster"]),

@@ -281,6 +281,14 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case waitsForAwayMember = 445
     case minimumTimeWaitsForOutage = 446
     case ignoresLossWhileStopping = 447
+    case blockReplacesOthers = 448
+    case renameDropsTerms = 449
+    case wordsCountAsWritten = 450
+    case blocksKeepOldForms = 451
+    case retryMeetsNewRules = 452
+    case replacementGetsShare = 453
+    case trustsLaggingLoads = 454
+    case splitsAtReportedKeys = 455
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

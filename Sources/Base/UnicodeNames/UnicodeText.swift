@@ -64,13 +64,18 @@ public struct UnicodeText: Hashable, Sendable {
     var skeleton: Self { decomposed.mapped(\.prototype) }
 
     /// Equal for texts whose skeletons are equal, or differ only in case: the skeleton of `0` is `O`.
-    public var lookalike: Self {
-        let skeleton = skeleton.mapped(\.nfkc_casefold).mapped(\.prototype).trimmed
+    public var lookalike: Self { caselessSkeleton.trimmed.shortened }
+
+    /// Unlike ``lookalike``, it consists of the results for the single characters.
+    var caselessSkeleton: Self { skeleton.mapped(\.nfkc_casefold).mapped(\.prototype) }
+
+    /// A caseless skeleton as it is stored.
+    var shortened: Self {
         // No skeleton contains an m, because its prototype is rn. So this keeps different skeletons apart, and most names are their own result.
         let (r, n, m): (UInt32, UInt32, UInt32) = (0x72, 0x6E, 0x6D)
         var points: [UInt32] = []
-        points.reserveCapacity(skeleton.points.count)
-        for point in skeleton.points {
+        points.reserveCapacity(self.points.count)
+        for point in self.points {
             if point == n, points.last == r { points[points.count - 1] = m } else { points.append(point) }
         }
         return Self(points).composed

@@ -342,6 +342,7 @@ final class MirrorCopy {
                 switch feature {
                 case .delayPerHolder: "a lock delay or a minimum time of a lock"
                 case .partitionSuccessors: "a member of a partition group that restarts"
+                case .nameRules: "a blocked name, or a namespace that was changed or removed"
                 default: "names with the step unicode, or partitions that follow load"
                 }
             throw MirrorError(

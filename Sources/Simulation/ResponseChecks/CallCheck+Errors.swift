@@ -131,6 +131,9 @@ extension CallCheck {
         case .uniqueFind:
             return window.lacks(
                 ClaimName.namespaceKey(Array(try (decode(call.message) as FindClaimsRequest).namespace.utf8)))
+        case .uniqueRemove:
+            return window.lacks(
+                ClaimName.namespaceKey(Array(try (decode(call.message) as RemoveNamespaceRequest).name.utf8)))
         case .uniqueChange:
             return try (decode(call.message) as ChangeClaimsRequest).changes.contains {
                 window.lacks(ClaimName.namespaceKey(Array($0.namespace.utf8)))

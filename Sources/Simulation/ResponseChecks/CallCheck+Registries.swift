@@ -139,7 +139,9 @@ extension CallCheck {
             let (request, response): (FindClaimsRequest, ClaimsResponse) = (
                 try decode(call.message), try decode(message)
             )
-            guard request.revision == 0 else { return }
+            // Until a conversion is done, a claim may be stored under either form.
+            let conversion = keys[ClaimName.conversionKey(Array(request.namespace.utf8)), at: revision]
+            guard request.revision == 0, conversion == nil else { return }
             for shown in response.claims where shown.state != .unfit {
                 let name = ClaimName(Array(request.namespace.utf8), Array(shown.value.utf8))
                 let (claim, block) = (
@@ -152,8 +154,14 @@ extension CallCheck {
                     }
                     // A look-alike may be blocked.
                     let isBlocked = block.map { $0.until == 0 || $0.until > time } ?? false
-                    return shown.state == (isBlocked ? .blocked : .free)
-                        || (shown.state == .blocked && shown.compared.count > 1)
+                    guard shown.state == .blocked, !isBlocked else {
+                        return shown.state == (isBlocked ? .blocked : .free)
+                    }
+                    return keys.list(.prefix(ClaimName.blocks(in: name.namespace)), at: revision).contains { stored in
+                        ClaimBlock(stored.value).reasons(at: time).contains {
+                            $0.until / 1_000_000 == shown.endsMilliseconds
+                        }
+                    }
                 }
                 try require(
                     isRight, .k8, "returns \(brief(shown)) for \(brief(claim as Any)) and \(brief(block as Any))")
@@ -162,6 +170,7 @@ extension CallCheck {
             let (request, response): (ListClaimsRequest, ClaimsResponse) = (
                 try decode(call.message), try decode(message)
             )
+            guard !request.blocks else { return }
             let claims = keys.list(
                 .prefix(ClaimName.claims(in: Array(request.namespace.utf8)) + request.prefix.utf8), at: revision
             )
@@ -232,7 +241,8 @@ extension ClaimStep {
         let isSame =
             switch action {
             case .claim(let original, let terms, let metadata):
-                change.action == .claim && (change.drawnCharacters > 0 || original == Array(change.value.utf8))
+                change.action == (options.contains(.restores) ? .restore : .claim)
+                    && (change.drawnCharacters > 0 || original == Array(change.value.utf8))
                     && terms == asked && metadata == change.metadata
             case .claimFree(_, let terms, let metadata):
                 change.action == .claim && terms == asked && metadata == change.metadata
@@ -243,6 +253,9 @@ extension ClaimStep {
                 change.action == .rename && original == Array(change.newValue.utf8) && terms == asked
                     && metadata == change.metadata
             case .block(let milliseconds): change.action == .block && milliseconds == change.milliseconds
+            case .blockAsWritten(let original, let milliseconds):
+                change.action == (owner.isEmpty ? .block : .quarantine) && original == Array(change.value.utf8)
+                    && milliseconds == change.milliseconds
             case .unblock: change.action == .unblock
             }
         let isOwned = change.action != .block && change.action != .unblock

@@ -329,6 +329,20 @@
                 Row("a minimum time stands still in an outage", whole: "registry-calls,outage", seeds: 100)
             case .ignoresLossWhileStopping:
                 Row("a program that is stopping runs on after a loss of its resource", whole: "program", seeds: 100)
+            case .blockReplacesOthers: Row("a short block of a name ends a longer one", whole: "name-rules", seeds: 40)
+            case .renameDropsTerms:
+                Row("a rename erases the lease, end and metadata of a claim", whole: "name-rules", seeds: 40)
+            case .wordsCountAsWritten:
+                Row("a reserved or blocked word can be imitated in capitals", whole: "name-rules", seeds: 100)
+            case .blocksKeepOldForms:
+                Row("blocks from before a change of the steps cover the wrong names", whole: "name-rules", seeds: 100)
+            case .retryMeetsNewRules:
+                Row("the retry of a claim is rejected by rules that came later", whole: "name-rules", seeds: 100)
+            case .replacementGetsShare:
+                Row("a member that replaces another gets the partitions of third ones", whole: "load", seeds: 100)
+            case .trustsLaggingLoads: Row("splits never settle if loads are averages", whole: "load", seeds: 100)
+            case .splitsAtReportedKeys:
+                Row("a range is split only between its hottest keys", whole: "load", seeds: 100)
             default: nil
             }
         }

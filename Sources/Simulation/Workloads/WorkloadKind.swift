@@ -27,6 +27,7 @@ package struct WorkloadKind: Sendable {
         WorkloadKind("removal", RemovalWorkload.self, percent: 33),
         WorkloadKind("inspection", InspectionWorkload.self, percent: 33),
         WorkloadKind("spelling", SpellingWorkload.self, percent: 13, isSimulatedOnly: true),
+        WorkloadKind("name-rules", NameRuleWorkload.self, percent: 13, isSimulatedOnly: true),
         WorkloadKind("load", LoadWorkload.self, percent: 13, isSimulatedOnly: true),
         WorkloadKind("listing", ListingWorkload.self, percent: 11, isSimulatedOnly: true),
         WorkloadKind("fenced-change", FencedChangeWorkload.self, percent: 8, isSimulatedOnly: true),

@@ -83,6 +83,10 @@ import Testing
                             standstill: Revision(.max), claims: [.init(from: [1], to: [])],
                             blocks: [.init(from: [], to: [2])]))), nil),
             .registry(.unique(.standStill(namespace: [1], version: .max)), nil),
+            .registry(.unique(.redefine(UniqueDefinition([1], UniqueNamespace()), count: 128)), nil),
+            .registry(.unique(.resume(namespace: [1], version: .max)), nil),
+            .registry(.unique(.convert(namespace: [1], count: 128)), nil),
+            .registry(.unique(.remove(namespace: [1], isForced: true)), nil),
             .conditional(
                 Conditions(
                     operation: .issued(client: .max, sequence: .max), acknowledged: .max, digest: .max,

@@ -130,6 +130,7 @@ enum SampleRequests {
         .uniqueFind: #"{"namespace":"users","values":["ann"]}"#,
         .uniqueList: #"{"namespace":"users"}"#,
         .uniqueDefine: #"{"namespace":{"name":"hosts","steps":["trim"]}}"#,
+        .uniqueRemove: #"{"name":"users","force":true}"#,
         .uniqueAllocate: #"{"sequence":"orders","count":1}"#,
         .partitionsConfigure: #"{"group":"other","settings":{"partitions":2}}"#,
         .partitionsJoin: #"{"group":"work","member":{"name":"w1"},"lease":2}"#,

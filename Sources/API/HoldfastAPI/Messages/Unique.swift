@@ -18,7 +18,9 @@ public struct ClaimChange: DescribedMessage {
         public static let rename = Self(rawValue: 4)
         public static let block = Self(rawValue: 5)
         public static let unblock = Self(rawValue: 6)
-        public static let definedNumbers: ClosedRange<Int32> = 0...6
+        public static let quarantine = Self(rawValue: 7)
+        public static let restore = Self(rawValue: 8)
+        public static let definedNumbers: ClosedRange<Int32> = 0...8
     }
 
     public var action = Action.claim
@@ -38,6 +40,8 @@ public struct ClaimChange: DescribedMessage {
     public var newValue = ""
     /// The number of random characters that the server appends to the value.
     public var drawnCharacters: UInt32 = 0
+    /// Whether empty metadata erases that of the claim.
+    public var replacesMetadata = false
 
     public init() {}
 
@@ -47,7 +51,7 @@ public struct ClaimChange: DescribedMessage {
         .string(3, "value", \.value), .string(4, "owner", \.owner), .int64(5, "token", \.token),
         .int64(6, "lease", \.lease), .uint64(7, "milliseconds", \.milliseconds), .bytes(8, "metadata", \.metadata),
         .string(9, "new_owner", \.newOwner), .string(10, "new_value", \.newValue),
-        .uint32(11, "drawn_characters", \.drawnCharacters),
+        .uint32(11, "drawn_characters", \.drawnCharacters), .bool(12, "replaces_metadata", \.replacesMetadata),
     ]
 }
 
@@ -96,10 +100,12 @@ public struct ClaimMessage: DescribedMessage {
     /// The cluster time at which a reservation or a block expires; 0 for no expiry.
     public var endsMilliseconds: UInt64 = 0
     public var metadata: [UInt8] = []
-    /// Why the value is invalid.
+    /// Why the value is invalid or blocked.
     public var reason = ""
     /// In the response of Find: the normalized form of the requested value, followed by its look-alike forms.
     public var compared: [String] = []
+    /// In the responses of Find and List: the time until ``endsMilliseconds``.
+    public var remainingMilliseconds: UInt64 = 0
 
     public init() {}
 
@@ -109,6 +115,7 @@ public struct ClaimMessage: DescribedMessage {
         .string(3, "value", \.value), .string(4, "original", \.original), .string(5, "owner", \.owner),
         .int64(6, "token", \.token), .int64(7, "lease", \.lease), .uint64(8, "ends_milliseconds", \.endsMilliseconds),
         .bytes(9, "metadata", \.metadata), .string(10, "reason", \.reason), .strings(11, "compared", \.compared),
+        .uint64(12, "remaining_milliseconds", \.remainingMilliseconds),
     ]
 }
 
@@ -163,6 +170,8 @@ public struct ListClaimsRequest: DescribedMessage {
     /// The maximum number of claims; 0 for as many as fit into one response.
     public var limit: Int64 = 0
     public var serializable = false
+    /// Return blocks and quarantines instead of claims.
+    public var blocks = false
 
     public init() {}
 
@@ -170,13 +179,14 @@ public struct ListClaimsRequest: DescribedMessage {
     public static let fields: MessageFields<Self> = [
         .string(1, "namespace", \.namespace), .string(2, "owner", \.owner), .string(3, "prefix", \.prefix),
         .string(4, "after", \.after), .int64(5, "limit", \.limit), .bool(6, "serializable", \.serializable),
+        .bool(7, "blocks", \.blocks),
     ]
 }
 
 /// holdfast.v1.Unique.
 extension AnyMethod {
     static let ofUnique: [AnyMethod] = [
-        .uniqueChange, .uniqueFind, .uniqueList, .uniqueDefine, .uniqueAllocate, .uniqueNamespaces,
+        .uniqueChange, .uniqueFind, .uniqueList, .uniqueDefine, .uniqueAllocate, .uniqueNamespaces, .uniqueRemove,
     ]
 
     public static let uniqueChange = Method<ChangeClaimsRequest, ClaimsResponse>(
@@ -197,4 +207,7 @@ extension AnyMethod {
     public static let uniqueNamespaces = Method<NamespacesRequest, NamespacesResponse>(
         "/holdfast.v1.Unique/Namespaces", .unary, json: .standard, page: .events,
         access: .byContents, effect: .read, needs: .read)
+    public static let uniqueRemove = Method<RemoveNamespaceRequest, RemoveNamespaceResponse>(
+        "/holdfast.v1.Unique/Remove", .unary, json: .standard, page: .none,
+        access: .byContents, effect: .conditionalWrite, needs: .write)
 }

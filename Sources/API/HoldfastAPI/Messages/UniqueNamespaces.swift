@@ -64,6 +64,8 @@ public struct DefineNamespaceResponse: DescribedMessage {
     public var collisions: [ClaimMessage] = []
     /// The number of further conflicts, which are not listed.
     public var moreCollisions: UInt64 = 0
+    /// For a dry run: whether the cluster can change any number of normalized values.
+    public var inSlices = false
 
     public init() {}
 
@@ -71,7 +73,28 @@ public struct DefineNamespaceResponse: DescribedMessage {
     public static let fields: MessageFields<Self> = [
         .header(\.header), .uint64(2, "version", \.version), .uint64(3, "moved", \.moved),
         .messages(4, "collisions", \.collisions), .uint64(5, "more_collisions", \.moreCollisions),
+        .bool(6, "in_slices", \.inSlices),
     ]
+}
+
+public struct RemoveNamespaceRequest: DescribedMessage {
+    public var name = ""
+    /// Whether its claims and blocks are deleted too. Otherwise there must be none.
+    public var force = false
+
+    public init() {}
+
+    public static let name = "holdfast.v1.RemoveNamespaceRequest"
+    public static let fields: MessageFields<Self> = [.string(1, "name", \.name), .bool(2, "force", \.force)]
+}
+
+public struct RemoveNamespaceResponse: DescribedMessage {
+    public var header: ResponseHeader?
+
+    public init() {}
+
+    public static let name = "holdfast.v1.RemoveNamespaceResponse"
+    public static let fields: MessageFields<Self> = [.header(\.header)]
 }
 
 public struct NamespacesRequest: DescribedMessage {

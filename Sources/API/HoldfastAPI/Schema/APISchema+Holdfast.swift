@@ -13,7 +13,7 @@ extension APISchema {
             EnumDescriptor("holdfast.v1.CommitRequest.Change", ["ADVANCE", "RESET", "FORGET"]),
             EnumDescriptor(
                 "holdfast.v1.ClaimChange.Action",
-                ["CLAIM", "CONFIRM", "RELEASE", "TRANSFER", "RENAME", "BLOCK", "UNBLOCK"]),
+                ["CLAIM", "CONFIRM", "RELEASE", "TRANSFER", "RENAME", "BLOCK", "UNBLOCK", "QUARANTINE", "RESTORE"]),
             EnumDescriptor("holdfast.v1.Claim.State", ["FREE", "TAKEN", "BLOCKED", "UNFIT"]),
             EnumDescriptor(
                 "holdfast.v1.PartitionSettings.Assignor", ["STICKY", "RANGE", "RENDEZVOUS", "MANUAL", "LOAD"]),

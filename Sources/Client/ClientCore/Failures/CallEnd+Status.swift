@@ -49,7 +49,7 @@ extension CallEnd {
             status.message == EtcdError.tooManyRequests.message || status.message == EtcdError.noSpace.message
                 || status.message.hasPrefix("holdfast: LIMIT: ") || status.message == Failover.diskFull
         // A member returns "no leader" only if it has not forwarded the request.
-        case .unavailable: status.declinedHealth != nil
+        case .unavailable: status.declinedHealth != nil || status.message.hasPrefix("holdfast: BUSY: ")
         case .ok, .cancelled, .unknown, .deadlineExceeded, .aborted, .internal, .dataLoss: false
         }
     }

@@ -60,7 +60,7 @@ extension HoldfastError {
     /// A watch beyond a quota ends with the other code.
     package var isQuota: Bool { (kind == .limit || code == .failedPrecondition) && message.contains("the quota of ") }
 
-    var lacksFeatureLevel: Bool { code == .failedPrecondition && message.contains("needs feature level") }
+    package var lacksFeatureLevel: Bool { code == .failedPrecondition && message.contains("needs feature level") }
 
     var isWriteRate: Bool { isQuota && message.contains(" writes per second") }
 

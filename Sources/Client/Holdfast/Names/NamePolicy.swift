@@ -45,7 +45,7 @@ public struct NamePolicy: Hashable, Sendable {
     }
 
     /// Whether this policy has the same effect as `other`, which may omit values that the cluster fills in.
-    func meansSame(as other: NamePolicy) -> Bool {
+    package func meansSame(as other: NamePolicy) -> Bool {
         guard Set(steps) == Set(other.steps) else { return false }
         var other = other
         other.steps = steps

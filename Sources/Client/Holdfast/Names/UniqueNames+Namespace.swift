@@ -2,7 +2,9 @@ internal import EtcdAPI
 internal import HoldfastAPI
 
 extension UniqueNames {
-    private static let unicodeChangeTimeout = Duration.seconds(120)
+    private static let changeTimeout = Duration.seconds(120)
+    /// Several times what a change takes for each claim.
+    private static let timePerClaim = Duration.microseconds(200)
 
     /// Creates the namespace unless it exists. An existing one keeps its policy, so a program can call this at every start.
     ///
@@ -37,9 +39,13 @@ extension UniqueNames {
         request.dryRun = isRehearsal
         let response: DefineNamespaceResponse
         do throws(HoldfastError) {
-            // These steps may have to be applied to millions of claims.
-            let isLong = version != 0 && policy.steps.contains("unicode")
-            let timeout = isLong ? max(client.configuration.requestTimeout, Self.unicodeChangeTimeout) : nil
+            // New steps may have to be applied to millions of claims.
+            let known = version == 0 ? nil : try? await definition()
+            let timeout = known.flatMap { known in
+                Set(known.policy.steps) == Set(policy.steps)
+                    ? nil
+                    : max(client.configuration.requestTimeout, Self.changeTimeout + Self.timePerClaim * known.claims)
+            }
             response = try await client.write(.uniqueDefine, request, within: timeout)
         } catch {
             guard version == 0, [.exists, .stalePolicy].contains(error.code), let known = try await definition() else {
@@ -56,7 +62,7 @@ extension UniqueNames {
         return NamePolicyEffect(
             version: Int(clamping: response.version), moved: Int(clamping: response.moved),
             conflicts: response.collisions.map(\.original), reasons: response.collisions.map(\.reason),
-            unlistedConflicts: Int(clamping: response.moreCollisions))
+            unlistedConflicts: Int(clamping: response.moreCollisions), movesAnyNumber: response.inSlices)
     }
 
     /// Returns the current definition of the namespace; nil if it does not exist.
@@ -93,6 +99,7 @@ public struct NamePolicyEffect: Hashable, Sendable {
     /// For each of these, the reason: a sentence without its subject.
     public var reasons: [String] = []
     public var unlistedConflicts = 0
+    package var movesAnyNumber = false
 }
 
 /// A namespace of ``UniqueNames``: its policy, and its number of claims.

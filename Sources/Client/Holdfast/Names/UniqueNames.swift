@@ -1,5 +1,5 @@
 internal import EtcdAPI
-internal import HoldfastAPI
+package import HoldfastAPI
 
 /// Values that each belong to only one owner, such as user names. Get them with ``HoldfastClient/uniqueNames(in:)``.
 ///
@@ -17,7 +17,8 @@ public struct UniqueNames: Sendable {
         try await define(NamePolicy(comparing: steps, allowed: allowed))
     }
 
-    /// Claims a value for an owner. An owner that already has the value keeps it, with the new lease and duration; a permanent claim stays permanent.
+    /// Claims a value for an owner. An owner that already has the value keeps it, with the new lease and duration.
+    /// A permanent claim stays permanent, and without metadata the claim keeps what it has.
     ///
     /// - Parameters:
     ///   - owner: any name that your program gives its owners, such as an account ID.
@@ -29,10 +30,21 @@ public struct UniqueNames: Sendable {
         _ value: String, for owner: String, lease: LeaseID? = nil, lasting time: Duration? = nil, metadata: Value = "",
         id: RequestID? = nil
     ) async throws(HoldfastError) -> ClaimOutcome {
+        try await claim(
+            value, for: owner, lease: lease, lasting: time, replacingMetadata: metadata.bytes.isEmpty ? nil : metadata,
+            id: id)
+    }
+
+    /// The same with metadata that may be empty; nil keeps that of the claim.
+    package func claim(
+        _ value: String, for owner: String, lease: LeaseID?, lasting time: Duration?,
+        replacingMetadata metadata: Value?,
+        id: RequestID?
+    ) async throws(HoldfastError) -> ClaimOutcome {
         var change = change(.claim, value, owner)
         change.lease = lease?.number ?? 0
         change.milliseconds = (time ?? .zero).nanoseconds / 1_000_000
-        change.metadata = metadata.bytes
+        (change.metadata, change.replacesMetadata) = (metadata?.bytes ?? [], metadata?.bytes.isEmpty == true)
         do throws(HoldfastError) {
             guard let claim = try await make(change, id: id) else {
                 throw HoldfastError(.failed, .unknown, "invalid response from the member: the claim is missing in it")
@@ -77,6 +89,7 @@ public struct UniqueNames: Sendable {
     }
 
     /// Replaces the value of an owner with another one. If the new value cannot be claimed, the owner keeps the old one.
+    /// The claim keeps its lease, end and metadata. If the owner has the new value already, that claim stays as it is.
     @discardableResult
     public func rename(_ value: String, to other: String, of owner: String) async throws(HoldfastError) -> Claim? {
         var change = change(.rename, value, owner)
@@ -120,7 +133,7 @@ extension UniqueNames {
     public enum State: Hashable, Sendable {
         case free
         case taken(Claim)
-        /// The value cannot be claimed at the moment. If it was released recently, its last owner still can.
+        /// The value is blocked, or in quarantine after a release. Its last owner can claim one that is in quarantine.
         case blocked
         /// The namespace does not allow the value, for this reason.
         case unfit(String)
@@ -135,6 +148,10 @@ extension UniqueNames {
         package var forms: [String]
         /// Whether its claim ends by itself.
         package var isTemporary: Bool
+        /// If it is blocked: a sentence without its subject, such as `is blocked permanently`; empty from an older member.
+        package var reason: String
+        /// If it is blocked: the name that was blocked or released, and the owner that can still claim it.
+        package var blocked: (name: String, formerOwner: String)
     }
 
     /// Checks up to 1,000 values.
@@ -155,14 +172,17 @@ extension UniqueNames {
                 default: .free
                 }
             let forms = found.compared.isEmpty && !found.value.isEmpty ? [found.value] : found.compared
-            return Check(state: state, forms: forms, isTemporary: found.lease != 0 || found.endsMilliseconds != 0)
+            return Check(
+                state: state, forms: forms, isTemporary: found.lease != 0 || found.endsMilliseconds != 0,
+                reason: found.reason, blocked: (found.original, found.owner))
         }
     }
 
-    /// Claims up to 32 values permanently: all of them, or none. It waits for the rate of a quota.
-    package func claimAll(_ claims: [(value: String, owner: String)]) async throws(HoldfastError) {
+    /// Makes up to 32 changes in this namespace: all of them, or none. It waits for the rate of a quota.
+    package func makeAll(_ changes: [ClaimChange]) async throws(HoldfastError) {
         var request = ChangeClaimsRequest()
-        request.changes = claims.map { change(.claim, $0.value, $0.owner) }
+        request.changes = changes
+        for place in changes.indices { request.changes[place].namespace = namespace }
         let failure: HoldfastError? = await HoldfastClient.$waitsForRate.withValue(true) {
             do throws(HoldfastError) {
                 _ = try await client.write(.uniqueChange, request)
@@ -184,16 +204,23 @@ extension UniqueNames {
         beginningWith prefix: String = "", of owner: String? = nil, limit: Int = .max
     ) async throws(HoldfastError) -> [Claim] {
         var (found, request) = ([Claim](), ListClaimsRequest())
-        request.namespace = namespace
-        request.prefix = prefix
-        request.owner = owner ?? ""
+        (request.prefix, request.owner) = (prefix, owner ?? "")
         while found.count < limit {
             request.limit = Int64(limit - found.count)
-            let response: ClaimsResponse = try await client.read(.uniqueList, request)
-            found += response.claims.map(Claim.init)
-            guard !response.next.isEmpty else { break }
-            request.after = response.next
+            found += try await page(&request).map(Claim.init)
+            guard !request.after.isEmpty else { break }
         }
         return found
+    }
+
+    /// Reads a page of this namespace, and sets the request's `after` for the next one. That is empty after the last.
+    package func page(_ request: inout ListClaimsRequest) async throws(HoldfastError) -> [ClaimMessage] {
+        request.namespace = namespace
+        let response: ClaimsResponse = try await client.read(.uniqueList, request)
+        guard !request.blocks || response.claims.allSatisfy({ $0.state == .blocked }) else {
+            throw HoldfastError(.unsupported, .notApplied, "the member is too old to list blocks: upgrade it")
+        }
+        request.after = response.next
+        return response.claims
     }
 }

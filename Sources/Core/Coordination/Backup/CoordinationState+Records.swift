@@ -24,6 +24,7 @@ extension CoordinationState {
         case UInt8(ascii: "n"): UniqueNamespace.read(value) != nil
         case UInt8(ascii: "c"): ClaimRecord.read(value, under: [], lease: .none) != nil
         case UInt8(ascii: "b"): ClaimBlock.read(value) != nil
+        case UInt8(ascii: "m"): PolicyConversion(value) != nil
         default: true
         }
     }
@@ -50,7 +51,13 @@ extension KeyValue {
     /// The feature without which a release cannot read this record of a registry; nil if all can.
     public var neededFeature: Feature? {
         if key.starts(with: ClaimName.namespaceKey([])) {
-            return UniqueNamespace.read(value)?.policy.steps.contains(.unicode) == true ? .unicodeNames : nil
+            let namespace = UniqueNamespace.read(value)
+            if namespace?.isConverting == true { return .nameRules }
+            return namespace?.policy.steps.contains(.unicode) == true ? .unicodeNames : nil
+        }
+        if key.starts(with: ClaimName.conversionKey([])) || key == ClaimName.removedVersionKey { return .nameRules }
+        if key.starts(with: ClaimName.root + "b/".utf8) {
+            return ClaimBlock.read(value)?.isPlain == false ? .nameRules : nil
         }
         if ClaimName(claimKey: key) != nil {
             return ClaimRecord.read(value, under: [], lease: .none)?.lookalikes.isEmpty == false ? .unicodeNames : nil

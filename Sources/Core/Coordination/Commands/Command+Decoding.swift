@@ -97,7 +97,8 @@ extension Command {
             let conditions = try Conditions(&reader)
             guard let id = conditions.operation, conditions.fences.isEmpty else { throw CommandReader.Malformed() }
             return .operation(.settle(id))
-        case .fence, .hold, .topic, .unique, .partitions, .unicodeNames, .partitionLoad, .keepLock, .partitionSuccessor:
+        case .fence, .hold, .topic, .unique, .partitions, .unicodeNames, .partitionLoad, .keepLock, .partitionSuccessor,
+            .nameRules:
             let hasTransaction = try reader.flags(1) != 0
             guard let command = try RegistryCommand(kind, &reader) else { throw CommandReader.Malformed() }
             var own = ReusedFields()

@@ -20,7 +20,7 @@ extension Command {
 extension RegistryCommand {
     fileprivate var needsRoom: Bool {
         switch self {
-        case .hold(.release), .topic(.delete): false
+        case .hold(.release), .topic(.delete), .unique(.remove), .unique(.convert), .unique(.resume): false
         case .hold(.keep(_, _, let milliseconds)): milliseconds > 0
         case .topic(.commit(let commit)): commit.change != .forget
         case .unique(.change(let steps)): steps.contains { $0.action != .release && $0.action != .unblock }
@@ -31,7 +31,7 @@ extension RegistryCommand {
             }
         case .fence, .hold(.acquire), .topic(.configure), .topic(.publish), .unique(.submit), .unique(.allocate),
             .unique(.define),
-            .unique(.standStill), .unique(.index):
+            .unique(.standStill), .unique(.index), .unique(.redefine):
             true
         }
     }

@@ -59,6 +59,7 @@ enum CommandFormat {
         case partitionLoad = 70
         case keepLock = 71
         case partitionSuccessor = 72
+        case nameRules = 73
     }
 
     enum OperationKind: UInt8 {
@@ -85,7 +86,7 @@ enum CommandFormat {
             .authAddUser, .authDeleteUser, .authChangePassword, .authGrantRole, .authRevokeRole, .authAddRole,
             .authDeleteRole, .authGrantPermission, .authRevokePermission, .authAuthenticate, .authExtendToken, .fence,
             .topic, .hold, .unique, .partitions, .migration, .policy, .attributed, .reclaim, .timeOfDay, .batch,
-            .unicodeNames, .partitionLoad, .keepLock, .partitionSuccessor:
+            .unicodeNames, .partitionLoad, .keepLock, .partitionSuccessor, .nameRules:
             1
         }
     }
@@ -108,6 +109,7 @@ enum CommandFormat {
         case .partitionLoad: Feature.partitionLoad.level
         case .keepLock: Feature.delayPerHolder.level
         case .partitionSuccessor: Feature.partitionSuccessors.level
+        case .nameRules: Feature.nameRules.level
         case .timeOfDay: Feature.timeOfDay.level
         case .batch: Feature.batches.level
         }

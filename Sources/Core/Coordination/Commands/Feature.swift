@@ -45,6 +45,11 @@ public enum Feature: CaseIterable, Sendable {
     case delayPerHolder
     /// A member of a partition group can wait for its name, and then gets the partitions of the member that had it.
     case partitionSuccessors
+    /// Each block and quarantine of a name has its own end, a claim keeps what a request leaves out, a namespace of any size can get
+    /// new steps (``PolicyConversion``), and a namespace can be removed.
+    case nameRules
+    /// In a group that follows load, a member without partitions takes over those of a member that is drained.
+    case replacementByLoad
 
     /// The feature level that introduced it. It never changes after a release.
     @inlinable
@@ -56,7 +61,7 @@ public enum Feature: CaseIterable, Sendable {
             .lastingConfirmations, .nestedLockNames, .queueDraining, .queueItemTokens, .fullMirrors, .takeoverHistory,
             .lastingAuthentication:
             5
-        case .delayPerHolder, .partitionSuccessors: 6
+        case .delayPerHolder, .partitionSuccessors, .nameRules, .replacementByLoad: 6
         }
     }
 }

@@ -83,7 +83,7 @@ extension RegistryCommand {
     /// Locks and fences change thousands of times a second, and would displace all other records within seconds.
     private var isAudited: Bool {
         switch self {
-        case .topic(.publish), .topic(.commit), .hold, .fence: false
+        case .topic(.publish), .topic(.commit), .hold, .fence, .unique(.convert): false
         case .topic(.configure), .topic(.delete), .unique, .partitions: true
         }
     }

@@ -8,7 +8,7 @@ extension RegistryCommand {
         case .fence: .fence
         case .hold(let command): command.kind
         case .topic: .topic
-        case .unique(let command): command.isOfUnicode ? .unicodeNames : .unique
+        case .unique(let command): command.kind
         case .partitions(let command): command.kind
         }
     }
@@ -31,7 +31,7 @@ extension RegistryCommand {
         case .fence: self = .fence(FenceAdvance(resource: try reader.bytes(), token: try reader.signed()))
         case .hold, .keepLock: self = .hold(try FencedLockCommand(&reader))
         case .topic: self = .topic(try TopicCommand(&reader))
-        case .unique, .unicodeNames: self = .unique(try UniqueCommand(&reader))
+        case .unique, .unicodeNames, .nameRules: self = .unique(try UniqueCommand(&reader))
         case .partitions, .partitionLoad, .partitionSuccessor: self = .partitions(try PartitionCommand(&reader))
         default: return nil
         }

@@ -68,6 +68,11 @@ public struct ClientRequestTable: Sendable {
         recall(id, of: user, at: time) == .unknown
     }
 
+    /// Whether a request with this ID gets a stored result, and is not executed.
+    public func hasResult(_ id: ClientRequestID, of user: UserName, at time: UInt64) -> Bool {
+        if case .executed = recall(id, of: user, at: time) { true } else { false }
+    }
+
     public var clientCount: Int { clients.count }
     public var nameCount: Int { names.count }
 

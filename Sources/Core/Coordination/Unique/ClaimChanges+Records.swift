@@ -43,7 +43,7 @@ extension ClaimChanges {
     }
 
     mutating func block(_ name: ClaimName) -> ClaimBlock? {
-        self[name.blockKey].map { ClaimBlock($0.value) }.flatMap { $0.isOver(at: registry.time) ? nil : $0 }
+        self[name.blockKey].flatMap { ClaimBlock(ClaimBlock($0.value).reasons(at: registry.time)) }
     }
 
     mutating func set(_ name: ClaimName, _ block: ClaimBlock?) {

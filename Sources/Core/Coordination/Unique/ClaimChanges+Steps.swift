@@ -17,6 +17,9 @@ extension ClaimChanges {
                 next.name.value = value
                 guard claim(next.name) == nil, block(next.name) == nil, lookalike(of: next, in: namespace) == nil
                 else { continue }
+                if hasNameRules, try !reasons(against: next.name, next.lookalikes, namespace.policy).isEmpty {
+                    continue
+                }
                 return try claim(next, value, terms, metadata, in: namespace)
             }
             throw RegistryError(
@@ -31,11 +34,12 @@ extension ClaimChanges {
         case .rename(let value, let original, let terms, let metadata):
             let before = self
             // Another spelling of the same value is not another claim.
-            if value == step.name.value { _ = try own(step, in: namespace) } else { try release(step, in: namespace) }
+            let old = try own(step, in: namespace)
+            if value != step.name.value { try release(step, in: namespace) }
             var next = step
             next.name.value = value
             do throws(RegistryError) {
-                return try claim(next, original, terms, metadata, in: namespace)
+                return try claim(next, original, terms, metadata, in: namespace, renaming: keepsTerms ? old : nil)
             } catch {
                 undo(to: before)
                 throw error
@@ -48,18 +52,35 @@ extension ClaimChanges {
             try checkRoom(for: receiver, in: namespace, step.name.namespace)
             record.owner = receiver
             record.token = registry.revision
+            if hasNameRules { passQuarantines(covering: step.name, to: record, namespace.policy) }
             return keep(step.name, record)
         case .block(let milliseconds):
-            let block = ClaimBlock(until: milliseconds == 0 ? 0 : time(in: milliseconds))
-            set(step.name, block)
-            for form in step.lookalikes { set(step.name.with(form), block) }
-            lookalikeBlocks += step.lookalikes.count
+            let until = milliseconds == 0 ? 0 : time(in: milliseconds)
+            if hasNameRules {
+                add(.init(name: step.name.value, until: until), of: step.name, namespace.policy)
+            } else {
+                replaceBlocks(of: step, by: ClaimBlock(until: until))
+            }
+            return nil
+        case .blockAsWritten(let original, let milliseconds):
+            let until = milliseconds == 0 ? 0 : time(in: milliseconds)
+            add(.init(name: original, until: until, formerOwner: step.owner), of: step.name, namespace.policy)
+            return nil
+        case .unblock where hasNameRules:
+            try unblock(step, namespace.policy)
             return nil
         case .unblock:
             guard block(step.name) != nil else { throw RegistryError(.notFound, "\(step.name) is not blocked") }
-            unblock(step)
+            replaceBlocks(of: step, by: nil)
             return nil
         }
+    }
+
+    private var keepsTerms: Bool {
+        #if Mutations
+            if hasMutation(.renameDropsTerms) { return false }
+        #endif
+        return hasNameRules
     }
 
     private mutating func release(_ step: ClaimStep, in namespace: UniqueNamespace) throws(RegistryError) {
@@ -68,11 +89,14 @@ extension ClaimChanges {
         quarantine(step.name, after: record, in: namespace)
     }
 
+    /// - Parameter old: the claim that is renamed. What the step leaves out is taken from it, or from the owner's claim of the new value.
     private mutating func claim(
         _ step: ClaimStep, _ original: [UInt8], _ terms: ClaimStep.Terms, _ metadata: [UInt8],
-        in namespace: UniqueNamespace
+        in namespace: UniqueNamespace, renaming old: ClaimRecord? = nil
     ) throws(RegistryError) -> Claim {
-        try checkUser(step.owner, in: namespace)
+        let isRestored = step.options.contains(.restores)
+        if !isRestored { try checkUser(step.owner, in: namespace) }
+        let keepsMetadata = hasNameRules && metadata.isEmpty && !step.options.contains(.replacesMetadata)
         #if Mutations
             // Simulates a check by the member that proposed the claim, some entries ago.
             if let current = claim(step.name), current.owner != step.owner,
@@ -83,53 +107,57 @@ extension ClaimChanges {
         #endif
         if let current = claim(step.name) {
             guard current.owner == step.owner else { throw taken(step.name, current, in: namespace) }
-            // Another spelling may look like other values.
-            if step.lookalikes != current.lookalikes {
-                try checkLookalikes(step, in: namespace)
-                try checkBlocks(of: step.lookalikes.filter { !current.lookalikes.contains($0) }, step)
-                if namespace.quarantineMilliseconds > 0, namespace.policy.steps.contains(.lookalike) {
-                    let block = ClaimBlock(until: time(in: namespace.quarantineMilliseconds), formerOwner: step.owner)
-                    add(block, to: current.lookalikes.filter { !step.lookalikes.contains($0) }, of: step.name)
-                }
-            }
+            if step.lookalikes != current.lookalikes { try respell(current, step, in: namespace) }
             var record = current
             record.original = original
             record.lookalikes = step.lookalikes
-            record.metadata = metadata
-            if !staysConfirmed(current) { try set(terms, in: &record, namespace) }
+            if !keepsMetadata { record.metadata = metadata }
+            if !staysConfirmed(current) { try set(terms, in: &record, namespace, keepsOthers: old != nil) }
             return keep(step.name, record)
         }
         try checkLookalikes(step, in: namespace)
-        try checkBlock(step.name, step)
-        try checkBlocks(of: step.lookalikes, step)
-        try checkRoom(for: step.owner, in: namespace, step.name.namespace)
-        if isFull(namespace, step.name.namespace) {
-            throw RegistryError(
-                .limit, "the namespace has \(namespace.claimsMax) claims, and no room for more",
-                current: Int64(clamping: namespace.claimsMax))
+        if hasNameRules {
+            try checkReasons(against: step, after: nil, namespace.policy)
+        } else {
+            try checkPlainBlocks(of: [step.name.value] + step.lookalikes, step)
         }
+        // A rename adds no claim, so it works also above a limit that was lowered.
+        if !isRestored, old == nil { try checkLimits(step, in: namespace) }
         var record = ClaimRecord(owner: step.owner, token: registry.revision, original: original, metadata: metadata)
         record.isIndexed = namespace.indexesOwners
         record.lookalikes = step.lookalikes
-        try set(terms, in: &record, namespace)
-        unblock(step)
+        if let old {
+            (record.lease, record.expires) = (old.lease, old.expires)
+            if keepsMetadata { record.metadata = old.metadata }
+        }
+        try set(terms, in: &record, namespace, keepsOthers: old != nil)
+        if !hasNameRules { replaceBlocks(of: step, by: nil) }
         return keep(step.name, record)
     }
 
-    private mutating func checkBlocks(of forms: [[UInt8]], _ step: ClaimStep) throws(RegistryError) {
-        for form in forms { try checkBlock(step.name.with(form), step) }
+    /// Another spelling may look like other values. The earlier one goes into quarantine.
+    private mutating func respell(_ current: ClaimRecord, _ step: ClaimStep, in namespace: UniqueNamespace)
+        throws(RegistryError)
+    {
+        try checkLookalikes(step, in: namespace)
+        let hasLookalikes = namespace.policy.steps.contains(.lookalike)
+        if hasNameRules {
+            try checkReasons(against: step, after: current, namespace.policy)
+            if hasLookalikes { quarantine(step.name, after: current, in: namespace) }
+            return
+        }
+        try checkPlainBlocks(of: step.lookalikes.filter { !current.lookalikes.contains($0) }, step)
+        guard hasLookalikes, namespace.quarantineMilliseconds > 0 else { return }
+        let block = ClaimBlock(until: time(in: namespace.quarantineMilliseconds), formerOwner: step.owner)
+        add(block, to: current.lookalikes.filter { !step.lookalikes.contains($0) }, of: step.name)
     }
 
-    private mutating func checkBlock(_ name: ClaimName, _ step: ClaimStep) throws(RegistryError) {
-        guard let block = block(name), block.formerOwner != step.owner || block.formerOwner.isEmpty else { return }
-        let end = block.until == 0 ? "for good" : "until \(block.until / 1_000_000) ms of cluster time"
+    private mutating func checkLimits(_ step: ClaimStep, in namespace: UniqueNamespace) throws(RegistryError) {
+        try checkRoom(for: step.owner, in: namespace, step.name.namespace)
+        guard isFull(namespace, step.name.namespace) else { return }
         throw RegistryError(
-            .quarantined, "\(step.name) is blocked \(end)", current: Int64(clamping: block.until / 1_000_000))
-    }
-
-    private mutating func unblock(_ step: ClaimStep) {
-        set(step.name, nil as ClaimBlock?)
-        for form in step.lookalikes { set(step.name.with(form), nil as ClaimBlock?) }
+            .limit, "the namespace has \(namespace.claimsMax) claims, and no room for more",
+            current: Int64(clamping: namespace.claimsMax))
     }
 
     private mutating func checkLookalikes(_ step: ClaimStep, in namespace: UniqueNamespace) throws(RegistryError) {
@@ -219,8 +247,9 @@ extension ClaimChanges {
         )
     }
 
+    /// - Parameter keepsOthers: whether the record keeps its lease, or its end, if the terms have none.
     private mutating func set(
-        _ terms: ClaimStep.Terms, in record: inout ClaimRecord, _ namespace: UniqueNamespace
+        _ terms: ClaimStep.Terms, in record: inout ClaimRecord, _ namespace: UniqueNamespace, keepsOthers: Bool = false
     ) throws(RegistryError) {
         if terms.lease != .none, terms.lease != record.lease {
             guard registry.leases.attached.count(of: terms.lease) < UniqueLimits.keysPerLeaseMax else {
@@ -231,20 +260,15 @@ extension ClaimChanges {
             // When the lease ends, it leaves a block, which has an end itself.
             if namespace.quarantineMilliseconds > 0 { hasEndings = true }
         }
-        record.lease = terms.lease
-        record.expires = terms.milliseconds == 0 ? 0 : time(in: terms.milliseconds)
+        if terms.lease != .none || !keepsOthers { record.lease = terms.lease }
+        if terms.milliseconds != 0 {
+            record.expires = time(in: terms.milliseconds)
+        } else if !keepsOthers {
+            record.expires = 0
+        }
     }
 
-    private func time(in milliseconds: UInt64) -> UInt64 {
+    func time(in milliseconds: UInt64) -> UInt64 {
         registry.time &+ min(milliseconds, UniqueLimits.millisecondsMax) * 1_000_000
-    }
-
-    mutating func quarantine(_ name: ClaimName, after record: ClaimRecord, in namespace: UniqueNamespace) {
-        guard namespace.quarantineMilliseconds > 0 else { return }
-        let quarantine = ClaimBlock(until: time(in: namespace.quarantineMilliseconds), formerOwner: record.owner)
-        set(name, quarantine.joined(with: block(name)))
-        // During a standstill the step may be about to be added.
-        guard namespace.policy.steps.contains(.lookalike) || namespace.standsStillUntil > registry.time else { return }
-        add(quarantine, to: record.lookalikes, of: name)
     }
 }

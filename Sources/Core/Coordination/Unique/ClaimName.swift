@@ -37,7 +37,9 @@ extension ClaimName: CustomStringConvertible {
 ///     c/<namespace>/<value>                  the owner: a `ClaimRecord`; attached to the claim's lease
 ///     o/<namespace>/<owner> \0 <value>       an index of claims by owner
 ///     k/<namespace>/<look-alike form>        an index of claims by their other ``NameForms``: the value
-///     b/<namespace>/<value>                  a block, so that no client can claim the value: a `ClaimBlock`
+///     b/<namespace>/<form>                   the blocks and quarantines of the values with this form: a `ClaimBlock`
+///     m/<namespace>                          the progress of a `PolicyConversion`
+///     v                                      the highest version of a namespace that was removed (8 bytes)
 ///     s/<sequence>                           the last number that was allocated in a sequence (8 bytes)
 ///     d/<namespace>/<c or b><time><value>    an index of claims and blocks by the cluster time at which they end (8 bytes)
 extension ClaimName {
@@ -87,6 +89,14 @@ extension ClaimName {
 
     /// The key that stores a namespace's policy; without a name, the prefix of all these keys.
     public static func namespaceKey(_ namespace: [UInt8]) -> [UInt8] { key(UInt8(ascii: "n"), namespace) }
+
+    /// The key that exists while a namespace is converted; without a name, the prefix of all these keys.
+    public static func conversionKey(_ namespace: [UInt8]) -> [UInt8] { key(UInt8(ascii: "m"), namespace) }
+
+    static let removedVersionKey = root + [UInt8(ascii: "v")]
+
+    /// The prefixes of all keys of a namespace's claims and blocks.
+    static func contents(of namespace: [UInt8]) -> [[UInt8]] { "cokbd".utf8.map { key($0, namespace, []) } }
 
     /// The key that stores the last number of a sequence.
     static func sequenceKey(_ sequence: [UInt8]) -> [UInt8] { key(UInt8(ascii: "s"), sequence) }

@@ -1,7 +1,7 @@
 internal import Bytes
 internal import MVCC
 
-/// The format: name · version of the policy · owner · token · look-alike forms, if any · kind of action (1 byte) · parameters of the action.
+/// The format: name · version of the policy · owner · token · look-alike forms and options, if any · kind of action (1 byte) · parameters of the action.
 extension ClaimStep {
     private enum Kind: UInt8 {
         case claim = 1
@@ -12,10 +12,12 @@ extension ClaimStep {
         case unblock = 6
         case rename = 7
         case claimFree = 8
+        case blockAsWritten = 9
     }
 
     /// Precedes the look-alike forms. It is no kind of action.
     private static let lookalikesMark: UInt8 = 128
+    private static let optionsMark: UInt8 = 129
 
     func encode(to bytes: inout [UInt8]) {
         bytes.appendLengthPrefixed(name.namespace)
@@ -27,6 +29,7 @@ extension ClaimStep {
             bytes.append(Self.lookalikesMark)
             bytes.append(lookalikes: lookalikes)
         }
+        if !options.isEmpty { bytes += [Self.optionsMark, options.rawValue] }
         switch action {
         case .claim(let original, let terms, let metadata):
             bytes.append(Kind.claim.rawValue)
@@ -56,6 +59,10 @@ extension ClaimStep {
         case .block(let milliseconds):
             bytes.append(Kind.block.rawValue)
             bytes.appendVarint(milliseconds)
+        case .blockAsWritten(let original, let milliseconds):
+            bytes.append(Kind.blockAsWritten.rawValue)
+            bytes.appendLengthPrefixed(original)
+            bytes.appendVarint(milliseconds)
         case .unblock: bytes.append(Kind.unblock.rawValue)
         }
     }
@@ -67,6 +74,9 @@ extension ClaimStep {
         token = try reader.signed()
         var kind = try reader.byte()
         if kind == Self.lookalikesMark { (lookalikes, kind) = (try reader.lookalikes(), try reader.byte()) }
+        if kind == Self.optionsMark {
+            (options, kind) = (Options(rawValue: try reader.flags(Options.all)), try reader.byte())
+        }
         switch Kind(rawValue: kind) {
         case .claim:
             let original = try reader.bytes()
@@ -83,6 +93,7 @@ extension ClaimStep {
             action = .rename(
                 to: try reader.bytes(), original: try reader.bytes(), try Terms(&reader), metadata: try reader.bytes())
         case .block: action = .block(milliseconds: try reader.varint())
+        case .blockAsWritten: action = .blockAsWritten(original: try reader.bytes(), milliseconds: try reader.varint())
         case .unblock: action = .unblock
         case nil: throw CommandReader.Malformed()
         }

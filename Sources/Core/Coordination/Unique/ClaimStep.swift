@@ -25,11 +25,25 @@ public struct ClaimStep: Hashable, Sendable {
         case release
         /// Transfers the claim to another owner. No other client can claim the value in between.
         case transfer(to: [UInt8])
-        /// Releases the value and claims another one in the same namespace, for the same owner.
+        /// Releases the value and claims another one in the same namespace, for the same owner. The claim keeps the terms and metadata that are left out.
         case rename(to: [UInt8], original: [UInt8], Terms, metadata: [UInt8])
         /// Prevents claims of the value for this time; 0 for forever. A current owner keeps it.
         case block(milliseconds: UInt64)
+        /// The same with the value as it was written. If the step has an owner, that one can still claim the value: a quarantine.
+        case blockAsWritten(original: [UInt8], milliseconds: UInt64)
         case unblock
+    }
+
+    public struct Options: OptionSet, Hashable, Sendable {
+        public let rawValue: UInt8
+
+        public init(rawValue: UInt8) { self.rawValue = rawValue }
+
+        /// The claim gets the metadata of the step even if that is empty.
+        public static let replacesMetadata = Self(rawValue: 1)
+        /// A claim from an export: the limits of the namespace, and the rule that owners are users, do not apply.
+        public static let restores = Self(rawValue: 2)
+        static let all: UInt8 = 3
     }
 
     public var name: ClaimName
@@ -42,6 +56,10 @@ public struct ClaimStep: Hashable, Sendable {
     public var action: Action
     /// The ``NameForms/lookalikes`` of the value that is claimed, blocked or unblocked. A step that has them has no other random codes.
     public var lookalikes: [[UInt8]] = []
+    public var options: Options = []
+
+    /// Whether it needs ``Feature/nameRules``.
+    var isOfNameRules: Bool { if case .blockAsWritten = action { true } else { !options.isEmpty } }
 
     public init(_ name: ClaimName, policy: UInt64, owner: [UInt8], token: Int64 = 0, _ action: Action) {
         self.name = name

@@ -14,6 +14,22 @@ public struct NameForms: Hashable, Sendable {
     public init(value: [UInt8], lookalikes: [[UInt8]]) { (self.value, self.lookalikes) = (value, lookalikes) }
 
     public var all: [[UInt8]] { [value] + lookalikes }
+
+    /// Far more than a name needs, unless thousands of words differ from it only in letters such as `i` and `l`.
+    private static let searchStepsMax = 4_096
+
+    /// The further forms under which words may be stored that look like this value in some spelling. Nil if there are too many.
+    ///
+    /// - Parameter hasPrefix: whether the form of any word begins with these bytes.
+    func formsOfWords(where hasPrefix: ([UInt8]) -> Bool) -> [[UInt8]]? {
+        var found: [[UInt8]] = []
+        for form in all {
+            guard let forms = UnicodeText(utf8: form)?.formsOfWords(stepsMax: Self.searchStepsMax, where: hasPrefix)
+            else { return nil }
+            found += forms.filter { !all.contains($0) }
+        }
+        return found
+    }
 }
 
 /// The steps `unicode` and `lookalike`.
@@ -85,6 +101,34 @@ extension NamingPolicy {
             return
         }
         throw Failure(reason: "mixes the scripts \(scripts.joined(separator: " and "))")
+    }
+
+    /// Whether a value with these forms would collide with a claim of the word in any spelling. It is so for reserved words and for blocks.
+    func isWord(_ word: [UInt8], like forms: NameForms) -> Bool {
+        guard let own = try? self.forms(of: word) else { return false }
+        if own.all.contains(where: forms.all.contains) { return true }
+        #if Mutations
+            if hasMutation(.wordsCountAsWritten) { return false }
+        #endif
+        guard steps.contains(.lookalike), let folded = UnicodeText(utf8: own.value) else { return false }
+        return forms.all.contains { UnicodeText(utf8: $0).map(folded.hasSpelling) == true }
+    }
+
+    /// Rejects what would be displayed as another name, or as nothing, although the forms differ.
+    func checkDisplay(of written: [UInt8], _ value: [UInt8]) throws(Failure) {
+        guard steps.contains(.unicode), written.contains(where: { $0 >= 0x80 || $0 == 0x20 }),
+            let text = UnicodeText(utf8: written), let folded = UnicodeText(utf8: value)
+        else { return }
+        func reject(_ point: UInt32?, _ because: String) throws(Failure) {
+            if let point { throw Failure(reason: "has \(Self.notation(point)), \(because)") }
+        }
+        try reject(text.firstDirectionControl, "which changes the direction of the text")
+        try reject(text.firstBlank, "which is displayed as nothing")
+        guard steps.contains(.lookalike) else { return }
+        try reject(text.firstPrivate, "which is for private use and can look like anything")
+        try reject(text.trimmed.firstHiddenMark, "a mark that cannot be seen in this place")
+        if folded.hasRepeatedSpace { throw Failure(reason: "has several spaces in a row") }
+        if folded.hasAmbiguousDirection { throw Failure(reason: "can be read from left to right as another name") }
     }
 
     /// A word that the policy rejects has none, because no client can claim it anyway.

@@ -2,7 +2,8 @@ internal import UnicodeNames
 
 /// How the values of a namespace are normalised, so that equal ones have equal bytes, and which of them are allowed.
 ///
-/// The member that proposes a claim applies the policy, and the entry contains the result: the state machine compares only bytes.
+/// The member that proposes a claim applies the policy, and the entry contains the result. The state machine applies it to blocks and in a
+/// ``PolicyConversion``, so the forms of a value can change only with a feature level.
 /// Without the step `unicode`, characters beyond ASCII are compared as they are.
 public struct NamingPolicy: Hashable, Sendable {
     /// The steps of the normalisation, in the order of these numbers, after ``unicode``.
@@ -45,7 +46,7 @@ public struct NamingPolicy: Hashable, Sendable {
     /// The minimum and maximum length of a normalised value in bytes.
     public var bytesMin: Int
     public var bytesMax: Int
-    /// Normalized values that cannot be claimed, one per line.
+    /// Words that cannot be claimed, one per line.
     public var reserved: [UInt8]
     /// With ``Steps/unicode``: the version of Unicode by which the claims are stored.
     public internal(set) var unicodeVersion: [UInt8] = []
@@ -86,28 +87,38 @@ public struct NamingPolicy: Hashable, Sendable {
     /// Normalises a value. Throws if it cannot be claimed.
     public func admitted(_ value: [UInt8]) throws(Failure) -> [UInt8] {
         let forms = try forms(of: value)
-        try admit(forms)
+        try admit(value, as: forms)
         return forms.value
     }
 
-    /// Throws if a value with these forms cannot be claimed.
-    public func admit(_ forms: NameForms) throws(Failure) {
+    /// Throws if a value, which has these forms, cannot be claimed.
+    public func admit(_ written: [UInt8], as forms: NameForms) throws(Failure) {
         guard forms.value.count >= bytesMin else { throw Failure(reason: "has fewer than \(bytesMin) bytes") }
         guard forms.value.count <= bytesMax else { throw Failure(reason: "has more than \(bytesMax) bytes") }
         let characters = allowed.isEmpty ? nil : AllowedCharacters(allowed, hasScripts: steps.contains(.unicode))
         if let other = characters?.firstOther(in: forms.value) {
             throw Failure(reason: "has \(other), and only \(String(decoding: allowed, as: UTF8.self)) is allowed")
         }
-        let words = (steps.contains(.unicode) ? reservedForms : reserved).split(separator: UInt8(ascii: "\n"))
-        if words.contains(forms.value[...]) || forms.lookalikes.contains(where: { words.contains($0[...]) }) {
-            let isSame =
-                !steps.contains(.lookalike)
-                || reserved.split(separator: UInt8(ascii: "\n")).contains {
-                    (try? normalised(Array($0))) == forms.value
-                }
-            throw Failure(reason: isSame ? "is a reserved word" : "looks like a reserved word")
-        }
+        try checkReserved(forms)
         try checkScripts(of: forms.value)
+        try checkDisplay(of: written, forms.value)
+    }
+
+    private func checkReserved(_ forms: NameForms) throws(Failure) {
+        guard !reserved.isEmpty else { return }
+        // The stored forms spare most values the work of folding each word.
+        if steps.contains(.unicode) {
+            let stored = reservedForms.split(separator: UInt8(ascii: "\n"))
+            let similar =
+                steps.contains(.lookalike)
+                ? forms.formsOfWords { start in stored.contains { $0.starts(with: start) } } : []
+            guard similar.map({ (forms.all + $0).contains { stored.contains($0[...]) } }) ?? true else { return }
+        }
+        let words = reserved.split(separator: UInt8(ascii: "\n")).map(Array.init)
+        if words.contains(where: { (try? normalised($0)) == forms.value }) {
+            throw Failure(reason: "is a reserved word")
+        }
+        if words.contains(where: { isWord($0, like: forms) }) { throw Failure(reason: "looks like a reserved word") }
     }
 
     private static func isBlank(_ byte: UInt8) -> Bool { [0x20, 0x09, 0x0A, 0x0D].contains(byte) }

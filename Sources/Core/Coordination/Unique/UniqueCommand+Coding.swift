@@ -5,6 +5,8 @@ internal import MVCC
 ///
 ///     1 · steps              2 · definition of a namespace           3 · name of a namespace · version
 ///     4 · steps · topic      5 · name of a sequence · count          6 · name of a namespace · revision · forms
+///     7 · count · definition 8 · name of a namespace · count         9 · name of a namespace · whether it is forced
+///     10 · name of a namespace · version
 extension UniqueCommand {
     private enum Kind: UInt8 {
         case change = 1
@@ -13,6 +15,10 @@ extension UniqueCommand {
         case submit = 4
         case allocate = 5
         case index = 6
+        case redefine = 7
+        case convert = 8
+        case remove = 9
+        case resume = 10
     }
 
     func encode(to bytes: inout [UInt8]) {
@@ -30,16 +36,23 @@ extension UniqueCommand {
             bytes.appendVarint(count)
         case .define(let definition):
             bytes.append(Kind.define.rawValue)
-            bytes.appendLengthPrefixed(definition.name)
-            definition.namespace.encode(to: &bytes)
-            bytes.append(signed: definition.standstill.number)
-            for moves in [definition.claims, definition.blocks] {
-                bytes.appendVarint(UInt64(moves.count))
-                for move in moves {
-                    bytes.appendLengthPrefixed(move.from)
-                    bytes.appendLengthPrefixed(move.to)
-                }
-            }
+            Self.encode(definition, to: &bytes)
+        case .redefine(let definition, let count):
+            bytes.append(Kind.redefine.rawValue)
+            bytes.appendVarint(UInt64(count))
+            Self.encode(definition, to: &bytes)
+        case .resume(let namespace, let version):
+            bytes.append(Kind.resume.rawValue)
+            bytes.appendLengthPrefixed(namespace)
+            bytes.appendVarint(version)
+        case .convert(let namespace, let count):
+            bytes.append(Kind.convert.rawValue)
+            bytes.appendLengthPrefixed(namespace)
+            bytes.appendVarint(UInt64(count))
+        case .remove(let namespace, let isForced):
+            bytes.append(Kind.remove.rawValue)
+            bytes.appendLengthPrefixed(namespace)
+            bytes.append(isForced ? 1 : 0)
         case .standStill(let namespace, let version):
             bytes.append(Kind.standStill.rawValue)
             bytes.appendLengthPrefixed(namespace)
@@ -64,11 +77,13 @@ extension UniqueCommand {
             guard let topic = Topic(try reader.bytes()) else { throw CommandReader.Malformed() }
             self = .submit(steps, outcome: topic)
         case .allocate: self = .allocate(sequence: try reader.bytes(), count: try reader.varint())
-        case .define:
-            self = .define(
-                UniqueDefinition(
-                    try reader.bytes(), try UniqueNamespace(&reader), standstill: Revision(try reader.signed()),
-                    claims: try Self.moves(&reader), blocks: try Self.moves(&reader)))
+        case .define: self = .define(try Self.definition(&reader))
+        case .redefine:
+            let count = Int(try reader.uint32())
+            self = .redefine(try Self.definition(&reader), count: count)
+        case .resume: self = .resume(namespace: try reader.bytes(), version: try reader.varint())
+        case .convert: self = .convert(namespace: try reader.bytes(), count: Int(try reader.uint32()))
+        case .remove: self = .remove(namespace: try reader.bytes(), isForced: try reader.flags(1) == 1)
         case .standStill: self = .standStill(namespace: try reader.bytes(), version: try reader.varint())
         case .index:
             let (namespace, standstill) = (try reader.bytes(), Revision(try reader.signed()))
@@ -79,6 +94,25 @@ extension UniqueCommand {
             self = .index(namespace: namespace, standstill: standstill, names)
         case nil: throw CommandReader.Malformed()
         }
+    }
+
+    private static func encode(_ definition: UniqueDefinition, to bytes: inout [UInt8]) {
+        bytes.appendLengthPrefixed(definition.name)
+        definition.namespace.encode(to: &bytes)
+        bytes.append(signed: definition.standstill.number)
+        for moves in [definition.claims, definition.blocks] {
+            bytes.appendVarint(UInt64(moves.count))
+            for move in moves {
+                bytes.appendLengthPrefixed(move.from)
+                bytes.appendLengthPrefixed(move.to)
+            }
+        }
+    }
+
+    private static func definition(_ reader: inout CommandReader) throws(CommandReader.Malformed) -> UniqueDefinition {
+        UniqueDefinition(
+            try reader.bytes(), try UniqueNamespace(&reader), standstill: Revision(try reader.signed()),
+            claims: try moves(&reader), blocks: try moves(&reader))
     }
 
     private static func encode(_ steps: [ClaimStep], to bytes: inout [UInt8]) {

@@ -12,6 +12,10 @@ extension UniqueCommand {
         case .submit(let steps, let topic): Self.submit(steps, outcome: topic, in: registry)
         case .allocate(let sequence, let count): Self.allocate(count, of: sequence, in: registry)
         case .define(let definition): definition.decide(in: registry)
+        case .redefine(let definition, let count): definition.decide(in: registry, converting: count)
+        case .resume(let name, let version): Self.resume(name, version, in: registry)
+        case .convert(let name, let count): Self.convert(count, of: name, in: registry)
+        case .remove(let name, let isForced): Self.remove(name, isForced: isForced, in: registry)
         case .standStill(let name, let version): Self.standStill(name, version, in: registry)
         case .index(let name, let standstill, let forms): Self.index(forms, of: name, since: standstill, in: registry)
         }
@@ -118,7 +122,8 @@ extension UniqueCommand {
     ) -> RegistryDecision {
         let key = ClaimName.namespaceKey(name)
         guard let stored = registry[key], stored.modified == standstill,
-            case var namespace = UniqueNamespace(stored.value), namespace.standsStillUntil > registry.time
+            case var namespace = UniqueNamespace(stored.value), namespace.standsStillUntil > registry.time,
+            !namespace.isConverting
         else { return .rejected(UniqueNamespace.changedSinceScan) }
         var draft = ClaimChanges(registry)
         for forms in forms { draft.index(ClaimName(name, forms.value), as: forms.lookalikes) }
@@ -128,79 +133,41 @@ extension UniqueCommand {
         draft[key] = ClaimChanges.Kept(value: namespace.encoded)
         return .done(draft.operations, .unique(.namespace(version: namespace.version)))
     }
-}
 
-extension UniqueDefinition {
-    fileprivate func decide(in registry: RegistryView) -> RegistryDecision {
+    private static func resume(_ name: [UInt8], _ version: UInt64, in registry: RegistryView) -> RegistryDecision {
+        guard var namespace = try? registry.namespace(name), namespace.version == version,
+            namespace.standsStillUntil > registry.time, !namespace.isConverting
+        else { return .done([], .unique(.namespace(version: 0))) }
+        namespace.standsStillUntil = 0
+        let put = PutOperation(key: ClaimName.namespaceKey(name), value: namespace.encoded)
+        return .done([.put(put)], .unique(.namespace(version: version)))
+    }
+
+    private static func convert(_ count: Int, of name: [UInt8], in registry: RegistryView) -> RegistryDecision {
+        guard let conversion = PolicyConversion(of: name, in: registry.store),
+            let namespace = try? registry.namespace(name)
+        else { return .done([], .unique(.namespace(version: 0))) }
+        var draft = ClaimChanges(registry)
+        draft.advance(conversion, by: count, of: name, namespace)
+        return .done(draft.operations, .unique(.namespace(version: namespace.version)))
+    }
+
+    private static func remove(_ name: [UInt8], isForced: Bool, in registry: RegistryView) -> RegistryDecision {
         do throws(RegistryError) {
-            let key = ClaimName.namespaceKey(name)
-            let current = registry[key]
-            var draft = ClaimChanges(registry)
-            if let current {
-                let old = UniqueNamespace(current.value)
-                guard namespace.version != 0 else {
-                    throw RegistryError(.exists, "there is such a namespace", current: Int64(clamping: old.version))
-                }
-                try old.check(namespace.version)
-                guard old.indexesOwners == namespace.indexesOwners || !draft.isInUse(name) else {
-                    throw RegistryError(
-                        .exists, "whether claims are found by their owners is settled before anything is claimed")
-                }
-                let isStill = standstill == current.modified && old.standsStillUntil > registry.time
-                if old.policy.steps == namespace.policy.steps {
-                    guard old.standsStillUntil <= registry.time || isStill else { throw UniqueNamespace.beingChanged }
-                } else {
-                    guard isStill || !draft.isInUse(name) else { throw UniqueNamespace.changedSinceScan }
-                }
-                try draft.move(claims, blocks, in: name)
-            } else if namespace.version != 0 {
-                throw RegistryError(.notFound, "there is no such namespace")
+            let namespace = try registry.namespace(name)
+            guard isForced || ClaimChanges(registry).isEmpty(name) else {
+                throw RegistryError(.exists, "the namespace has claims, blocks or quarantines")
             }
-            var next = namespace
-            next.version += 1
-            next.standsStillUntil = 0
-            draft[key] = ClaimChanges.Kept(value: next.encoded)
-            return .done(draft.operations, .unique(.namespace(version: next.version)))
+            var version: [UInt8] = []
+            version.appendBigEndian(max(namespace.version, registry.removedVersion))
+            let ranges =
+                ClaimName.contents(of: name).map { KeyRange.prefix($0) }
+                + [KeyRange(key: ClaimName.conversionKey(name)), KeyRange(key: ClaimName.namespaceKey(name))]
+            return .done(
+                [.put(PutOperation(key: ClaimName.removedVersionKey, value: version))]
+                    + ranges.map { .deleteRange(DeleteRangeOperation($0)) }, .unique(.namespace(version: 0)))
         } catch {
             return .rejected(error)
         }
-    }
-}
-
-extension ClaimChanges {
-    fileprivate func isInUse(_ namespace: [UInt8]) -> Bool {
-        count(.prefix(ClaimName.claims(in: namespace))) + count(.prefix(ClaimName.blocks(in: namespace))) > 0
-    }
-
-    /// Moves claims and blocks to their new names. Claims that were released since the moves were planned may have left blocks.
-    fileprivate mutating func move(
-        _ claims: [UniqueDefinition.Move], _ blocks: [UniqueDefinition.Move], in namespace: [UInt8]
-    ) throws(RegistryError) {
-        // Remove all old names first, because a new name can be the old one of another claim.
-        var moved: [(name: ClaimName, record: ClaimRecord)] = []
-        var blocks = blocks
-        for move in claims {
-            let name = ClaimName(namespace, move.from)
-            guard let record = claim(name) else {
-                blocks.append(move)
-                continue
-            }
-            set(name, nil as ClaimRecord?)
-            moved.append((ClaimName(namespace, move.to), record))
-        }
-        for (name, record) in moved {
-            guard claim(name) == nil else {
-                throw RegistryError(.exists, "two claims would have the name \(name)")
-            }
-            set(name, record)
-        }
-        var movedBlocks: [(name: ClaimName, block: ClaimBlock)] = []
-        for move in blocks {
-            let name = ClaimName(namespace, move.from)
-            guard let block = block(name) else { continue }
-            set(name, nil as ClaimBlock?)
-            movedBlocks.append((ClaimName(namespace, move.to), block))
-        }
-        for (name, block) in movedBlocks { set(name, block.joined(with: self.block(name))) }
     }
 }

@@ -6,8 +6,11 @@ extension UniqueCommand {
         switch self {
         case .change(let steps), .submit(let steps, _): steps.first?.name.claimKey ?? ClaimName.root
         case .allocate(let sequence, _): ClaimName.sequenceKey(sequence)
-        case .define(let definition): ClaimName.namespaceKey(definition.name)
-        case .standStill(let namespace, _), .index(let namespace, _, _): ClaimName.namespaceKey(namespace)
+        case .define(let definition), .redefine(let definition, _): ClaimName.namespaceKey(definition.name)
+        case .standStill(let namespace, _), .index(let namespace, _, _), .resume(let namespace, _),
+            .convert(let namespace, _),
+            .remove(let namespace, _):
+            ClaimName.namespaceKey(namespace)
         }
     }
 
@@ -17,14 +20,25 @@ extension UniqueCommand {
         case .change(let steps): steps.allSatisfy { $0.allEffects(permitted) }
         case .submit(let steps, let topic):
             steps.allSatisfy { $0.allEffects(permitted) } && permitted(.writes(KeyRange(key: topic.messages.key)))
-        case .define, .standStill, .index, .allocate: permitted(.writes(KeyRange(key: subject)))
+        case .define, .redefine, .resume, .convert, .standStill, .index, .allocate:
+            permitted(.writes(KeyRange(key: subject)))
+        case .remove(let namespace, _):
+            [
+                KeyRange(key: subject), .prefix(ClaimName.claims(in: namespace)),
+                .prefix(ClaimName.blocks(in: namespace)),
+            ]
+            .allSatisfy { permitted(.writes($0)) }
         }
     }
 }
 
 extension ClaimStep {
     fileprivate func allEffects(_ permitted: (KeyAccess) -> Bool) -> Bool {
-        switch action {
+        // Only a user who may change the rules may pass them.
+        if options.contains(.restores), !permitted(.writes(KeyRange(key: ClaimName.namespaceKey(name.namespace)))) {
+            return false
+        }
+        return switch action {
         case .claim(_, let terms, _), .confirm(let terms):
             permitted(.writes(KeyRange(key: name.claimKey)))
                 && (terms.lease == .none || permitted(.attaches(terms.lease)))
@@ -37,7 +51,7 @@ extension ClaimStep {
             permitted(.writes(KeyRange(key: name.claimKey)))
                 && permitted(.writes(KeyRange(key: ClaimName(name.namespace, value).claimKey)))
                 && (terms.lease == .none || permitted(.attaches(terms.lease)))
-        case .block, .unblock: permitted(.writes(KeyRange(key: name.blockKey)))
+        case .block, .blockAsWritten, .unblock: permitted(.writes(KeyRange(key: name.blockKey)))
         }
     }
 }

@@ -16,14 +16,26 @@ public enum UniqueCommand: Hashable, Sendable {
     /// The forms of claims have no effect without the step `lookalike`, so any number of entries can precede the policy that adds it.
     /// If that is not defined, the blocks stay extended.
     case index(namespace: [UInt8], standstill: Revision, [NameForms])
+    /// Gives a namespace new steps after a standstill, and begins a ``PolicyConversion`` with up to `count` names. The definition has no moves.
+    case redefine(UniqueDefinition, count: Int)
+    /// From a member: ends the standstill of this version, if there is one, because its client has gone.
+    case resume(namespace: [UInt8], version: UInt64)
+    /// From a member: converts up to `count` further names. It does nothing if all are done.
+    case convert(namespace: [UInt8], count: Int)
+    /// Deletes a namespace. Unless it is forced, there must be no claims and blocks.
+    case remove(namespace: [UInt8], isForced: Bool)
 
-    /// Whether it needs ``Feature/unicodeNames``.
-    var isOfUnicode: Bool {
+    /// It tells which feature level the command needs.
+    var kind: CommandFormat.Kind {
         switch self {
-        case .change(let steps), .submit(let steps, _): steps.contains { !$0.lookalikes.isEmpty }
-        case .define(let definition): !definition.namespace.policy.steps.isDisjoint(with: [.unicode, .lookalike])
-        case .index: true
-        case .allocate, .standStill: false
+        case .change(let steps), .submit(let steps, _):
+            steps.contains(where: \.isOfNameRules)
+                ? .nameRules : steps.contains { !$0.lookalikes.isEmpty } ? .unicodeNames : .unique
+        case .define(let definition):
+            definition.namespace.policy.steps.isDisjoint(with: [.unicode, .lookalike]) ? .unique : .unicodeNames
+        case .index: .unicodeNames
+        case .allocate, .standStill: .unique
+        case .redefine, .resume, .convert, .remove: .nameRules
         }
     }
 }

@@ -1,8 +1,11 @@
 internal import MVCC
 
 extension UniqueNamespace {
-    static let beingChanged = RegistryError(
+    public static let beingChanged = RegistryError(
         .busy, "the namespace gets another policy, and nothing is claimed in it until that is done")
+
+    public static let indexIsSettled = RegistryError(
+        .exists, "whether claims are found by their owners is settled before anything is claimed")
 
     static let changedSinceScan = RegistryError(
         .stalePlan, "claims may have been made since they were looked through")
@@ -18,8 +21,9 @@ extension UniqueNamespace {
     func check(_ step: ClaimStep, at time: UInt64) throws(RegistryError) {
         try check(step.policy)
         switch step.action {
-        case .claim, .claimFree, .rename, .block: guard standsStillUntil <= time else { throw Self.beingChanged }
-        case .confirm, .release, .transfer, .unblock: break
+        case .claim, .claimFree, .rename, .block, .blockAsWritten:
+            guard standsStillUntil <= time else { throw Self.beingChanged }
+        case .confirm, .release, .transfer, .unblock: guard !isConverting else { throw Self.beingChanged }
         }
     }
 }
@@ -31,6 +35,9 @@ extension RegistryView {
         }
         return UniqueNamespace(kept.value)
     }
+
+    /// The highest version that a removed namespace had.
+    var removedVersion: UInt64 { self[ClaimName.removedVersionKey]?.value.reduce(0) { $0 << 8 | UInt64($1) } ?? 0 }
 
     /// The changes that give later ends to the reservations and blocks that have not ended.
     func claimEnds(postponedBy nanoseconds: UInt64) -> [MVCC.Operation] {
@@ -49,7 +56,7 @@ extension RegistryView {
                         record.expires = later(record.expires)
                         draft.set(name, record)
                     } else if ending == .block, var block = draft.block(name), block.until != 0 {
-                        block.until = later(block.until)
+                        block.postpone(later)
                         draft.set(name, block)
                     }
                     return true
@@ -65,7 +72,7 @@ extension RegistryView {
         var known: (name: [UInt8], namespace: UniqueNamespace?)?
         for name in keys.compactMap(ClaimName.init(claimKey:)) {
             if known?.name != name.namespace { known = (name.namespace, try? namespace(name.namespace)) }
-            guard let namespace = known?.namespace, namespace.quarantineMilliseconds > 0,
+            guard let namespace = known?.namespace, namespace.quarantineMilliseconds > 0 || draft.hasNameRules,
                 let record = draft.claim(name)
             else { continue }
             draft.quarantine(name, after: record, in: namespace)

@@ -20,6 +20,9 @@ public struct UniqueNamespace: Hashable, Sendable {
     public internal(set) var standsStillUntil: UInt64 = 0
     public var policy: NamingPolicy
 
+    /// Whether a ``PolicyConversion`` is under way. No claim or block can be changed then.
+    public var isConverting: Bool { standsStillUntil == .max }
+
     public init(
         version: UInt64 = 0, claimsMax: UInt64 = 0, claimsPerOwnerMax: UInt64 = 0, quarantineMilliseconds: UInt64 = 0,
         hidesOwners: Bool = false, ownersAreUsers: Bool = false, indexesOwners: Bool = false,

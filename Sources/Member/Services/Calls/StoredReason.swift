@@ -105,6 +105,8 @@ struct StoredReason {
         none of … values that were drawn is free: have more characters drawn => all $1 random codes were taken: use more characters
         the namespace has … claims, and no room for more => the namespace has its maximum of $1 claims
         nobody has …, or it has ended => $1 is not claimed, or its claim has expired
+        … is blocked for good => $1 is blocked permanently
+        … is blocked until … ms of cluster time => $1 is blocked or in quarantine; `holdfast unique check` tells for how long
         the reservation of … has ended => the reservation of $1 has expired
         … belongs to somebody else since revision … => $1 belongs to another owner since revision $2
         users of this namespace claim in their own names only => users of this namespace can only claim for themselves

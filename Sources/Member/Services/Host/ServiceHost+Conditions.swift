@@ -32,6 +32,12 @@ extension ServiceHost {
         conditions.digest = digest.value
     }
 
+    /// Whether a call is a retry that gets its stored result. What has changed since the first attempt is then no reason to reject it.
+    func isRetry(_ call: Call?) -> Bool {
+        guard let call, case .valid(let id, _) = call.requestIDField else { return false }
+        return node.state.operations.hasResult(id, of: (try? user(of: call)) ?? UserName(""), at: node.state.time)
+    }
+
     /// The fencing tokens of a call. Rejects it if its conditions are malformed.
     func fences(of call: Call) throws(RequestError) -> [Fence] {
         guard call.hasConditions else { return [] }

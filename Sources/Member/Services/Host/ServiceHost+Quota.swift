@@ -12,9 +12,9 @@ internal import ServerConfiguration
 /// The size of the store: its quota, and what the member does before the quota is reached.
 extension ServiceHost {
     /// Rejects a write for which the store has no room, and raises the alarm.
-    func checkRoom(for bytes: Int, usesReserve: Bool = false) throws(RequestError) {
+    func checkRoom(for bytes: Int, of call: Call? = nil, usesReserve: Bool = false) throws(RequestError) {
         let view = node.state.view
-        guard !quota.hasRoom(for: bytes, in: view) else { return }
+        guard !quota.hasRoom(for: bytes, in: view), !isRetry(call) else { return }
         if usesReserve, quota.hasRoom(for: bytes - quota.reserveBytes - settings.requestBytesMax, in: view) { return }
         if raiseNoSpace() {
             log.error(

@@ -59,18 +59,19 @@ extension ServiceHost {
     ) throws(RequestError) {
         let bytes = head.count + body.count
         guard bytes <= settings.requestBytesMax else { throw RequestError(.requestTooLarge) }
-        if command.isOfRegistry { try check(command, head.isEmpty ? body : head + body) }
-        submit(.write(command: ArraySlice()), call, completion, growth: try checkMemory(for: command, bytes: bytes))
+        if command.isOfRegistry { try check(command, head.isEmpty ? body : head + body, call) }
+        submit(
+            .write(command: ArraySlice()), call, completion, growth: try checkMemory(for: command, bytes: bytes, call))
         inputs.setCommand(head, body)
     }
 
     /// Registries have their own limits, and members apply them to each entry that they read from the log.
     /// An entry beyond them would stop every member.
-    private func check(_ command: Command, _ encoded: [UInt8]) throws(RequestError) {
+    private func check(_ command: Command, _ encoded: [UInt8], _ call: Call) throws(RequestError) {
         guard Command.isDecodable(encoded[...]) else {
             throw RequestError(.invalidArgument, "holdfast: a field of the request is too long")
         }
-        if command.needsRoom { try checkRoom(for: StoreQuota.putOverheadBytes + encoded.count) }
+        if command.needsRoom { try checkRoom(for: StoreQuota.putOverheadBytes + encoded.count, of: call) }
     }
 
     /// Runs `body` once the local state contains every write that was acknowledged before: a linearizable read.

@@ -54,7 +54,7 @@ final class KVService: Service {
         try ServiceHost.decode(message, into: &request, reusing: &arrays)
         let operation = PutOperation(request)
         try member.checked { () throws(StoreError) in try operation.validate(member.storeLimits, by: .client) }
-        try member.checkRoom(for: StoreQuota.cost(of: operation))
+        try member.checkRoom(for: StoreQuota.cost(of: operation), of: call)
         try member.write(.put(operation), call)
     }
 

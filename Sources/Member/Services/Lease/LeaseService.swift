@@ -44,7 +44,8 @@ final class LeaseService: Service {
         let lease = request.id == 0 ? unusedID() : LeaseID(request.id)
         let grant = Command.grantLease(lease, timeToLive)
         try member.checkRoom(
-            for: StoreQuota.leaseBytes, usesReserve: member.emptiesQueue(grant, hasID: call.requestIDField != .absent)
+            for: StoreQuota.leaseBytes, of: call,
+            usesReserve: member.emptiesQueue(grant, hasID: call.requestIDField != .absent)
         )
         try member.write(grant, requested: request, call)
     }

@@ -38,7 +38,7 @@ extension ServiceHost {
     }
 
     /// Rejects a write that would take the store beyond its share of the memory. Returns about what it adds.
-    func checkMemory(for command: Command, bytes: Int) throws(RequestError) -> Int {
+    func checkMemory(for command: Command, bytes: Int, _ call: Call) throws(RequestError) -> Int {
         guard command.needsRoom else { return 0 }
         let growth = MemoryBudget.growth(
             bytes: bytes + valueBytesRepeated(by: command), keys: Self.keysWritten(by: command, bytes: bytes))
@@ -47,6 +47,7 @@ extension ServiceHost {
         case .later:
             if memory.writesInFlight == 0 { compactForMemory(writeWaits: true) }
             throw RequestError(EtcdError.tooManyRequests)
+        case .noSpace where isRetry(call): return 0
         case .noSpace:
             raiseNoSpaceForMemory()
             guard memory.hasReserve(for: growth), emptiesQueue(command) else { throw RequestError(EtcdError.noSpace) }

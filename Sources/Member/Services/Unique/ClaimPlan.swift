@@ -11,7 +11,9 @@ enum ClaimPlan {
     case rejected(RegistryError)
 
     /// Uses the policies in `view`.
-    init(_ changes: [ClaimChange], in view: StoreView) throws(RequestError) {
+    ///
+    /// - Parameter hasNameRules: whether the cluster has ``Feature/nameRules``.
+    init(_ changes: [ClaimChange], in view: StoreView, hasNameRules: Bool) throws(RequestError) {
         guard (1...UniqueLimits.stepsMax).contains(changes.count) else {
             throw RequestError(.invalidArgument, "holdfast: a request can have 1 to \(UniqueLimits.stepsMax) changes")
         }
@@ -20,11 +22,14 @@ enum ClaimPlan {
         var known: (name: String, namespace: UniqueNamespace)?
         for (place, change) in changes.enumerated() {
             try change.check()
+            guard hasNameRules || change.action != .quarantine && change.action != .restore else {
+                throw RequestError(needing: .nameRules, for: "QUARANTINE or RESTORE")
+            }
             do throws(RegistryError) {
                 if known?.name != change.namespace {
                     known = (change.namespace, try UniqueNamespace.find(change.namespace, in: view))
                 }
-                if let known { steps.append(try change.step(in: known.namespace)) }
+                if let known { steps.append(try change.step(in: known.namespace, hasNameRules: hasNameRules)) }
             } catch {
                 var rejection = error
                 rejection.part = place + 1
@@ -53,7 +58,7 @@ extension UniqueNamespace {
     func forms(of value: String, in namespace: String, admitted: Bool) throws(RegistryError) -> NameForms {
         do throws(NamingPolicy.Failure) {
             let forms = try policy.forms(of: Array(value.utf8))
-            if admitted { try policy.admit(forms) }
+            if admitted { try policy.admit(Array(value.utf8), as: forms) }
             return forms
         } catch {
             throw RegistryError(.policyRejected, "\(namespace)/\(value) \(error.reason)")
@@ -96,7 +101,7 @@ extension ClaimChange {
         let value = Array(value.utf8)
         let policy = (try? UniqueNamespace.find(namespace, in: view))?.policy
         let name = ClaimName(Array(namespace.utf8), (try? policy?.normalised(value)) ?? value)
-        return action == .block || action == .unblock ? name.blockKey : name.claimKey
+        return [.block, .unblock, .quarantine].contains(action) ? name.blockKey : name.claimKey
     }
 
     /// Several random codes that the policy allows. When the entry is applied, the first free one is claimed.
@@ -118,13 +123,30 @@ extension ClaimChange {
         return step(first, in: policy, .claimFree(others: plain.dropFirst().map(\.value), terms, metadata: metadata))
     }
 
-    fileprivate func step(in policy: UniqueNamespace) throws(RegistryError) -> ClaimStep {
+    fileprivate func step(in policy: UniqueNamespace, hasNameRules: Bool) throws(RegistryError) -> ClaimStep {
         guard drawnCharacters == 0 else { return try drawnStep(in: policy) }
+        var step = try namedStep(in: policy)
+        guard hasNameRules else { return step }
+        if replacesMetadata { step.options.insert(.replacesMetadata) }
+        if action == .restore { step.options.insert(.restores) }
+        if case .block = step.action {
+            step.action = .blockAsWritten(original: Array(value.utf8), milliseconds: milliseconds)
+            if action == .block { step.owner = [] }
+        }
+        return step
+    }
+
+    private func namedStep(in policy: UniqueNamespace) throws(RegistryError) -> ClaimStep {
+        // It may have been blocked under other steps.
+        if action == .unblock, (try? policy.policy.normalised(Array(value.utf8))) == nil {
+            return step(NameForms(value: Array(value.utf8), lookalikes: []), in: policy, .unblock)
+        }
         var name = try policy.forms(of: value, in: namespace, admitted: action == .claim)
         let terms = ClaimStep.Terms(lease: LeaseID(lease), milliseconds: milliseconds)
         switch action {
-        case .claim: return step(name, in: policy, .claim(original: Array(value.utf8), terms, metadata: metadata))
-        case .block: return step(name, in: policy, .block(milliseconds: milliseconds))
+        case .claim, .restore:
+            return step(name, in: policy, .claim(original: Array(value.utf8), terms, metadata: metadata))
+        case .block, .quarantine: return step(name, in: policy, .block(milliseconds: milliseconds))
         case .unblock: return step(name, in: policy, .unblock)
         case .rename:
             let new = try policy.forms(of: newValue, in: namespace, admitted: true)
@@ -146,6 +168,14 @@ extension ClaimChange {
             token: token, action)
         step.lookalikes = name.lookalikes
         return step
+    }
+}
+
+extension RequestError {
+    init(needing feature: Feature, for what: String) {
+        self.init(
+            .failedPrecondition, "holdfast: \(what) needs feature level \(feature.level): run `holdfast upgrade finish`"
+        )
     }
 }
 

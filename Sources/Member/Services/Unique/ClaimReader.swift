@@ -16,6 +16,9 @@ struct ClaimReader {
     let view: StoreView
     /// Cluster time in nanoseconds.
     let time: UInt64
+    /// The same by this member's clock, which goes on while no entry is applied. Only for times that are shown.
+    var now: UInt64 = 0
+    var hasNameRules = true
     /// Lowers the sizes of pages.
     var sliceMax = Int64.max
 
@@ -58,13 +61,13 @@ struct ClaimReader {
         }
         let forms = state.compared.map { ClaimName(Array(name.utf8), Array($0.utf8)) }
         func taken(_ claim: Claim) -> ClaimMessage {
-            var taken = ClaimMessage(claim)
+            var taken = message(claim)
             taken.compared = state.compared
             return taken
         }
-        if let kept = try get(forms[0].claimKey, at: revision).flatMap(Claim.init), !kept.record.isOver(at: time) {
-            return taken(kept)
-        }
+        if let kept = try claim(of: value, forms[0], namespace, at: revision) { return taken(kept) }
+        // Blocks and look-alikes may still be stored by the former steps.
+        guard !namespace.isConverting else { throw RequestError(UniqueNamespace.beingChanged) }
         var admitted: NameForms?
         do throws(RegistryError) {
             admitted = try namespace.forms(of: value, in: name, admitted: true)
@@ -77,14 +80,69 @@ struct ClaimReader {
             }
             if let other { return taken(other) }
         }
-        for form in forms {
-            guard let block = try get(form.blockKey, at: revision).map({ ClaimBlock($0.value) }),
-                !block.isOver(at: time)
-            else { continue }
-            (state.state, state.reason, state.endsMilliseconds) = (.blocked, "", block.until / 1_000_000)
-            break
+        let blocks = try blocks(of: forms, namespace, at: revision)
+        guard let longest = blocks.max(by: { $0.end < $1.end }) else { return state }
+        var blocked = message(longest, under: forms[0])
+        blocked.compared = state.compared
+        if blocks.contains(where: { $0.formerOwner != longest.formerOwner }) { blocked.owner = "" }
+        return blocked
+    }
+
+    /// During a conversion it may still be stored by the former steps, and another claim in its new place.
+    private func claim(of value: String, _ name: ClaimName, _ namespace: UniqueNamespace, at revision: Revision)
+        throws(RequestError) -> Claim?
+    {
+        func live(_ name: ClaimName) throws(RequestError) -> Claim? {
+            try get(name.claimKey, at: revision).flatMap(Claim.init).flatMap { $0.record.isOver(at: time) ? nil : $0 }
         }
-        return state
+        guard namespace.isConverting, let conversion = PolicyConversion(of: name.namespace, in: view) else {
+            return try live(name)
+        }
+        for policy in [namespace.policy, NamingPolicy(steps: conversion.formerSteps)] {
+            guard let form = try? policy.normalised(Array(value.utf8)), let claim = try live(name.with(form)),
+                (try? policy.normalised(claim.record.original)) == form
+            else { continue }
+            return claim
+        }
+        return nil
+    }
+
+    private func blocks(of names: [ClaimName], _ namespace: UniqueNamespace, at revision: Revision) throws(RequestError)
+        -> [ClaimBlock.Reason]
+    {
+        func read(_ key: [UInt8]) -> [UInt8]? { (try? get(key, at: revision))?.value }
+        guard hasNameRules else {
+            return names.compactMap { read($0.blockKey) }.flatMap { ClaimBlock($0).reasons(at: time) }
+        }
+        let forms = NameForms(value: names[0].value, lookalikes: names.dropFirst().map(\.value))
+        let found = forms.blocks(in: names[0].namespace, namespace.policy, at: time, read: read) { prefix in
+            view.count(.prefix(prefix)) > 0 || revision > .zero && prefix == ClaimName.blocks(in: names[0].namespace)
+        }
+        // A claim would be rejected, too.
+        return found ?? [ClaimBlock.Reason(until: max(time, now) + 1)]
+    }
+
+    private func remaining(until end: UInt64) -> UInt64 {
+        end == 0 ? 0 : max((end - min(end, max(time, now))) / 1_000_000, 1)
+    }
+
+    private func message(_ claim: Claim) -> ClaimMessage {
+        var message = ClaimMessage(claim)
+        message.remainingMilliseconds = remaining(until: claim.record.expires)
+        return message
+    }
+
+    private func message(_ reason: ClaimBlock.Reason, under name: ClaimName) -> ClaimMessage {
+        var message = ClaimMessage()
+        (message.state, message.reason) = (.blocked, reason.text(at: max(time, now)))
+        message.namespace = String(decoding: name.namespace, as: UTF8.self)
+        message.value = String(decoding: name.value, as: UTF8.self)
+        message.original = String(decoding: reason.name.isEmpty ? name.value : reason.name, as: UTF8.self)
+        message.owner = String(decoding: reason.formerOwner, as: UTF8.self)
+        (message.endsMilliseconds, message.remainingMilliseconds) = (
+            reason.until / 1_000_000, remaining(until: reason.until)
+        )
+        return message
     }
 
     private func get(_ key: [UInt8], at revision: Revision) throws(RequestError) -> MVCC.KeyValue? {
@@ -100,17 +158,23 @@ struct ClaimReader {
         let namespace = try self.namespace(request.namespace)
         let name = Array(request.namespace.utf8)
         let owner = Array(request.owner.utf8)
-        guard owner.isEmpty || namespace.indexesOwners else {
+        // A claim that moves could be listed twice, or not at all.
+        guard !namespace.isConverting else { throw RequestError(UniqueNamespace.beingChanged) }
+        guard owner.isEmpty || namespace.indexesOwners || request.blocks else {
             throw RequestError(
                 .failedPrecondition, "holdfast: listing by owner requires a namespace with indexes_owners")
         }
-        let base = owner.isEmpty ? ClaimName.claims(in: name) : ClaimName.owned(by: owner, in: name)
+        let base =
+            request.blocks
+            ? ClaimName.blocks(in: name)
+            : owner.isEmpty ? ClaimName.claims(in: name) : ClaimName.owned(by: owner, in: name)
         var range = KeyRange.prefix(base + Array(request.prefix.utf8))
         if !request.after.isEmpty {
             let next = base + Array(request.after.utf8) + [0]
             if KeyRange.precedes(range.key, next) { range.key = next }
         }
         let limit = min(request.limit > 0 ? request.limit : .max, Self.claimsMax, sliceMax)
+        guard !request.blocks else { return listBlocks(range, in: name, namespace.policy, of: owner, limit: limit) }
         var response = ClaimsResponse()
         var left = min(Self.keysMax, sliceMax)
         repeat {
@@ -124,9 +188,30 @@ struct ClaimReader {
                 let claimed = ClaimName(name, Array(entry.key.dropFirst(base.count)))
                 let kept = owner.isEmpty ? entry : view.get(claimed.claimKey)
                 guard let claim = kept.flatMap(Claim.init), !claim.record.isOver(at: time) else { continue }
-                response.claims.append(ClaimMessage(claim))
+                response.claims.append(message(claim))
             }
         } while !response.next.isEmpty && response.claims.count < limit && left > 0
+        return response
+    }
+
+    /// Lists each under its normalized value, and not under its look-alike forms.
+    private func listBlocks(
+        _ range: KeyRange, in namespace: [UInt8], _ policy: NamingPolicy, of owner: [UInt8], limit: Int64
+    ) -> ClaimsResponse {
+        var (response, left, last) = (ClaimsResponse(), min(Self.keysMax, sliceMax), [UInt8]())
+        let prefix = ClaimName.blocks(in: namespace)
+        view.scan(range) { key, stored in
+            guard last.isEmpty || response.claims.count < limit && left > 0 else {
+                response.next = String(decoding: last, as: UTF8.self)
+                return false
+            }
+            (last, left) = (Array(key.dropFirst(prefix.count)), left - 1)
+            for reason in ClaimBlock(stored).reasons(at: time)
+            where (owner.isEmpty || reason.formerOwner == owner) && policy.forms(of: reason, under: last)[0] == last {
+                response.claims.append(message(reason, under: ClaimName(namespace, last)))
+            }
+            return true
+        }
         return response
     }
 

@@ -1,5 +1,6 @@
 internal import Bytes
 internal import Coordination
+internal import Determinism
 internal import EtcdAPI
 internal import GRPC
 internal import HoldfastAPI
@@ -17,15 +18,19 @@ struct PolicyChange {
     let old: UniqueNamespace
     let new: UniqueNamespace
     let isDryRun: Bool
-    /// Bytes that are available for values whose normalized form changes.
-    let moveBytesMax: Int
+    /// Bytes that are available for values whose normalized form changes. Nil if a ``PolicyConversion`` changes them, so that they are only counted.
+    let moveBytesMax: Int?
     /// The revision at which the namespace was locked; zero before.
     private(set) var standstill = Revision.zero
+    /// When the lock was last extended.
+    private(set) var standstillSince: Instant?
     var call: Call
 
     private(set) var claims: [UniqueDefinition.Move] = []
     private(set) var blocks: [UniqueDefinition.Move] = []
     private var moveBytes = 0
+    /// The number of claims whose normalized value changes.
+    private(set) var moved = 0
     private(set) var collisions: [ClaimMessage] = []
     /// The number of collisions, including those that are not listed.
     private(set) var collisionCount = 0
@@ -50,7 +55,7 @@ struct PolicyChange {
     }
 
     init(
-        _ name: [UInt8], from old: UniqueNamespace, to new: UniqueNamespace, isDryRun: Bool, moveBytesMax: Int,
+        _ name: [UInt8], from old: UniqueNamespace, to new: UniqueNamespace, isDryRun: Bool, moveBytesMax: Int?,
         _ call: Call
     ) {
         (self.name, self.old, self.new, self.isDryRun) = (name, old, new, isDryRun)
@@ -58,18 +63,20 @@ struct PolicyChange {
         self.call = call
     }
 
-    mutating func stoodStill(at revision: Revision) { standstill = revision }
+    mutating func stoodStill(at revision: Revision, since now: Instant) {
+        (standstill, standstillSince) = (revision, now)
+    }
 
     /// Starts a scan of the claims in `view`.
     mutating func begin(_ view: StoreView, at time: UInt64) {
         (claims, blocks, collisions, moveBytes) = ([], [], [], 0)
-        (tables, collisionCount, replacesLookalikes) = (Tables(), 0, false)
+        (tables, collisionCount, replacesLookalikes, moved) = (Tables(), 0, false, 0)
         scan = Scan(view: view, time: time, cursor: RangeCursor(reading: .prefix(ClaimName.claims(in: name)), on: view))
     }
 
     var hasTooManyMoves: Bool {
         let count = claims.count + blocks.count
-        return count > UniqueLimits.movesMax || count > 0 && moveBytes > moveBytesMax
+        return count > UniqueLimits.movesMax || count > 0 && moveBytes > moveBytesMax ?? .max
     }
 
     /// Scans more keys. Returns true once all have been scanned.
@@ -81,7 +88,7 @@ struct PolicyChange {
             self.scan = scan
             return false
         }
-        if !scan.isOfBlocks {
+        if !scan.isOfBlocks, moveBytesMax != nil {
             scan.isOfBlocks = true
             scan.cursor = RangeCursor(reading: .prefix(ClaimName.blocks(in: name)), on: scan.view)
             self.scan = scan
@@ -97,7 +104,7 @@ struct PolicyChange {
         var (names, bytes) = ([NameForms](), 0)
         while names.count < Self.indexedAtOnce, let next = tables.unindexed.last {
             bytes += next.all.reduce(1) { $0 + $1.count + 2 }
-            guard names.isEmpty || bytes <= moveBytesMax else { break }
+            guard names.isEmpty || bytes <= moveBytesMax ?? .max else { break }
             names.append(tables.unindexed.removeLast())
         }
         return names
@@ -118,8 +125,11 @@ struct PolicyChange {
         guard let claim = Claim(entry), !claim.record.isOver(at: scan.time) else { return }
         do throws(NamingPolicy.Failure) {
             let (value, next) = (claim.name.value, try new.policy.forms(of: claim.record.original))
-            if next.value != value { add(.init(from: value, to: next.value), to: \.claims) }
-            if new.policy.steps.contains(.lookalike), !isIndexed(claim, as: next.lookalikes, in: scan) {
+            if next.value != value { moved += 1 }
+            if moveBytesMax != nil, next.value != value { add(.init(from: value, to: next.value), to: \.claims) }
+            if moveBytesMax != nil, new.policy.steps.contains(.lookalike),
+                !isIndexed(claim, as: next.lookalikes, in: scan)
+            {
                 tables.unindexed.append(NameForms(value: value, lookalikes: next.lookalikes))
                 replacesLookalikes = old.policy.steps.contains(.lookalike)
             }

@@ -1,4 +1,6 @@
+internal import Bytes
 internal import Coordination
+internal import Determinism
 internal import EtcdAPI
 internal import GRPC
 internal import HoldfastAPI
@@ -10,6 +12,14 @@ internal import ServerConfiguration
 
 /// Namespaces and the changes of their policies.
 extension UniqueService {
+    struct Standstill {
+        var name: [UInt8]
+        var version: UInt64
+        var call: Call
+    }
+
+    /// A third of the time after which a standstill ends by itself.
+    private static let extensionInterval = Duration.seconds(10)
     /// How many keys are read in one turn before other requests are served.
     private static let keysPerTurn = 4_096
     /// The same for a policy with the step `unicode`.
@@ -33,21 +43,23 @@ extension UniqueService {
             try member.requireWritable([key], call)
         }
         let old = view.get(key).map { UniqueNamespace($0.value) }
+        if request.dryRun, let old, old.indexesOwners != next.indexesOwners,
+            view.count(.prefix(ClaimName.claims(in: name))) + view.count(.prefix(ClaimName.blocks(in: name))) > 0
+        {
+            throw RequestError(UniqueNamespace.indexIsSettled)
+        }
         if let old, old.version == next.version, old.policy.steps != next.policy.steps {
             try member.requireReadable(.prefix(ClaimName.claims(in: name)), call)
             let isUnicode = next.policy.steps.contains(.unicode)
             // Otherwise the namespace would be locked for a change that cannot be logged.
             guard request.dryRun || !isUnicode || member.node.state.allows(.unicodeNames)
-            else {
-                throw RequestError(
-                    .failedPrecondition,
-                    "holdfast: the step unicode needs feature level \(Feature.unicodeNames.level): run `holdfast upgrade finish`"
-                )
-            }
+            else { throw RequestError(needing: .unicodeNames, for: "the step unicode") }
+            guard !old.isConverting else { throw RequestError(UniqueNamespace.beingChanged) }
             let definitionBytes = Self.definitionBytesMax + (isUnicode ? UniqueLimits.reservedFormsBytesMax : 0)
             let change = PolicyChange(
                 name, from: old, to: next, isDryRun: request.dryRun,
-                moveBytesMax: member.settings.requestBytesMax - definitionBytes, call)
+                moveBytesMax: member.node.state.allows(.nameRules)
+                    ? nil : member.settings.requestBytesMax - definitionBytes, call)
             try scan(change)
         } else if request.dryRun {
             let version = old?.version ?? 0
@@ -88,8 +100,43 @@ extension UniqueService {
             } catch {
                 change.call.fail(error)
             }
+        } else if let place = policyChanges.firstIndex(where: needsExtension) {
+            extend(policyChanges.remove(at: place))
         }
         if !policyChanges.isEmpty { member.loop.requestTurn() }
+    }
+
+    private func needsExtension(_ change: PolicyChange) -> Bool {
+        // Only releases with the step unicode know the entry.
+        member.node.state.allows(.unicodeNames)
+            && change.standstillSince.map { member.loop.now - $0 > Self.extensionInterval } == true
+    }
+
+    /// Keeps the namespace locked during a long scan.
+    private func extend(_ change: PolicyChange) {
+        let command = UniqueCommand.index(namespace: change.name, standstill: change.standstill, [])
+        do throws(RequestError) {
+            try member.write(.registry(.unique(command), nil), change.call) {
+                [unowned self] outcome throws(RequestError) in
+                _ = try outcome.success()
+                var change = change
+                change.stoodStill(at: outcome.revision, since: member.loop.now)
+                policyChanges.append(change)
+                member.loop.requestTurn()
+            }
+        } catch {
+            change.call.fail(error)
+        }
+    }
+
+    /// Unlocks the namespaces of calls that have ended without a new policy, for example by Ctrl-C or a timeout.
+    func endStandstills(of hasEnded: (Call) -> Bool) {
+        let ended = standstills.filter { hasEnded($0.call) }
+        standstills.removeAll { standstill in ended.contains { $0.call == standstill.call } }
+        // The entry that locks may still be on its way, and this one follows it. If it is lost, the standstill ends by itself.
+        for standstill in ended where member.node.state.allows(.nameRules) {
+            member.propose(.registry(.unique(.resume(namespace: standstill.name, version: standstill.version)), nil))
+        }
     }
 
     private func proceed(_ change: PolicyChange) throws(RequestError) {
@@ -106,7 +153,7 @@ extension UniqueService {
             var received = DefineNamespaceResponse()
             received.header = member.header()
             received.version = change.old.version
-            received.moved = UInt64(change.claims.count)
+            (received.moved, received.inSlices) = (UInt64(change.moved), change.moveBytesMax == nil)
             received.collisions = change.collisions
             received.moreCollisions = UInt64(change.collisionCount - change.collisions.count)
             return call.respond(received.encoded())
@@ -114,13 +161,16 @@ extension UniqueService {
         if let rejection = change.rejection { throw RequestError(rejection) }
         guard change.standstill > .zero else {
             let command = UniqueCommand.standStill(namespace: change.name, version: change.old.version)
-            return try member.write(.registry(.unique(command), nil), call) {
-                [unowned self] outcome throws(RequestError) in
+            try member.write(.registry(.unique(command), nil), call) { [unowned self] outcome throws(RequestError) in
+                // The namespace may be locked by another call.
+                if case .success(.rejected) = outcome.result { standstills.removeAll { $0.call == call } }
                 _ = try outcome.success()
                 var change = change
-                change.stoodStill(at: outcome.revision)
+                change.stoodStill(at: outcome.revision, since: member.loop.now)
                 try scan(change)
             }
+            guard member.pending[call.requestID.number] != nil else { return }
+            return standstills.append(Standstill(name: change.name, version: change.old.version, call: call))
         }
         let forms = change.takeUnindexed()
         guard forms.isEmpty else {
@@ -129,13 +179,15 @@ extension UniqueService {
                 [unowned self] outcome throws(RequestError) in
                 do throws(RequestError) { _ = try outcome.success() } catch { return try giveUp(change, error, call) }
                 var change = change
-                change.stoodStill(at: outcome.revision)
+                change.stoodStill(at: outcome.revision, since: member.loop.now)
                 try proceed(change)
             }
         }
         let definition = UniqueDefinition(
             change.name, change.new, standstill: change.standstill, claims: change.claims, blocks: change.blocks)
-        try member.write(.registry(.unique(.define(definition)), nil), call) {
+        let command: UniqueCommand =
+            change.moveBytesMax == nil ? .redefine(definition, count: conversions.sliceSize) : .define(definition)
+        try member.write(.registry(.unique(command), nil), call) {
             [unowned self] outcome throws(RequestError) in
             if case .success(.rejected(let rejection)) = outcome.result, rejection.code == .staleToken {
                 return try giveUp(change, RequestError(rejection), call)
@@ -146,8 +198,9 @@ extension UniqueService {
             var response = DefineNamespaceResponse()
             response.header = member.header(outcome.revision)
             response.version = version
-            response.moved = UInt64(change.claims.count)
-            call.respond(response.encoded())
+            response.moved = UInt64(change.moved)
+            standstills.removeAll { $0.call == call }
+            conversions.finish(change.name, call, with: response.encoded())
         }
     }
 
@@ -169,7 +222,7 @@ extension PolicyChange {
         if hasTooManyMoves {
             return RegistryError(
                 .limit,
-                "the new policy would change the normalized form of too many values at once (the limit is \(UniqueLimits.movesMax)), or of values that are too long",
+                "the new policy would change the normalized form of too many values at once (the limit is \(UniqueLimits.movesMax)), or of values that are too long; from feature level \(Feature.nameRules.level) there is no limit",
                 current: Int64(UniqueLimits.movesMax))
         }
         if replacesLookalikes {

@@ -1,3 +1,8 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import Bytes
 internal import Coordination
 internal import EtcdAPI
 internal import GRPC
@@ -12,6 +17,9 @@ final class UniqueService: Service {
     unowned let member: ServiceHost
     /// Changes of policies whose claims are being scanned.
     var policyChanges: [PolicyChange] = []
+    /// The namespaces that calls of this member have locked, or may have.
+    var standstills: [Standstill] = []
+    private(set) lazy var conversions = ConversionDriver(member)
 
     /// How often a change is prepared if its policy is replaced each time before the change is applied.
     private static let attemptsMax = 10
@@ -24,6 +32,7 @@ final class UniqueService: Service {
                 try changeClaims(request, attempts: 0, call)
             },
             Route(.uniqueAllocate, allocate),
+            Route(.uniqueRemove, remove),
             Route(.uniqueFind) { [self] request, call throws(RequestError) in
                 try read(serializable: request.serializable, call) { [unowned self] () throws(RequestError) in
                     try find(request, call)
@@ -43,7 +52,18 @@ final class UniqueService: Service {
         ]
     }
 
-    func cancelled(_ call: Call) { policyChanges.removeAll { $0.call == call } }
+    func cancelled(_ call: Call) {
+        policyChanges.removeAll { $0.call == call }
+        conversions.cancelled(call)
+        endStandstills { $0 == call }
+    }
+
+    func everySecond() {
+        conversions.everySecond()
+        endStandstills { call in
+            !policyChanges.contains { $0.call == call } && member.pending[call.requestID.number] == nil
+        }
+    }
 
     // MARK: Reads
 
@@ -61,7 +81,9 @@ final class UniqueService: Service {
 
     private var reader: ClaimReader {
         let state = member.node.state
-        return ClaimReader(view: state.view, time: state.time, sliceMax: Int64(member.slice(.max)))
+        return ClaimReader(
+            view: state.view, time: state.time, now: member.node.clusterTime(at: member.loop.now),
+            hasNameRules: state.allows(.nameRules), sliceMax: Int64(member.slice(.max)))
     }
 
     private func find(_ request: FindClaimsRequest, _ call: Call) throws(RequestError) {
@@ -93,7 +115,7 @@ final class UniqueService: Service {
     ) throws(RequestError) {
         let transaction = try member.attachedTransaction(request.transaction)
         let view = member.node.state.view
-        switch try ClaimPlan(request.changes, in: view) {
+        switch try ClaimPlan(request.changes, in: view, hasNameRules: member.node.state.allows(.nameRules)) {
         case .steps(let steps):
             let command = Command.registry(.unique(try command(steps, request)), transaction)
             let hasOneCode = steps.contains { if case .claimFree = $0.action { !$0.lookalikes.isEmpty } else { false } }
@@ -116,7 +138,25 @@ final class UniqueService: Service {
             }
             // Clients without permission to claim the values must not learn what is defined for them.
             try member.requireWritable(request.changes.map { $0.subject(in: view) }, call)
-            throw RequestError(rejection)
+            #if Mutations
+                if member.isRetry(call), hasMutation(.retryMeetsNewRules) { throw RequestError(rejection) }
+            #endif
+            guard member.isRetry(call) else { throw RequestError(rejection) }
+            // The first attempt has met other rules. Its result is returned in place of this command's, which would change nothing.
+            try member.write(.registry(.unique(.change([])), nil), requested: request, call)
+        }
+    }
+
+    private func remove(_ request: RemoveNamespaceRequest, _ call: Call) throws(RequestError) {
+        member.read(call) { [unowned self] () throws(RequestError) in
+            guard member.node.state.allows(.nameRules) else {
+                throw RequestError(needing: .nameRules, for: "the removal of a namespace")
+            }
+            let name = Array(request.name.utf8)
+            guard ClaimName.isNamespace(name) else {
+                throw RequestError(RegistryError(.notFound, "there is no such namespace"))
+            }
+            try member.write(.registry(.unique(.remove(namespace: name, isForced: request.force)), nil), call)
         }
     }
 

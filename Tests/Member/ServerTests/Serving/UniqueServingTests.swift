@@ -103,17 +103,19 @@ import TimeTestKit
         }
     }
 
-    @Test("when a policy would move more than one entry holds, it is rejected, and claims continue at once")
-    func tooLargeMoves() throws {
+    @Test("a policy may move more than one entry holds")
+    func largeMoves() throws {
         try ServedMember.with(adjusting: { $0.requestBytesMax = 40_000 }) { member in
             var caller = try Caller(member.address)
             let _: DefineNamespaceResponse = try ask(.uniqueDefine, namespace("names"), &caller)
             let long = String(repeating: "A", count: 500)
-            for number in 0..<30 {
+            for number in 0..<150 {
                 let _: ClaimsResponse = try ask(.uniqueChange, claims(["\(long)\(number)"], "1"), &caller)
             }
             let next = namespace("names") { ($0.version, $0.steps) = (1, ["ascii-lowercase"]) }
-            #expect(try respond(.uniqueDefine, next, &caller).status?.message.contains("LIMIT") == true)
+            #expect(try (ask(.uniqueDefine, next, &caller) as DefineNamespaceResponse).moved == 150)
+            let last = try respond(.uniqueChange, claims([long.lowercased() + "99"], "2"), &caller)
+            #expect(last.status?.message.contains("TAKEN") == true)
             let _: ClaimsResponse = try ask(.uniqueChange, claims(["b"], "1"), &caller)
         }
     }

@@ -99,7 +99,9 @@ import Testing
         let namespace = UniqueNamespace(claimsMax: isFull ? 1 : 2)
         log.add(.registry(.unique(.define(UniqueDefinition(ClaimUser.namespace, namespace))), nil))
         log.add(Self.change("a", Self.claim()))
-        let step = ClaimStep(ClaimUser.names[1], policy: 1, owner: Array("b".utf8), Self.claim())
+        let step = ClaimStep(
+            ClaimUser.names[1], policy: 1, owner: Array("b".utf8),
+            .claim(original: ClaimUser.names[1].value, .init(), metadata: []))
         let wrong: CommandResult =
             isFull ? .registry(RegistryResult(.unique(.claims([])))) : .rejected(RegistryError(.limit, "full"))
         var other = log

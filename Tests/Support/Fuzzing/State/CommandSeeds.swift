@@ -7,7 +7,7 @@ enum CommandSeeds {
     /// Short logs, each complete from its first entry.
     static let stories: [[Command]] = [
         keys, leases, topics + fences, claims, partitions, users, members, migration, mirror, policies,
-        operations, Array((keys + leases + topics + claims + partitions + users).prefix(60)),
+        operations, nameRules, Array((keys + leases + topics + claims + partitions + users).prefix(60)),
     ]
 
     private static func text(_ text: String) -> [UInt8] { Array(text.utf8) }
@@ -116,6 +116,19 @@ enum CommandSeeds {
             .registry(.unique(.change([lookalike])), nil),
             .registry(.unique(.index(namespace: text("people"), standstill: Revision(9), [forms])), nil),
         ]
+    }()
+
+    private static let nameRules: [Command] = {
+        let name = ClaimName(text("n"), text("A"))
+        let next = UniqueNamespace(version: 1, policy: NamingPolicy(steps: .lowercase))
+        let block = ClaimStep(name, policy: 1, owner: [], .blockAsWritten(original: name.value, milliseconds: 0))
+        let commands: [UniqueCommand] = [
+            .define(UniqueDefinition(name.namespace, UniqueNamespace())), .change([block]),
+            .standStill(namespace: name.namespace, version: 1),
+            .redefine(UniqueDefinition(name.namespace, next, standstill: Revision(4)), count: 1),
+            .convert(namespace: name.namespace, count: 1), .remove(namespace: name.namespace, isForced: false),
+        ]
+        return [.raiseFeatureLevel(Feature.nameRules.level)] + commands.map { .registry(.unique($0), nil) }
     }()
 
     private static let partitions: [Command] = {

@@ -16,6 +16,7 @@ extension Command {
         case .alarm(let change): change.isOwn ? .membership : .administration
         case .publish, .raiseFeatureLevel: .membership
         case .registry(.partitions(let command), nil) where command.isOfLeader: .membership
+        case .registry(.unique(.convert), nil), .registry(.unique(.resume), nil): .membership
         case .registry: .effects
         case .conditional(_, let command): command.requirement
         // These commands affect only the user's own requests.

@@ -127,7 +127,7 @@ extension CommandReader {
             .hold, .topic,
             .unique:
             return nil
-        case .partitions, .unicodeNames, .partitionLoad, .keepLock, .partitionSuccessor: return nil
+        case .partitions, .unicodeNames, .partitionLoad, .keepLock, .partitionSuccessor, .nameRules: return nil
         }
     }
 

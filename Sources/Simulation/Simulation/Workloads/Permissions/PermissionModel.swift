@@ -58,7 +58,9 @@ struct PermissionModel {
         case .authorised(let principal, let command):
             check(Self.requirements(of: command, attached), of: principal, index, outcome)
         // Members propose these.
-        case .expireLeases, .registry(.partitions, nil): break
+        case .expireLeases, .registry(.partitions, nil), .registry(.unique(.convert), nil),
+            .registry(.unique(.resume), nil):
+            break
         default:
             guard isEnabled, !outcome.changes.isEmpty else { return }
             find("entry \(index) changes keys without a user")

@@ -28,6 +28,7 @@ struct RegistryModel {
             LockModel(state.view), ClaimModel(state), PartitionChecker(state.view), TopicModel(state.view)
         )
         (locks.delaysPerHolder, locks.epoch) = (state.allows(.delayPerHolder), state.history.epoch)
+        partitions.replacesByLoad = state.allows(.replacementByLoad)
         leases = Dictionary(uniqueKeysWithValues: state.leases.byDeadline.map { ($0.id, $0.lease.generation) })
         (grants, hasNestedLockNames, time) = (state.leases.grants, state.allows(.nestedLockNames), state.time)
     }
@@ -90,8 +91,9 @@ struct RegistryModel {
             }
         case (.registry(let command, _), _): return check(command, outcome, in: context)
         case (.raiseFeatureLevel(let level), _):
-            if level >= Feature.lastingConfirmations.level { claims.keepsPermanent = true }
+            claims.level = max(claims.level, level)
             if level >= Feature.delayPerHolder.level { locks.delaysPerHolder = true }
+            if level >= Feature.replacementByLoad.level { partitions.replacesByLoad = true }
             if level >= Feature.nestedLockNames.level { hasNestedLockNames = true }
         case (.timeOfDay(let timeOfDay), _): locks.epoch = timeOfDay.epoch
         case (.grantLease(let lease, _), .success(.grantLease)):

@@ -1,69 +1,49 @@
 internal import Coordination
 internal import MVCC
 
-/// The expected owner and block of each value after each committed entry: simple tables, computed from the log.
+/// Gives the committed entries to a ``NameModel`` for each namespace, and compares its results and its tables with those of the store.
 ///
-/// It does not know look-alikes, changes of policy, or outcomes in a topic. After those it reads the namespace from the store.
+/// The model does not know the email steps, outcomes in a topic, or how earlier releases store the blocks of look-alikes.
+/// After those the namespace is read from the store.
 struct ClaimModel {
-    private struct Title: Equatable {
-        var owner: [UInt8]
-        var token: Int64
-        var original: [UInt8]
-        var metadata: [UInt8]
-        var lease = LeaseID.none
-        /// Cluster time; 0 for a claim that does not expire.
-        var expires: UInt64 = 0
-    }
-
-    private struct Block: Equatable {
-        /// Cluster time; the maximum for good.
-        var until: UInt64
-        var formerOwner: [UInt8] = []
-    }
-
     private struct Namespace {
-        var rules: UniqueNamespace
-        var titles: [[UInt8]: Title] = [:]
-        var blocks: [[UInt8]: Block] = [:]
-        /// Whether a change of the policy has begun.
-        var mayStandStill = false
+        var stored: UniqueNamespace
+        var model: NameModel
+        /// Whether a block from an earlier release is known only by its form.
+        var hasUnnamedBlocks = false
 
-        var isModelled: Bool { !mayStandStill && !rules.policy.steps.contains(.lookalike) }
+        var isModelled: Bool {
+            let steps = stored.policy.steps
+            return !steps.contains(.email) && !(stored.isConverting && hasUnnamedBlocks)
+                && !(steps.contains(.lookalike) && (hasUnnamedBlocks || model.level < Feature.nameRules.level))
+        }
 
-        init?(_ name: [UInt8], in view: StoreView, at time: UInt64) {
-            guard let stored = view.get(ClaimName.namespaceKey(name)) else { return nil }
-            rules = UniqueNamespace(stored.value)
-            for claim in view.list(.prefix(ClaimName.claims(in: name))).compactMap(Claim.init) {
-                let record = claim.record
-                titles[claim.name.value] = Title(
-                    owner: record.owner, token: record.token.number, original: record.original,
-                    metadata: record.metadata,
-                    lease: record.lease, expires: record.expires)
+        init?(_ name: [UInt8], in view: StoreView, at time: UInt64, level: UInt32) {
+            guard let value = view.get(ClaimName.namespaceKey(name))?.value else { return nil }
+            stored = UniqueNamespace(value)
+            model = NameModel(NameModel.Rules(stored))
+            model.level = level
+            model.claims = view.list(.prefix(ClaimName.claims(in: name))).compactMap(Claim.init).map(\.record).map {
+                NameModel.Claim(
+                    name: $0.original, owner: $0.owner, token: $0.token.number, lease: $0.lease.rawValue,
+                    end: $0.expires == 0 ? .max : $0.expires, metadata: $0.metadata)
             }
             let prefix = ClaimName.blocks(in: name)
-            for stored in view.list(.prefix(prefix)) {
-                let block = ClaimBlock(stored.value)
-                blocks[Array(stored.key.dropFirst(prefix.count))] = Block(
-                    until: block.until == 0 ? .max : block.until, formerOwner: block.formerOwner)
+            for key in view.list(.prefix(prefix)) {
+                for reason in ClaimBlock(key.value).reasons(at: time) {
+                    hasUnnamedBlocks = hasUnnamedBlocks || reason.name.isEmpty
+                    let name = reason.name.isEmpty ? Array(key.key.dropFirst(prefix.count)) : reason.name
+                    model.blocks.append(NameModel.Block(name: name, owner: reason.formerOwner, end: reason.end))
+                }
             }
-            expire(at: time)
+            model.pass(to: time)
         }
 
-        mutating func expire(at time: UInt64) {
-            titles = titles.filter { $0.value.expires == 0 || $0.value.expires > time }
-            blocks = blocks.filter { $0.value.until > time }
-        }
-
-        mutating func release(_ value: [UInt8], at time: UInt64) {
-            guard let title = titles.removeValue(forKey: value), rules.quarantineMilliseconds > 0 else { return }
-            let (until, old) = (time + rules.quarantineMilliseconds * 1_000_000, blocks[value])
-            blocks[value] = Block(
-                until: max(until, old?.until ?? 0),
-                formerOwner: old?.formerOwner ?? title.owner == title.owner ? title.owner : [])
-        }
-
-        func hasRoom(for owner: [UInt8]) -> Bool {
-            rules.claimsPerOwnerMax == 0 || titles.count { $0.value.owner == owner } < rules.claimsPerOwnerMax
+        /// The last end for each name and former owner.
+        var ends: [[[UInt8]]: UInt64] {
+            Dictionary(
+                model.blocks.map { ([model.rules.spelling.same($0.name) ?? $0.name, $0.owner], $0.end) },
+                uniquingKeysWith: max)
         }
     }
 
@@ -80,21 +60,21 @@ struct ClaimModel {
     /// The last number of each sequence. A new history may jump.
     private var sequences: [[UInt8]: UInt64] = [:]
     private var isFirstHistory = true
+    /// The highest version of each namespace, also of those that were removed.
+    private var versions: [[UInt8]: UInt64] = [:]
     /// How often a value got a new owner.
     private(set) var grants = 0
-    /// Whether another claim of its owner leaves a permanent claim as it is.
-    var keepsPermanent = false
+    var level: UInt32 = 0 {
+        didSet { for name in namespaces.keys { namespaces[name]?.model.level = level } }
+    }
 
     init() {}
 
     init(_ state: CoordinationState) {
-        (isFirstHistory, keepsPermanent) = (state.appliedIndex == 0, state.allows(.lastingConfirmations))
+        (isFirstHistory, level) = (state.appliedIndex == 0, state.featureLevel)
         let prefix = ClaimName.namespaceKey([])
         for name in state.view.list(.prefix(prefix)).map({ Array($0.key.dropFirst(prefix.count)) }) {
-            var namespace = Namespace(name, in: state.view, at: state.time)
-            // A backup may have been made during a change of the policy.
-            if namespace?.rules.standsStillUntil ?? 0 > state.time { namespace?.mayStandStill = true }
-            namespaces[name] = namespace
+            namespaces[name] = Namespace(name, in: state.view, at: state.time, level: level)
         }
     }
 
@@ -103,6 +83,7 @@ struct ClaimModel {
     /// Applies a command and returns a violation, if there is one.
     mutating func record(_ command: UniqueCommand, _ outcome: Outcome, _ context: Context) -> RegistryModel.Finding? {
         let isDone = if case .success(.registry) = outcome.result { true } else { false }
+        for name in namespaces.keys { namespaces[name]?.model.pass(to: context.time) }
         switch command {
         case .change(let steps) where steps.allSatisfy({ namespaces[$0.name.namespace]?.isModelled != false }):
             return check(steps, outcome, context)
@@ -113,189 +94,200 @@ struct ClaimModel {
             else { break }
             let last = sequences.updateValue(first + count - 1, forKey: sequence) ?? (isFirstHistory ? 0 : first - 1)
             if first != last + 1 { return (.k6, "allocates \(first) after \(last)") }
-        case .define(let definition) where isDone:
-            let before = namespaces[definition.name]
-            namespaces[definition.name] = Namespace(definition.name, in: context.view, at: context.time)
-            return check(definition, after: before, context)
-        case .standStill(let name, _) where isDone, .index(let name, _, _) where isDone:
-            namespaces[name]?.mayStandStill = true
-        case .define, .standStill, .index: break
+        case .define(let definition) where isDone, .redefine(let definition, _) where isDone:
+            return check(definition, context)
+        case .standStill(let name, _) where isDone, .resume(let name, _), .convert(let name, _):
+            return compare(name, context, .u3)
+        case .index(let name, _, _) where isDone: read(name, context)
+        case .remove(let name, let isForced):
+            let isRight =
+                namespaces[name].map { isForced || $0.model.claims.isEmpty && $0.model.blocks.isEmpty } ?? false
+            read(name, context)
+            let isLeft = !context.view.list(.prefix(ClaimName.claims(in: name))).isEmpty || namespaces[name] != nil
+            if isDone != isRight || isDone && isLeft {
+                return (.u3, "has the wrong result for the removal of \(name.text)")
+            }
+        case .define, .redefine, .standStill, .index: break
         }
         return nil
     }
 
     private mutating func read(_ name: [UInt8], _ context: Context) {
-        let mayStandStill = namespaces[name]?.mayStandStill ?? false
-        namespaces[name] = Namespace(name, in: context.view, at: context.time)
-        namespaces[name]?.mayStandStill = mayStandStill
+        namespaces[name] = Namespace(name, in: context.view, at: context.time, level: level)
     }
 
-    /// A new policy may give claims other names, and changes nothing else about them.
-    private func check(_ definition: UniqueDefinition, after old: Namespace?, _ context: Context) -> RegistryModel
-        .Finding?
-    {
-        var before = old
-        before?.expire(at: context.time)
-        let (known, now) = (before.map { Array($0.titles.values) } ?? [], namespaces[definition.name])
-        guard now?.rules.version == definition.namespace.version + 1, now?.titles.count == known.count,
-            now?.titles.values.allSatisfy(known.contains) == true
-        else { return (.u3, "changes the policy of \(definition.name.text), and its claims or its version are wrong") }
-        return nil
+    /// A new policy may store claims under other values, and changes nothing else about them.
+    private mutating func check(_ definition: UniqueDefinition, _ context: Context) -> RegistryModel.Finding? {
+        let (name, next) = (definition.name, definition.namespace)
+        defer { versions[name] = namespaces[name]?.stored.version }
+        if next.policy.steps.contains(.email) || namespaces[name] == nil { read(name, context) }
+        do {
+            try namespaces[name]?.model.change(to: NameModel.Rules(next))
+        } catch {
+            return (.u1, "changes the policy of \(name.text) although two claims collide")
+        }
+        // Only the claims can be compared if the blocks move by their forms.
+        let movesByForms = !definition.claims.isEmpty || level < Feature.nameRules.level
+        if movesByForms { namespaces[name]?.hasUnnamedBlocks = true }
+        if let finding = compare(name, context, .u3, comparesBlocks: namespaces[name]?.hasUnnamedBlocks == false) {
+            return finding
+        }
+        let version = namespaces[name]?.stored.version ?? 0
+        let isRight = next.version == 0 ? version > versions[name] ?? 0 : version == next.version + 1
+        return isRight ? nil : (.u3, "gives \(name.text) the version \(version)")
     }
 
     private mutating func check(_ steps: [ClaimStep], _ outcome: Outcome, _ context: Context) -> RegistryModel.Finding?
     {
-        let names = steps.map(\.name.namespace)
-        for name in names { namespaces[name]?.expire(at: context.time) }
-        var (next, obstacles) = (namespaces, [RegistryError.Code]())
+        var (next, obstacles, passing) = (namespaces, [String](), [String]())
         for step in steps {
             guard var namespace = next[step.name.namespace] else {
-                obstacles.append(.notFound)
+                obstacles.append("NOT_FOUND")
                 continue
             }
-            if let obstacle = take(step, in: &namespace, context) {
-                obstacles.append(obstacle)
-            } else {
-                next[step.name.namespace] = namespace
+            if let code = step.passingRejection(by: namespace.stored, at: context.time) { passing.append(code) }
+            namespace.model.user = context.user.utf8
+            switch namespace.model.apply([NameModel.Change(step)], token: context.view.revision.number) {
+            case .success: next[step.name.namespace] = namespace
+            case .failure(let rejection): obstacles.append(rejection.rawValue)
             }
         }
-        let obstacle = obstacles.contains(.stalePolicy) ? .stalePolicy : obstacles.first
+        let (names, obstacle) = (
+            Set(steps.map(\.name.namespace)).sorted(by: KeyRange.precedes), (passing + obstacles).first
+        )
         let lacksLease = names.contains { name in
-            next[name]?.titles.values.contains { $0.lease != .none && !context.leases.contains($0.lease) } == true
+            next[name]?.model.claims.contains { $0.lease != 0 && !context.leases.contains(LeaseID($0.lease)) } == true
         }
         if case .success(.registry) = outcome.result {
             if obstacle != nil || lacksLease {
                 let invariant: Invariant =
-                    obstacle == nil ? .u4 : obstacle == .notOwner || obstacle == .notFound ? .u2 : .u1
-                return (
-                    invariant,
-                    "does what it must reject as \(obstacle?.name ?? "lease not found"): \(steps.map(\.action))"
-                )
+                    obstacle == nil ? .u4 : obstacle == "NOT_OWNER" || obstacle == "NOT_FOUND" ? .u2 : .u1
+                return (invariant, "does what it must reject as \(obstacle ?? "lease not found"): \(steps.map(\.text))")
             }
-            for name in Set(names) {
-                grants += next[name]?.titles.count { namespaces[name]?.titles[$0.key]?.token != $0.value.token } ?? 0
+            for name in names {
+                let newest = namespaces[name]?.model.claims.map(\.token).max() ?? 0
+                grants += next[name]?.model.claims.count { $0.token > newest } ?? 0
             }
             namespaces = next
         } else {
             // An expired claim may still be stored.
             let code = outcome.rejection?.code == .expired ? .notFound : outcome.rejection?.code
-            // A change of the policy may have begun in the history before.
-            if code == .busy, !isFirstHistory { return nil }
-            guard obstacle == nil ? lacksLease && outcome.result == .failure(.leaseNotFound) : code == obstacle else {
-                return (.u4, "has the result \(outcome.result), and the model \(obstacle?.name ?? "no error")")
+            guard obstacle == nil ? lacksLease && outcome.result == .failure(.leaseNotFound) : code?.name == obstacle
+            else {
+                return (
+                    .u4,
+                    "has the result \(outcome.result) for \(steps.map(\.text)), and the model \(obstacle ?? "no error")"
+                )
             }
         }
-        return names.lazy.compactMap { [self] in compare($0, context.view, at: context.time, .u3) }.first
-    }
-
-    /// Returns why the step is rejected.
-    private func take(_ step: ClaimStep, in namespace: inout Namespace, _ context: Context) -> RegistryError.Code? {
-        let (value, time, rules) = (step.name.value, context.time, namespace.rules)
-        guard step.policy == rules.version else { return .stalePolicy }
-        func isForeign(_ owner: [UInt8]) -> Bool {
-            rules.ownersAreUsers && !context.user.isEmpty && context.user.utf8 != owner
-        }
-        func set(_ terms: ClaimStep.Terms) {
-            namespace.titles[value]?.lease = terms.lease
-            namespace.titles[value]?.expires = terms.milliseconds == 0 ? 0 : time + terms.milliseconds * 1_000_000
-        }
-        let current = namespace.titles[value]
-        switch step.action {
-        case .confirm, .release, .transfer, .rename:
-            guard !isForeign(step.owner) else { return .notOwner }
-            guard let current else { return .notFound }
-            guard current.owner == step.owner else { return .notOwner }
-            guard step.token == 0 || step.token == current.token else { return .staleToken }
-        case .claim, .claimFree, .block, .unblock: break
-        }
-        var next = step
-        switch step.action {
-        case .claim(let original, let terms, let metadata):
-            guard !isForeign(step.owner) else { return .notOwner }
-            if let current {
-                guard current.owner == step.owner else { return .taken }
-                namespace.titles[value]?.original = original
-                namespace.titles[value]?.metadata = metadata
-                if !keepsPermanent || current.lease != .none || current.expires != 0 { set(terms) }
-                return nil
-            }
-            if let block = namespace.blocks.removeValue(forKey: value), block.formerOwner != step.owner {
-                return .quarantined
-            }
-            guard namespace.hasRoom(for: step.owner), rules.claimsMax == 0 || namespace.titles.count < rules.claimsMax
-            else { return .limit }
-            namespace.titles[value] = Title(
-                owner: step.owner, token: context.view.revision.number, original: original, metadata: metadata)
-            set(terms)
-        case .claimFree(let others, let terms, let metadata):
-            guard
-                let free = ([value] + others).first(where: {
-                    namespace.titles[$0] == nil && namespace.blocks[$0] == nil
-                })
-            else { return .taken }
-            (next.name.value, next.action) = (free, .claim(original: free, terms, metadata: metadata))
-            return take(next, in: &namespace, context)
-        case .rename(let other, let original, let terms, let metadata):
-            if other != value { namespace.release(value, at: time) }
-            (next.name.value, next.action) = (other, .claim(original: original, terms, metadata: metadata))
-            return take(next, in: &namespace, context)
-        case .confirm(let terms): set(terms)
-        case .release: namespace.release(value, at: time)
-        case .transfer(let receiver):
-            guard receiver != step.owner else { return nil }
-            guard !isForeign(receiver) else { return .notOwner }
-            guard namespace.hasRoom(for: receiver) else { return .limit }
-            namespace.titles[value]?.owner = receiver
-            namespace.titles[value]?.token = context.view.revision.number
-        case .block(let milliseconds):
-            namespace.blocks[value] = Block(until: milliseconds == 0 ? .max : time + milliseconds * 1_000_000)
-        case .unblock: guard namespace.blocks.removeValue(forKey: value) != nil else { return .notFound }
-        }
+        for name in names { if let finding = compare(name, context, .u3) { return finding } }
         return nil
     }
 
     /// Whether the value is owned with this token.
     func isOwned(_ name: ClaimName, by token: Int64, at time: UInt64) -> Bool {
-        namespaces[name.namespace]?.titles[name.value].map {
-            $0.token == token && ($0.expires == 0 || $0.expires > time)
-        } ?? false
+        guard let namespace = namespaces[name.namespace] else { return false }
+        return namespace.model.claims.contains { claim in
+            claim.token == token && claim.end > time
+                && (try? namespace.stored.policy.normalised(claim.name)) == name.value
+        }
     }
 
     /// U4: claims end with their leases.
     mutating func end(_ leases: [LeaseID], _ context: Context) -> RegistryModel.Finding? {
         for name in namespaces.keys.sorted(by: KeyRange.precedes) {
-            namespaces[name]?.expire(at: context.time)
-            let ended = namespaces[name]?.titles.filter { leases.contains($0.value.lease) }.keys.map(\.self) ?? []
-            guard !ended.isEmpty else { continue }
-            for value in ended { namespaces[name]?.release(value, at: context.time) }
-            if namespaces[name]?.isModelled == false { read(name, context) }
-            if let finding = compare(name, context.view, at: context.time, .u4) { return finding }
+            namespaces[name]?.model.pass(to: context.time)
+            guard namespaces[name]?.model.claims.contains(where: { leases.contains(LeaseID($0.lease)) }) == true else {
+                continue
+            }
+            let isConverting = namespaces[name]?.stored.isConverting == true
+            namespaces[name]?.model.isConverting = isConverting
+            for lease in leases { namespaces[name]?.model.end(lease: lease.rawValue) }
+            namespaces[name]?.model.isConverting = false
+            if let finding = compare(name, context, .u4) { return finding }
         }
         return nil
     }
 
     // MARK: The store
 
-    private func compare(_ name: [UInt8], _ view: StoreView, at time: UInt64, _ invariant: Invariant) -> RegistryModel
-        .Finding?
+    /// The model goes on with its own tables, as far as it can.
+    private mutating func compare(
+        _ name: [UInt8], _ context: Context, _ invariant: Invariant, comparesBlocks: Bool = true
+    )
+        -> RegistryModel.Finding?
     {
-        guard let expected = namespaces[name], let found = Namespace(name, in: view, at: time) else { return nil }
-        let values = Set(expected.titles.keys).union(found.titles.keys).union(expected.blocks.keys).union(
-            found.blocks.keys)
-        for value in values.sorted(by: KeyRange.precedes) {
-            if expected.titles[value] != found.titles[value] {
-                return (
-                    invariant,
-                    "leaves \(value.text) with \(found.titles[value] as Any), and not \(expected.titles[value] as Any)"
-                )
-            }
-            if expected.blocks[value] != found.blocks[value] {
-                return (
-                    .l9,
-                    "leaves \(value.text) with \(found.blocks[value] as Any), and not \(expected.blocks[value] as Any)"
-                )
-            }
+        guard let expected = namespaces[name],
+            var found = Namespace(name, in: context.view, at: context.time, level: level)
+        else { return nil }
+        let wrong = Set(expected.model.claims).symmetricDifference(found.model.claims)
+        if !wrong.isEmpty || expected.model.claims.count != found.model.claims.count {
+            return (
+                invariant, "differs from the model in the claims \(wrong.map { "\($0.name.text): \($0)" }.sorted())"
+            )
         }
+        // While a member prepares the step lookalike, earlier releases extend blocks to its forms.
+        let isPrepared = level < Feature.nameRules.level && found.stored.standsStillUntil > context.time
+        if comparesBlocks, expected.isModelled, found.isModelled, !isPrepared {
+            let (ends, others) = (expected.ends, found.ends)
+            if let key = Set(ends.keys).union(others.keys).filter({ ends[$0] != others[$0] }).min(by: {
+                $0[0].text < $1[0].text
+            }) {
+                return (.l9, "blocks \(key.map(\.text)) until \(others[key] ?? 0), and not until \(ends[key] ?? 0)")
+            }
+            found.model = expected.model
+        }
+        namespaces[name] = found
         return nil
+    }
+}
+
+extension NameModel.Rules {
+    fileprivate init(_ namespace: UniqueNamespace) {
+        self.init()
+        let policy = namespace.policy
+        spelling.steps = Set(NamingPolicy.Steps.named.filter { policy.steps.contains($0.step) }.map(\.name))
+        (reserved, bytesMin) = (policy.reserved.split(separator: UInt8(ascii: "\n")).map(Array.init), policy.bytesMin)
+        (claimsMax, claimsPerOwnerMax) = (
+            Int(clamping: namespace.claimsMax), Int(clamping: namespace.claimsPerOwnerMax)
+        )
+        (quarantine, ownersAreUsers) = (namespace.quarantineMilliseconds * 1_000_000, namespace.ownersAreUsers)
+    }
+}
+
+extension NameModel.Change {
+    fileprivate init(_ step: ClaimStep) {
+        self.init(.release, step.name.value, step.owner)
+        token = step.token
+        var given = (terms: ClaimStep.Terms(), metadata: [UInt8]())
+        switch step.action {
+        case .claim(let original, let terms, let metadata):
+            (action, name, given) = (step.options.contains(.restores) ? .restore : .claim, original, (terms, metadata))
+        case .claimFree(let others, let terms, let metadata): (action, given) = (.claimFree(others), (terms, metadata))
+        case .rename(_, let original, let terms, let metadata):
+            (action, given) = (.rename(to: original), (terms, metadata))
+        case .confirm(let terms): (action, given.terms) = (.confirm, terms)
+        case .release: break
+        case .transfer(let receiver): action = .transfer(to: receiver)
+        case .block(let milliseconds): (action, owner, given.terms.milliseconds) = (.block, [], milliseconds)
+        case .blockAsWritten(let original, let milliseconds):
+            (action, name, given.terms.milliseconds) = (.block, original, milliseconds)
+        case .unblock: action = .unblock
+        }
+        (lease, time) = (given.terms.lease.rawValue, given.terms.milliseconds * 1_000_000)
+        metadata = given.metadata.isEmpty && !step.options.contains(.replacesMetadata) ? nil : given.metadata
+    }
+}
+
+extension ClaimStep {
+    fileprivate var text: String { "\(name) of \(owner.text): \(action)" }
+
+    /// The step was prepared for other rules, or they are being changed.
+    fileprivate func passingRejection(by namespace: UniqueNamespace, at time: UInt64) -> String? {
+        guard policy == namespace.version else { return "STALE_POLICY" }
+        return switch action {
+        case .confirm, .release, .transfer, .unblock: namespace.isConverting ? "BUSY" : nil
+        default: namespace.standsStillUntil > time ? "BUSY" : nil
+        }
     }
 }

@@ -1,0 +1,133 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import MVCC
+
+/// Blocks and quarantines. Each lasts for its own time, whatever else happens to the name.
+extension ClaimChanges {
+    var hasNameRules: Bool { registry.featureLevel >= Feature.nameRules.level }
+
+    /// Stores a reason under all forms of its name; under the name itself if the policy has none for it.
+    mutating func add(_ reason: ClaimBlock.Reason, of name: ClaimName, _ policy: NamingPolicy) {
+        let forms = policy.forms(of: reason, under: name.value)
+        for name in forms.map(name.with) {
+            var block = block(name) ?? ClaimBlock([reason])
+            #if Mutations
+                if block?.reasons != [reason], hasMutation(.blockReplacesOthers) { block = ClaimBlock([reason]) }
+            #endif
+            block?.add(reason)
+            set(name, block)
+        }
+        lookalikeBlocks += forms.count - 1
+    }
+
+    private mutating func remove(_ reason: ClaimBlock.Reason, from forms: [[UInt8]], of name: ClaimName) {
+        for name in forms.map(name.with) {
+            let others = block(name)?.reasons.filter { $0.name != reason.name || $0.formerOwner != reason.formerOwner }
+            set(name, ClaimBlock(others ?? []))
+        }
+    }
+
+    /// Those of the value itself, and not of values that look like it.
+    private mutating func ownReasons(_ name: ClaimName, _ policy: NamingPolicy) -> [ClaimBlock.Reason] {
+        block(name)?.reasons.filter { policy.forms(of: $0, under: name.value)[0] == name.value } ?? []
+    }
+
+    /// Ends the blocks of a value, or else its quarantines.
+    mutating func unblock(_ step: ClaimStep, _ policy: NamingPolicy) throws(RegistryError) {
+        let own = ownReasons(step.name, policy)
+        guard !own.isEmpty else { throw RegistryError(.notFound, "\(step.name) is not blocked") }
+        let blocks = own.filter(\.formerOwner.isEmpty)
+        for reason in blocks.isEmpty ? own : blocks {
+            let forms = reason.name.isEmpty ? [step.name.value] + step.lookalikes : []
+            remove(reason, from: forms + policy.forms(of: reason, under: step.name.value), of: step.name)
+        }
+    }
+
+    /// Gives the owner of a claim the quarantines of earlier owners that cover it. Otherwise it could not claim the value again.
+    mutating func passQuarantines(covering name: ClaimName, to record: ClaimRecord, _ policy: NamingPolicy) {
+        for name in ((try? policy.forms(of: record.original))?.all ?? []).map(name.with) {
+            for var reason in block(name)?.reasons ?? [] where ![[], record.owner].contains(reason.formerOwner) {
+                remove(reason, from: [name.value] + policy.forms(of: reason, under: name.value), of: name)
+                reason.formerOwner = record.owner
+                add(reason, of: name, policy)
+            }
+        }
+    }
+
+    /// All that cover a value with these look-alike forms.
+    mutating func reasons(against name: ClaimName, _ lookalikes: [[UInt8]], _ policy: NamingPolicy)
+        throws(RegistryError) -> [ClaimBlock.Reason]
+    {
+        let forms = NameForms(value: name.value, lookalikes: lookalikes)
+        let found = forms.blocks(
+            in: name.namespace, policy, at: registry.time, read: { self[$0]?.value },
+            hasPrefix: { count(.prefix($0)) > 0 })
+        guard let found else {
+            throw RegistryError(.quarantined, "\(name) resembles too many names that are blocked or in quarantine")
+        }
+        return found
+    }
+
+    /// Throws if the owner of the step cannot claim its value. What covers the owner's present spelling does not count.
+    mutating func checkReasons(against step: ClaimStep, after current: ClaimRecord?, _ policy: NamingPolicy)
+        throws(RegistryError)
+    {
+        var found = try reasons(against: step.name, step.lookalikes, policy).filter { $0.formerOwner != step.owner }
+        if let current, !found.isEmpty {
+            let known = try reasons(against: step.name, current.lookalikes, policy)
+            found.removeAll(where: known.contains)
+        }
+        guard let longest = found.max(by: { $0.end < $1.end }) else { return }
+        throw RegistryError(
+            .quarantined, "\(step.name) \(longest.text(at: registry.time))",
+            current: Int64(clamping: longest.until / 1_000_000))
+    }
+
+    mutating func quarantine(_ name: ClaimName, after record: ClaimRecord, in namespace: UniqueNamespace) {
+        if hasNameRules, !namespace.isConverting { passQuarantines(covering: name, to: record, namespace.policy) }
+        guard namespace.quarantineMilliseconds > 0 else { return }
+        let until = time(in: namespace.quarantineMilliseconds)
+        guard !hasNameRules else {
+            return add(
+                .init(name: record.original, until: until, formerOwner: record.owner), of: name, namespace.policy)
+        }
+        let quarantine = ClaimBlock(until: until, formerOwner: record.owner)
+        set(name, quarantine.joined(with: block(name)))
+        // During a standstill the step may be about to be added.
+        guard namespace.policy.steps.contains(.lookalike) || namespace.standsStillUntil > registry.time else { return }
+        add(quarantine, to: record.lookalikes, of: name)
+    }
+}
+
+/// Before ``Feature/nameRules`` a form has one block, which stands for all reasons.
+extension ClaimChanges {
+    mutating func replaceBlocks(of step: ClaimStep, by block: ClaimBlock?) {
+        for form in [step.name.value] + step.lookalikes { set(step.name.with(form), block) }
+        if block != nil { lookalikeBlocks += step.lookalikes.count }
+    }
+
+    mutating func checkPlainBlocks(of forms: [[UInt8]], _ step: ClaimStep) throws(RegistryError) {
+        for form in forms {
+            guard let block = block(step.name.with(form))?.reasons[0],
+                block.formerOwner != step.owner || block.formerOwner.isEmpty
+            else { continue }
+            let end = block.until / 1_000_000
+            let reason =
+                block.until == 0
+                ? "\(step.name) is blocked for good" : "\(step.name) is blocked until \(end) ms of cluster time"
+            throw RegistryError(.quarantined, reason, current: Int64(clamping: end))
+        }
+    }
+}
+
+extension NamingPolicy {
+    /// The forms under which a reason is stored, its normalised value first.
+    ///
+    /// - Parameter form: one under which it is stored now. It stands in for a name that is unknown.
+    public func forms(of reason: ClaimBlock.Reason, under form: [UInt8]) -> [[UInt8]] {
+        let name = reason.name.isEmpty ? form : reason.name
+        return (try? forms(of: name))?.all ?? [name]
+    }
+}

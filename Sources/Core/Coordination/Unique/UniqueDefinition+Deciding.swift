@@ -1,0 +1,91 @@
+internal import MVCC
+
+extension UniqueDefinition {
+    /// - Parameter count: if new steps begin a ``PolicyConversion``, the size of its first slice.
+    func decide(in registry: RegistryView, converting count: Int? = nil) -> RegistryDecision {
+        do throws(RegistryError) {
+            let key = ClaimName.namespaceKey(name)
+            let current = registry[key]
+            var (draft, next, conversion) = (ClaimChanges(registry), namespace, PolicyConversion?.none)
+            if let current {
+                let old = UniqueNamespace(current.value)
+                guard namespace.version != 0 else {
+                    throw RegistryError(.exists, "there is such a namespace", current: Int64(clamping: old.version))
+                }
+                try old.check(namespace.version)
+                guard !old.isConverting else { throw UniqueNamespace.beingChanged }
+                guard old.indexesOwners == namespace.indexesOwners || !draft.isInUse(name) else {
+                    throw UniqueNamespace.indexIsSettled
+                }
+                let isStill = standstill == current.modified && old.standsStillUntil > registry.time
+                if old.policy.steps == namespace.policy.steps {
+                    guard old.standsStillUntil <= registry.time || isStill else { throw UniqueNamespace.beingChanged }
+                } else {
+                    guard isStill || !draft.isInUse(name) else { throw UniqueNamespace.changedSinceScan }
+                }
+                try draft.move(claims, blocks, in: name)
+                conversion = PolicyConversion(formerSteps: old.policy.steps)
+            } else if namespace.version != 0 {
+                throw RegistryError(.notFound, "there is no such namespace")
+            } else {
+                // A request that was prepared for a namespace of this name that has been removed must not fit the new one.
+                next.version = registry.removedVersion
+            }
+            next.version += 1
+            next.standsStillUntil = 0
+            draft[key] = ClaimChanges.Kept(value: next.encoded)
+            if let conversion, let count { draft.advance(conversion, by: count, of: name, next) }
+            return .done(draft.operations, .unique(.namespace(version: next.version)))
+        } catch {
+            return .rejected(error)
+        }
+    }
+}
+
+extension ClaimChanges {
+    fileprivate func isInUse(_ namespace: [UInt8]) -> Bool {
+        count(.prefix(ClaimName.claims(in: namespace))) + count(.prefix(ClaimName.blocks(in: namespace))) > 0
+    }
+
+    /// Whether all claims and blocks of a namespace have ended.
+    func isEmpty(_ namespace: [UInt8]) -> Bool {
+        var isEmpty = count(.prefix(ClaimName.claims(in: namespace))) == countEnded(in: namespace)
+        registry.store.scan(.prefix(ClaimName.blocks(in: namespace))) { _, value in
+            isEmpty = isEmpty && ClaimBlock(value).isOver(at: registry.time)
+            return isEmpty
+        }
+        return isEmpty
+    }
+
+    /// Moves claims and blocks to their new names. Claims that were released since the moves were planned may have left blocks.
+    fileprivate mutating func move(
+        _ claims: [UniqueDefinition.Move], _ blocks: [UniqueDefinition.Move], in namespace: [UInt8]
+    ) throws(RegistryError) {
+        // Remove all old names first, because a new name can be the old one of another claim.
+        var moved: [(name: ClaimName, record: ClaimRecord)] = []
+        var blocks = blocks
+        for move in claims {
+            let name = ClaimName(namespace, move.from)
+            guard let record = claim(name) else {
+                blocks.append(move)
+                continue
+            }
+            set(name, nil as ClaimRecord?)
+            moved.append((ClaimName(namespace, move.to), record))
+        }
+        for (name, record) in moved {
+            guard claim(name) == nil else {
+                throw RegistryError(.exists, "two claims would have the name \(name)")
+            }
+            set(name, record)
+        }
+        var movedBlocks: [(name: ClaimName, block: ClaimBlock)] = []
+        for move in blocks {
+            let name = ClaimName(namespace, move.from)
+            guard let block = block(name) else { continue }
+            set(name, nil as ClaimBlock?)
+            movedBlocks.append((ClaimName(namespace, move.to), block))
+        }
+        for (name, block) in movedBlocks { set(name, block.joined(with: self.block(name))) }
+    }
+}
