@@ -9,6 +9,11 @@ struct LoadTableChecker {
 
     func observe(_ group: PartitionGroup, _ keys: [Key]) async throws {
         let sample = keys.prefix(12)
+        // The cluster can only estimate the number of keys in a range.
+        func isTooMuch(_ before: PartitionTable, _ table: PartitionTable) -> Bool {
+            Self.movedShare(before, table, keys)
+                > ((try? table.settings.boundaries.isEmpty) == true ? 0.09 + 1e-9 : 0.12)
+        }
         try await group.withTables { tables in
             var known: PartitionTable?
             for try await table in tables {
@@ -17,10 +22,11 @@ struct LoadTableChecker {
                 guard let known else { continue }
                 for key in sample { checkToken(of: key, known, table) }
                 // An observer that was late gets several revisions as one table.
-                guard Self.movedShare(known, table) > 0.09 + 1e-9,
+                guard isTooMuch(known, table),
                     let before = try? await group.table(at: Revision(table.revision.number - 1)),
-                    case let share = Self.movedShare(before, table), share > 0.09 + 1e-9
+                    isTooMuch(before, table)
                 else { continue }
+                let share = Self.movedShare(before, table, keys)
                 host.violate(.fewMoves, "a plan moves \(Int(100 * share)) % of the keys in revision \(table.revision)")
             }
         }
@@ -44,9 +50,9 @@ struct LoadTableChecker {
     }
 
     /// The part of all keys that begins to move; 0 if members, settings or an operator may be the cause.
-    private static func movedShare(_ before: PartitionTable, _ table: PartitionTable) -> Double {
+    private static func movedShare(_ before: PartitionTable, _ table: PartitionTable, _ keys: [Key]) -> Double {
         guard let settings = try? table.settings, settings == (try? before.settings), settings.balance == .load,
-            settings.boundaries.isEmpty, before.members == table.members, before.decision == table.decision,
+            before.members == table.members, before.decision == table.decision,
             before.count == table.count, (0..<table.count).allSatisfy({ before[$0].epoch == table[$0].epoch }),
             Set(before.numbers.compactMap { before[$0].owner }).count == before.members.count
         else { return 0 }
@@ -58,6 +64,12 @@ struct LoadTableChecker {
             let shape = table.shape(of: number) ?? PartitionShapeMessage()
             let moves =
                 [table[number].nextOwner != nil] + shape.splitNext.map { $0 != table.memberNumber(owning: number) }
+            guard settings.boundaries.isEmpty else {
+                let own = moves.contains(true) ? keys.filter { table.partition(of: $0) == number } : []
+                let moved = own.count { key in moves[shape.splitAt.count { Key($0) <= key }] }
+                share += Double(moved * settings.partitions) / Double(keys.count)
+                continue
+            }
             let edges =
                 ([shape.start] + shape.splitAt).map { fraction($0, ifEmpty: 0) } + [fraction(shape.end, ifEmpty: 1)]
             for part in moves.indices where moves[part] { share += edges[part + 1] - edges[part] }

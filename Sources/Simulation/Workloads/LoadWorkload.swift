@@ -1,13 +1,12 @@
 package import Holdfast
 
 /// Members of a group that follows load report Zipf loads with noise and a wandering hot spot, and restart now and then.
-/// In some runs an operator changes the settings and decides on plans.
+/// In some runs an operator changes the settings, replaces members and decides on plans. In some the loads are averages over two rounds,
+/// and in some the ranges have very different sizes, and newer keys are busier.
 package final class LoadWorkload: Workload {
     package static let survivesRecovery = true
     private static let round = Duration.seconds(3)
-    private static let keys = (0..<240).map { Key("k\(100 + $0 * 77 % 240)") }
-    /// Their owners write, and are checked as holders are.
-    private static let heldKeys = [keys[0], keys[1], keys[30], keys[200]]
+    private static let reportedKeys = 16
     private static let membersPerClient = 3
 
     /// What has happened since the faults.
@@ -23,7 +22,14 @@ package final class LoadWorkload: Workload {
     private let holders: Holders
     private let hasOperator: Bool
     private let usual: PartitionSettings
-    private let zipf: [Double]
+    /// The busiest first.
+    private let keys: [Key]
+    private let keyLoads: [Double]
+    /// Their owners write, and are checked as holders are.
+    private let heldKeys: [Key]
+    private let lags: Bool
+    /// The rounds in which the load must be balanced.
+    private let roundsMax: Int
     private let hotSpot = Guarded(0)
     private let ending = Guarded(Ending())
     /// When the faults had ended.
@@ -32,11 +38,23 @@ package final class LoadWorkload: Workload {
     package init(_ host: WorkloadHost) {
         (self.host, holders, hasOperator) = (host, Holders(host), host.choose(below: 3) == 0)
         var settings = PartitionSettings(partitions: 24)
-        if host.choose(below: 4) == 0 { settings.boundaries = (1..<24).map { Key("k\(100 + 10 * $0)") } }
+        let (layout, isSteep) = (host.choose(below: 5), host.choose(below: 2) == 0)
+        if layout == 0 {
+            keys = (0..<1_200).map { (place: Int) in Key("k\(String(11_199 - place).dropFirst())") }
+            keyLoads = (0..<1_200).map { (place: Int) -> Double in place < 400 ? Double(500 - place) / 100 : 0.2 }
+            let places: [Int] = stride(from: 1_196, through: 1_120, by: -4) + [900, 600, 400]
+            settings.boundaries = places.map { [keys] in keys[$0] }
+        } else {
+            keys = (0..<240).map { (place: Int) in Key("k\(100 + place * 77 % 240)") }
+            keyLoads = (1...240).map { (rank: Int) -> Double in
+                isSteep ? 100 / Double(rank) : 20 / Double(rank).squareRoot()
+            }
+            if layout == 1 { settings.boundaries = (1..<24).map { Key("k\(100 + 10 * $0)") } }
+        }
         (settings.balance, settings.splits, settings.round) = (.load, true, Self.round)
-        usual = settings
-        let isSteep = host.choose(below: 2) == 0
-        zipf = Self.keys.indices.map { isSteep ? 100 / Double($0 + 1) : 20 / Double($0 + 1).squareRoot() }
+        (usual, lags) = (settings, host.choose(below: 3) == 0)
+        heldKeys = [keys[0], keys[1], keys[30], keys[200]]
+        roundsMax = lags ? 20 : 10
     }
 
     /// The group begins by number, because a cluster of the previous release cannot follow load.
@@ -52,7 +70,7 @@ package final class LoadWorkload: Workload {
             { try await self.operate(group, worker) },
             {
                 try await worker.keep("an observer of a group") {
-                    try await LoadTableChecker(self.host).observe(group, Self.keys)
+                    try await LoadTableChecker(self.host).observe(group, self.keys)
                 }
             },
         ]
@@ -64,8 +82,8 @@ package final class LoadWorkload: Workload {
 
     /// The load of a key without noise.
     private func load(of key: Int) -> Double {
-        if !host.isStopping { hotSpot.change { $0 = Int(host.now / .seconds(12)) * 53 % Self.keys.count } }
-        return zipf[key] + (key == hotSpot.value ? 50 : 0)
+        if !host.isStopping { hotSpot.change { $0 = Int(host.now / .seconds(12)) * 53 % keys.count } }
+        return keyLoads[key] + (key == hotSpot.value ? 50 : 0)
     }
 
     private func takeShifts(as name: String, in group: PartitionGroup, _ worker: Worker) async throws {
@@ -82,15 +100,21 @@ package final class LoadWorkload: Workload {
     }
 
     private func serve(_ partition: Partition, in session: Session, _ worker: Worker) async throws {
-        let own = Self.keys.indices.filter { partition.contains(Self.keys[$0]) }
-        var parts: [@Sendable () async throws -> Void] = Self.heldKeys.filter(partition.contains).map { key in
+        let own = keys.indices.filter { partition.contains(keys[$0]) }
+        var parts: [@Sendable () async throws -> Void] = heldKeys.filter(partition.contains).map { key in
             { try await self.holders.hold("key-\(key)", partition.token, in: session, worker) }
         }
+        let (began, steady) = (host.now, own.reduce(0) { $0 + keyLoads[$1] })
         parts.append { [self] in
             while true {
-                let noise = 0.95 + Double(worker.draw(below: 101)) / 1_000
-                let keys = Dictionary(uniqueKeysWithValues: own.map { (Self.keys[$0], load(of: $0) * noise) })
-                partition.report(load: own.reduce(0) { $0 + load(of: $1) } * noise, keys: keys)
+                let filled = lags ? min((host.now - began) / (Self.round * 2), 1) : 1
+                let factor = filled * (0.95 + Double(worker.draw(below: 101)) / 1_000)
+                let spot = hotSpot.value
+                let hottest = Set(own.prefix(Self.reportedKeys) + own.filter { $0 == spot })
+                let extra = hottest.sorted().reduce(0) { $0 + load(of: $1) - keyLoads[$1] }
+                partition.report(
+                    load: (steady + extra) * factor,
+                    keys: Dictionary(uniqueKeysWithValues: hottest.map { (keys[$0], load(of: $0) * factor) }))
                 try await worker.client.clock.sleep(for: .seconds(1))
             }
         }
@@ -112,7 +136,10 @@ package final class LoadWorkload: Workload {
             var settings = usual
             settings.standbys = worker.draw(below: 2)
             switch worker.draw(below: 10) {
-            case 0: settings.draining = ["\(worker.name)-0"]
+            // The member that was drained is empty by now, and replaces this one.
+            case 0..<8 where try !table.settings.draining.isEmpty:
+                settings.draining = ["\(worker.name)-\(worker.draw(below: 3))"]
+            case 0, 7: settings.draining = ["\(worker.name)-0"]
             case 1: settings.cordoned = ["\(worker.name)-1"]
             case 2: settings.pins = [.init(0...3, to: "\(worker.name)-2")]
             case 3: (settings.isPaused, settings.movesMax) = (worker.draw(below: 2) == 0, 1)
@@ -124,7 +151,7 @@ package final class LoadWorkload: Workload {
         }
     }
 
-    /// The load must be balanced within ten rounds after the last member has joined, and then stay for five rounds.
+    /// The load must be balanced within ten rounds after the last member has joined, or twenty if it lags, and then stay for five rounds.
     package func unfinished(_ client: HoldfastClient) async throws -> (Promise, String)? {
         let (group, now) = (client.partitions(of: "shop"), host.now)
         let began = endingBegan.change { began in
@@ -137,10 +164,10 @@ package final class LoadWorkload: Workload {
             return (.goesOn, "the settings of the group still change")
         }
         var loads: [String: Double] = [:]
-        for key in Self.keys.indices {
-            loads[table[table.partition(of: Self.keys[key])].owner ?? "", default: 0] += load(of: key)
+        for key in keys.indices {
+            loads[table[table.partition(of: keys[key])].owner ?? "", default: 0] += load(of: key)
         }
-        let all = Self.keys.indices.map(load)
+        let all = keys.indices.map(load)
         let mean = all.reduce(0, +) / Double(max(table.members.count, 1))
         let (hottest, bound) = (loads.values.max() ?? 0, max(1.1 * mean, (all.max() ?? 0) + 0.001))
         let isBalanced = loads[""] == nil && hottest <= bound
@@ -156,8 +183,8 @@ package final class LoadWorkload: Workload {
         }
         let finding =
             "the hottest of \(table.members.count) members has \(Int(100 * hottest / mean)) % of the mean load"
-        if !state.isBalanced, now - max(state.membersSince, began) > Self.round * 10 {
-            host.violate(.balance, "after 10 rounds \(finding)")
+        if !state.isBalanced, now - max(state.membersSince, began) > Self.round * roundsMax {
+            host.violate(.balance, "after \(roundsMax) rounds \(finding)")
         }
         // On a network that loses packets, sessions also end without a fault. Each change of members begins new moves.
         let membersStillChange = state.membersSince - began >= Self.round * 15

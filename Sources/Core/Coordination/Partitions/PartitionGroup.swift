@@ -16,6 +16,8 @@ public struct PartitionGroup: Sendable {
     public internal(set) var decision: PartitionDecision?
     /// The leader's plan that waits for approval.
     var proposal = LoadPlan()
+    /// The placement depends on it.
+    var featureLevel: UInt32 = 0
     /// The partitions as the store has them.
     private var stored: [Partition] = []
 
@@ -27,7 +29,10 @@ public struct PartitionGroup: Sendable {
     }
 
     /// Nil if the group does not exist, or did not exist at that revision.
-    public init?(_ name: [UInt8], in store: StoreView, at revision: Revision = .zero) {
+    ///
+    /// - Parameter featureLevel: that of the cluster. Only ``plan`` and the decisions need it.
+    public init?(_ name: [UInt8], in store: StoreView, at revision: Revision = .zero, featureLevel: UInt32 = 0) {
+        self.featureLevel = featureLevel
         let keys = PartitionKeys(name)
         let query = RangeQuery(.prefix(keys.prefix), revision: revision)
         guard PartitionLimits.isGroup(name), let records = try? store.range(query).keyValues else { return nil }

@@ -117,10 +117,12 @@ final class LoadTracker {
     private func plan(_ name: [UInt8], _ group: Group, _ store: StoreView) -> Bool {
         if thread == nil { thread = try? WorkerThread(name: "balancer", for: member.loop) }
         guard let thread else { return false }
-        let (began, bytesMax) = (member.loop.now, member.settings.requestBytesMax / 2)
+        let (began, bytesMax, level) = (
+            member.loop.now, member.settings.requestBytesMax / 2, member.node.state.featureLevel
+        )
         thread.submit { [loads = group.loads, balancer = group.balancer] in
             var balancer = balancer
-            let plan = PartitionGroup(name, in: store).flatMap {
+            let plan = PartitionGroup(name, in: store, featureLevel: level).flatMap {
                 balancer.plan(for: $0, loads, at: store.revision, bytesMax: bytesMax)
             }
             return (balancer, plan)

@@ -26,7 +26,7 @@ extension PartitionsService {
     func respond(_ read: PartitionRead, _ call: Call) throws(RequestError) {
         try member.requireReadable(PartitionGroup.range(of: read.group), call)
         let store = member.node.state.view
-        guard let group = PartitionGroup(read.group, in: store) else {
+        guard let group = PartitionGroup(read.group, in: store, featureLevel: member.node.state.featureLevel) else {
             throw RequestError(RegistryError(.notFound, "there is no group of partitions of this name"))
         }
         switch read.subject {

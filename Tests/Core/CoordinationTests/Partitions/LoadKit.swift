@@ -5,14 +5,30 @@ import Testing
 
 /// A group that follows load, whose members report the loads of their keys and release at once.
 struct LoadModel {
+    /// How members average the loads that they report, over two rounds.
+    enum Lag: CaseIterable {
+        case none
+        /// The average begins at zero with each grant.
+        case fromZero
+        /// It is kept for the number of the partition, whatever its keys.
+        case byNumber
+    }
+
     var log: PartitionLog
     /// The load of each key without noise.
     var keyLoads: [Double]
     var noise = 0.05
     var reportsKeys = true
+    var lag = Lag.none
+    /// The last six loads of each partition.
+    private var windows: [Int: (epoch: Revision, loads: [Double])] = [:]
+    /// The most keys that one plan has moved, by their number.
+    private(set) var movedKeysMax = 0
     /// The most keys that one plan has moved.
     private(set) var movedShareMax = 0.0
     private let keys: [(key: [UInt8], base: Int, position: [UInt8])]
+    /// In the order of their positions.
+    private let keysByBase: [Int: [Int]]
     private var loads = GroupLoads()
     private var balancer = LoadBalancer()
     private var random: UInt64
@@ -20,7 +36,7 @@ struct LoadModel {
     private var leases: Int64 = 0
 
     init(
-        members: Int, partitions: Int = 64, keyLoads: [Double], seed: UInt64 = 1,
+        members: Int, partitions: Int = 64, keyLoads: [Double], seed: UInt64 = 1, names: [String]? = nil,
         _ adjust: (inout PartitionSettings) -> Void = { $0.splits = true }
     ) throws {
         log = try PartitionLog(partitions) {
@@ -29,10 +45,14 @@ struct LoadModel {
         }
         let settings = log.group.settings
         keys = keyLoads.indices.map { number in
-            let key = Array("\(number * 7_919 % 1_000 + 1_000)-\(number)-\(seed)".utf8)
+            let key = Array((names?[number] ?? "\(number * 7_919 % 1_000 + 1_000)-\(number)-\(seed)").utf8)
             return (key, settings.partition(of: key), settings.position(of: key))
         }
+        keysByBase = Dictionary(
+            grouping: keys.indices.sorted { [keys] in keys[$0].position.lexicographicallyPrecedes(keys[$1].position) }
+        ) { [keys] in keys[$0].base }
         (self.keyLoads, random) = (keyLoads, seed)
+        try log.log.add(.raiseFeatureLevel(Feature.replacementByLoad.level))
         for _ in 0..<members { try join() }
     }
 
@@ -55,10 +75,17 @@ struct LoadModel {
         let open = group.partitions.indices.filter { !group.partitions[$0].isUnused }
         let ranges = Dictionary(grouping: open.map { (number: $0, range: group.range(of: $0)) }, by: \.range.base)
         var division = Dictionary(uniqueKeysWithValues: open.map { ($0, [Int]()) })
-        for (number, key) in keys.enumerated() {
-            let found = (ranges[key.base] ?? []).filter { $0.range.contains(key.position) }
-            if found.count != 1 { Issue.record("key \(number) is in \(found.count) partitions") }
-            for partition in found { division[partition.number]?.append(number) }
+        for (base, own) in ranges {
+            let own = own.sorted { $0.range.start.lexicographicallyPrecedes($1.range.start) }
+            #expect(own.map(\.range.start) + [[]] == [[]] + own.map(\.range.end), "each key is in one partition")
+            var place = 0
+            for key in keysByBase[base] ?? [] {
+                while !own[place].range.end.isEmpty, !keys[key].position.lexicographicallyPrecedes(own[place].range.end)
+                {
+                    place += 1
+                }
+                division[own[place].number]?.append(key)
+            }
         }
         return division
     }
@@ -86,6 +113,7 @@ struct LoadModel {
     @discardableResult
     mutating func round(releases: Bool = true) throws -> [LoadPlan.Change] {
         let group = log.group
+        let hasBoundaries = !group.settings.boundaries.isEmpty
         let division = division(group).sorted { $0.key < $1.key }.map { number, keys in
             (number, keys.reduce(0) { $0 + keyLoads[$1] }, keys.sorted { keyLoads[$0] > keyLoads[$1] }.prefix(16))
         }
@@ -94,8 +122,9 @@ struct LoadModel {
             var reports: [Revision: [GroupLoads.Report]] = [:]
             for (number, load, hottest) in division {
                 random = random &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
-                let factor = 1 + noise * (Double(random >> 11) / 0x1p52 - 1)
-                let named = hottest.filter { reportsKeys && keyLoads[$0] > load / 50 }
+                let average = average(adding: load, to: number, in: group.partitions[number].epoch)
+                let factor = (1 + noise * (Double(random >> 11) / 0x1p52 - 1)) * (load > 0 ? average / load : 1)
+                let named = hottest.filter { reportsKeys && (keyLoads[$0] > load / 50 || hasBoundaries) }
                 reports[group.partitions[number].owner, default: []].append(
                     GroupLoads.Report(
                         PartitionGrant(number, epoch: group.partitions[number].epoch), load: load * factor,
@@ -114,6 +143,14 @@ struct LoadModel {
         try log.releaseAll()
         checkKeys(since: group)
         return plan.changes
+    }
+
+    private mutating func average(adding load: Double, to partition: Int, in epoch: Revision) -> Double {
+        guard lag != .none else { return load }
+        let known = windows[partition].flatMap { lag == .byNumber || $0.epoch == epoch ? $0.loads : nil }
+        let loads = (known ?? Array(repeating: 0, count: 6)).dropFirst() + [load]
+        windows[partition] = (epoch, Array(loads))
+        return loads.reduce(0, +) / 6
     }
 
     /// Runs rounds until the load is balanced. Returns their number.
@@ -141,6 +178,10 @@ struct LoadModel {
             return group.partitions[to].epoch.number < before.partitions[from].epoch.number + (isSame ? 0 : 1)
         }
         #expect(wrong == 0)
+        let movedKeys = keys.indices.count { key in
+            old[key].map { before.partitions[$0].owner } != new[key].map { group.partitions[$0].owner }
+        }
+        movedKeysMax = max(movedKeysMax, movedKeys)
         let (shares, owners) = (group.shares, PartitionRollback(before))
         let moved = group.partitions.indices.filter {
             group.partitions[$0].owner != owners.owner(of: group.range(of: $0))

@@ -75,10 +75,9 @@ import Testing
         let hot = try #require(model.summary.hotKeys.first)
         #expect(model.division(model.log.group)[hot.partition] == [17])
         #expect(model.summary.explanation(of: hot.partition).hasSuffix("cannot be divided"))
-        let split = model.log.partitions.count { !$0.isUnused }
         model.keyLoads[17] = 1
         for _ in 0..<15 { try model.round() }
-        #expect(model.isBalanced && model.log.partitions.count { !$0.isUnused } < split)
+        #expect(model.isBalanced && !model.division(model.log.group).values.contains([17]))
     }
 
     @Test("a hot key is found by splits alone if members report no keys")

@@ -13,7 +13,7 @@ extension PartitionCommand {
         var first: PartitionGroup? {
             if case .configure(let settings) = action { PartitionGroup(keys, settings) } else { nil }
         }
-        guard var state = PartitionGroup(group, in: registry.store) ?? first else {
+        guard var state = PartitionGroup(group, in: registry.store, featureLevel: registry.featureLevel) ?? first else {
             return .rejected(RegistryError(.notFound, "there is no group of partitions of this name"))
         }
         switch action {

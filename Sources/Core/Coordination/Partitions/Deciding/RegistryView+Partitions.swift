@@ -16,7 +16,7 @@ extension RegistryView {
         let ended = Set(keys.filter { PartitionKeys.successor(in: $0) != nil })
         var puts: [PutOperation] = []
         for (name, numbers) in gone.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
-            guard var group = PartitionGroup(name, in: store) else { continue }
+            guard var group = PartitionGroup(name, in: store, featureLevel: featureLevel) else { continue }
             group.successors.removeAll { [keys = group.keys] other in
                 ended.contains(keys.successor(other.member.number))
             }

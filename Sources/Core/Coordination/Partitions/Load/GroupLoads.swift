@@ -25,6 +25,11 @@ public struct GroupLoads: Sendable {
         /// A key with at least half of the load, and its fraction of it.
         public internal(set) var hotKey: (key: [UInt8], fraction: Double)?
         var second: Int
+        /// The epoch of the report, and when the first one of that epoch came.
+        var epoch: Revision
+        var firstSecond: Int
+        /// Whether ``LoadLag`` has replaced the load by a guess.
+        var isGuess = false
     }
 
     private var entries: [Int: Entry] = [:]
@@ -33,7 +38,9 @@ public struct GroupLoads: Sendable {
     private static let roundsValid = 3
     /// A load that changes by more than this fraction has changed for good.
     private static let jump = 0.2
+    /// The weight of a new report. It is higher for a new owner, whose reports may still be rising.
     private static let smoothing = 0.2
+    private static let earlySmoothing = 0.5
 
     public init() {}
 
@@ -69,16 +76,26 @@ public struct GroupLoads: Sendable {
                 partition.epoch == report.partition.epoch
             else { continue }
             let range = partition.range(as: number)
-            var entry = Entry(range: range, load: report.load, level: report.load, second: second)
+            var entry = Entry(
+                range: range, load: report.load, level: report.load, second: second, epoch: partition.epoch,
+                firstSecond: second)
             if let old = entries[number], old.range == range {
+                if old.epoch == entry.epoch { entry.firstSecond = old.firstSecond }
+                let isEarly = second - entry.firstSecond < (LoadLag.rounds + 1) * settings.effectiveRoundSeconds
                 if abs(report.load - old.load) <= Self.jump * old.load {
-                    entry.load = old.load + Self.smoothing * (report.load - old.load)
+                    entry.load = old.load + (isEarly ? Self.earlySmoothing : Self.smoothing) * (report.load - old.load)
                 }
                 if abs(entry.load - old.level) <= Self.jump * old.level { entry.level = old.level }
             }
             entry.take(report, settings)
             entries[number] = entry
         }
+    }
+
+    mutating func replace(loadOf partition: Int, by load: Double, isGuess: Bool) {
+        guard var entry = entries[partition] else { return }
+        (entry.load, entry.level, entry.isGuess) = (load, load, isGuess)
+        entries[partition] = entry
     }
 
     /// Forgets the reports that are too old.

@@ -8,6 +8,8 @@ public struct LoadBalancer: Sendable {
     static let target = 1.03
     /// The part of all keys that one plan moves at most.
     public static let movedShareMax = 0.09
+    /// ``meanLevel`` follows changes of more than this fraction.
+    private static let levelStep = 0.2
     /// A plan that waits for approval stays for this many rounds, so that an operator can read it.
     private static let roundsOfProposal = 10
 
@@ -18,6 +20,7 @@ public struct LoadBalancer: Sendable {
     /// The revisions at the last two rounds.
     private var revisions = [Revision.zero, .zero]
     private var roundsWaited = 0
+    private var lag = LoadLag()
 
     public init() {}
 
@@ -28,13 +31,17 @@ public struct LoadBalancer: Sendable {
         for group: PartitionGroup, _ loads: GroupLoads, at revision: Revision, bytesMax: Int
     ) -> LoadPlan? {
         defer { revisions = [revisions[1], revision] }
+        // Moves that wait for approval will change the loads. A member that is about to get partitions would look empty.
         guard group.settings.assignor == .load, !group.settings.isPaused,
-            var draft = LoadDraft(group, loads, silentBefore: revisions[0])
+            group.settings.approval == .none || group.moves().isEmpty,
+            var draft = LoadDraft(group, lag.corrected(loads, of: group), silentBefore: revisions[0])
         else { return nil }
-        if abs(draft.mean - meanLevel) > 0.2 * meanLevel { meanLevel = draft.mean }
+        if abs(draft.mean - meanLevel) > Self.levelStep * meanLevel { meanLevel = draft.mean }
         shedding = draft.balance(continuing: shedding)
+        lag.expect(draft)
         let moves = draft.changes
-        let plan = LoadPlan(moves + draft.merges(besides: moves, meanLevel: meanLevel)).prefix(bytesMax: bytesMax)
+        let plan = LoadPlan(moves + draft.merges(besides: moves, meanLevel: meanLevel, shedding: shedding)).prefix(
+            bytesMax: bytesMax)
         let isWaiting = !group.possibleChanges(of: group.proposal).isEmpty
         roundsWaited = isWaiting ? roundsWaited + 1 : 0
         if plan.changes.isEmpty { return group.proposal.changes.isEmpty ? nil : plan }

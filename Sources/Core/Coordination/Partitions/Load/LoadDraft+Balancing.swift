@@ -4,13 +4,39 @@
 
 internal import MVCC
 
-/// Moves load from the hottest member to the one with the most room, the most load for each moved key first.
+/// A greedy search for few moves that bring each member down to ``LoadBalancer/target``. While a member is above it, the hottest one:
+///
+/// 1. Takes its piece with the most load for each moved key.
+/// 2. Moves that piece to the member with the most room, if it fits there and into the budget of moved keys.
+/// 3. Otherwise splits it: into halves by load, which are candidates at once; or, if the distribution of its load is unknown,
+///    into even parts, which stay until they have been measured.
+/// 4. If no piece can be moved or split, moves one that is too large, and lets the receiver pass on smaller ones by the same steps.
+/// 5. If that does not help either, stays as it is. If only the budget was lacking, it goes on in the next round.
 extension LoadDraft {
     /// Above this part of the mean load of a member, a partition or a key is hot.
     static let hot = 0.25
     /// The splits of one plan, and its merges. Each of their releases reads the whole group.
     static let reshapedMax = 64
+    /// How often a piece is halved in one round.
     private static let depthMax = 8
+    /// A piece that can move whole is preferred by this factor: a split restarts the work on the keys that stay, too.
+    private static let wholeBonus = 1.5
+    /// Load beyond this multiple of a member's excess does not make a move more useful.
+    private static let usefulExcess = 3.0
+    /// For each split in this round a piece is preferred by this fraction, so that one partition is split further before another is begun.
+    private static let depthBonus = 0.01
+    /// The number of even parts.
+    private static let blindParts = 8
+    /// The most parts of such a split.
+    private static let blindPartsMax = 24
+    /// Hashes with this multiple of the mean load for their number have hot keys that were not reported.
+    private static let unevenDensity = 4.0
+    /// Members that are tried for a piece that is too large: those with the most room, and as many with the smallest pieces.
+    private static let receiversTried = 2
+    /// No piece is split to fit into a smaller budget.
+    private static let budgetMin = LoadBalancer.movedShareMax / 8
+    /// More than all keys.
+    private static let unlimitedBudget = 2.0
     /// By how much a move that needs further ones must lower the higher of two members' ratios.
     private static let gainMin = 0.1
 
@@ -51,13 +77,14 @@ extension LoadDraft {
         var best: (place: Int, score: Double, fits: Bool)?
         for place in workers[donor].pieces where pieces[place].isMovable && pieces[place].load > 0 {
             let (load, share) = (pieces[place].load, pieces[place].share)
-            // A whole partition is preferred, and a part over its unsplit siblings.
-            let whole = 1.5 * min(load, 3 * excess) / share
-            let part = load / share * (1 + Double(pieces[place].depth) / 100)
+            let whole = Self.wholeBonus * min(load, Self.usefulExcess * excess) / share
+            let part = load / share * (1 + Self.depthBonus * Double(pieces[place].depth))
             guard max(whole, part) > best?.score ?? 0 else { continue }
             // A member without partitions would get others at once.
             let fits = load <= room && workers[donor].pieces.count > 1 && isAffordable(place)
-            guard fits || maySplit(place), (fits ? whole : part) > best?.score ?? 0 else { continue }
+            guard fits || isWorthSplitting(place, room: room) && maySplit(place),
+                (fits ? whole : part) > best?.score ?? 0
+            else { continue }
             best = (place, fits ? whole : part, fits)
         }
         guard let best else { return false }
@@ -87,24 +114,33 @@ extension LoadDraft {
     }
 
     private func maySplit(_ place: Int) -> Bool {
-        (pieces[place].depth > 0 || partCounts.count < Self.reshapedMax) && splitsLeft >= Self.blindParts
+        let parts = scale == nil ? Self.blindParts : Self.blindPartsMax
+        return (pieces[place].depth > 0 || partCounts.count < Self.reshapedMax) && splitsLeft >= parts
             && pieces[place].depth < Self.depthMax
-            && partCounts[pieces[place].partition, default: 1] + Self.blindParts <= PartitionLimits.partsMax
-            && pieces[place].isDivisible(isHashed: isHashed)
+            && partCounts[pieces[place].partition, default: 1] + parts <= PartitionLimits.partsMax
+            && pieces[place].isDivisible(scale)
     }
 
-    private static let blindParts = 8
+    /// A piece that only has to wait for the next budget is not cut into crumbs, nor into parts that would have to wait as well.
+    private func isWorthSplitting(_ place: Int, room: Double) -> Bool {
+        let piece = pieces[place]
+        guard piece.share > budget else { return true }
+        return isBlind(piece) ? piece.load > room || piece.share > LoadBalancer.movedShareMax : budget > Self.budgetMin
+    }
+
+    /// Whether too much of its load lies at unknown keys to estimate the loads of its parts.
+    private func isBlind(_ piece: LoadPiece) -> Bool {
+        guard piece.hotKey == nil, piece.rest > Self.hot * mean else { return false }
+        return scale.map(piece.isSkewed)
+            ?? (piece.rest > Self.unevenDensity * piece.share * mean * Double(workers.count))
+    }
 
     private mutating func split(_ place: Int) {
-        let piece = pieces[place]
-        // Far more load than its number of keys explains comes from a few keys that were not reported. The next round measures the parts.
-        let isBlind =
-            isHashed && piece.hotKey == nil && piece.rest > Self.hot * mean
-            && piece.rest > 4 * piece.share * mean * Double(workers.count)
-        let parts = isBlind ? piece.evenParts(UInt64(Self.blindParts)) : piece.halves(isHashed: isHashed)
+        let (piece, isBlind) = (pieces[place], isBlind(pieces[place]))
+        let parts = isBlind ? piece.evenParts(Self.blindParts, scale) : piece.halves(scale)
         remove(place)
         for var part in parts {
-            part.isMovable = !isBlind
+            (part.isMovable, part.isGuess) = (!isBlind, isBlind)
             part.staysApart =
                 isBlind || piece.hotKey.map { $0.load > Self.hot * mean && part.range.contains($0.position) } == true
             add(part)
@@ -144,8 +180,10 @@ extension LoadDraft {
         }
         guard !others.isEmpty, isAffordable(place) else { return false }
         let heaviest = others.map { workers[$0].pieces.reduce(0) { max($0, pieces[$1].load) } }
-        let byRoom = others.sorted { room(of: $0) > room(of: $1) }.prefix(2)
-        let byPieces = others.indices.sorted { heaviest[$0] < heaviest[$1] }.prefix(2).map { others[$0] }
+        let byRoom = others.sorted { room(of: $0) > room(of: $1) }.prefix(Self.receiversTried)
+        let byPieces = others.indices.sorted { heaviest[$0] < heaviest[$1] }.prefix(Self.receiversTried).map {
+            others[$0]
+        }
         return (byRoom + byPieces).contains { exchange(place, from: donor, to: $0) }
     }
 
@@ -153,7 +191,7 @@ extension LoadDraft {
     private mutating func exchange(_ place: Int, from donor: Int, to receiver: Int) -> Bool {
         let (before, available, hasOthers) = (ratio(of: donor), budget, workers[donor].pieces.count > 1)
         var log = [(piece: place, from: donor)]
-        budget = 2
+        budget = Self.unlimitedBudget
         move(place, to: receiver)
         while room(of: receiver) < 0, relieve(receiver, by: -room(of: receiver), &log) {}
         let after = max(ratio(of: donor), ratio(of: receiver))

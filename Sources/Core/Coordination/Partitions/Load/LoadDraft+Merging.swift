@@ -4,10 +4,15 @@ internal import MVCC
 ///
 /// These decisions use the levels of the loads. Under steady load they come to an end, whatever the noise.
 extension LoadDraft {
-    mutating func merges(besides changes: [LoadPlan.Change], meanLevel: Double) -> [LoadPlan.Change] {
+    mutating func merges(besides changes: [LoadPlan.Change], meanLevel: Double, shedding: Set<Revision>) -> [LoadPlan
+        .Change]
+    {
         guard group.settings.splits else { return [] }
         var idle: [Int: (piece: Int, level: Double)] = [:]
-        for place in pieces.indices where pieces[place].depth == 0 && pieces[place].isMovable {
+        // A member that is still giving load away needs its small pieces.
+        let isShedding = workers.map { shedding.contains($0.number) }
+        for place in pieces.indices
+        where pieces[place].depth == 0 && pieces[place].isMovable && !isShedding[pieces[place].worker] {
             idle[pieces[place].partition] = loads.entry(of: pieces[place].partition, in: group).map {
                 (place, $0.level)
             }

@@ -31,8 +31,8 @@ struct LoadDraft {
     /// Whether a piece had to stay for lack of budget.
     var isOutOfBudget = false
     private(set) var mean = 0.0
-
-    var isHashed: Bool { group.settings.boundaries.isEmpty }
+    /// Nil in a group without boundaries.
+    let scale: KeyScale?
 
     /// Nil if too little is known.
     ///
@@ -41,6 +41,10 @@ struct LoadDraft {
         (self.group, self.loads) = (group, loads)
         let open = group.partitions.indices.filter { !group.partitions[$0].isUnused }
         let entries = open.map { loads.entry(of: $0, in: group) }
+        let boundaries = group.settings.boundaries
+        scale =
+            boundaries.isEmpty
+            ? nil : KeyScale(boundaries: boundaries, keys: entries.flatMap { $0?.keys.map(\.position) ?? [] })
         var left = Set(group.receivers)
         for (number, entry) in zip(open, entries) {
             let partition = group.partitions[number]
@@ -66,15 +70,17 @@ struct LoadDraft {
     /// Returns false if the load of most keys is unknown.
     private mutating func addPieces(_ numbers: [Int], _ entries: [GroupLoads.Entry?]) -> Bool {
         let seats = Dictionary(uniqueKeysWithValues: zip(workers.map(\.number), 0...))
-        let (pinned, shares) = (group.pinnedBases, group.shares)
+        let (pinned, shares) = (group.pinnedBases, shares)
         var (knownLoad, knownShare, unknown) = (0.0, 0.0, [Int]())
         for (number, entry) in zip(numbers, entries) {
             guard let worker = seats[group.partitions[number].meant] else { continue }
             var piece = LoadPiece(
                 partition: number, range: group.range(of: number), share: shares[number], load: entry?.load ?? 0,
                 worker: worker)
+            piece.isGuess = entry?.isGuess == true
             piece.isMovable =
-                entry != nil && group.partitions[number].next == .zero && !pinned.contains(piece.range.base)
+                entry != nil && !piece.isGuess && group.partitions[number].next == .zero
+                && !pinned.contains(piece.range.base)
             if let entry {
                 piece.keys = entry.keys.map { KeyLoad(position: $0.position, load: $0.load * entry.load) }
                 (knownLoad, knownShare) = (knownLoad + entry.load, knownShare + piece.share)
@@ -91,6 +97,20 @@ struct LoadDraft {
             workers[pieces[place].worker].level += pieces[place].load
         }
         return true
+    }
+
+    /// The number of keys in a range is unknown. It may be that of its neighbours or follow its width, so the larger share counts.
+    private var shares: [Double] {
+        guard let scale else { return group.shares }
+        let busy = group.partitions.indices.compactMap { loads.entry(of: $0, in: group) }.filter { $0.load > 0 }
+        let spans = [scale.whole] + (2 * busy.count { !$0.keys.isEmpty } > busy.count ? [scale.occupied] : [])
+        return group.shares.enumerated().map { number, share in
+            guard share > 0 else { return 0 }
+            let range = scale.bounded(group.range(of: number))
+            return spans.compactMap(\.self).reduce(share) { share, span in
+                max(share, (range.end.isEmpty ? 1 : span.fraction(of: range.end)) - span.fraction(of: range.start))
+            }
+        }
     }
 
     mutating func add(_ piece: LoadPiece) {

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Bytes
 internal import MVCC
 
@@ -81,6 +85,7 @@ struct PartitionPlacement {
 
     /// Loads are not known here. So only partitions that cannot stay are placed, and a member without any gets its share by number.
     private mutating func placeForLoad() {
+        if group.featureLevel >= Feature.replacementByLoad.level { replaceDrained() }
         var movable = group.members.map { _ in [Int]() }
         // Those that are moving come last, and are taken first.
         for isMoving in [false, true] {
@@ -102,6 +107,28 @@ struct PartitionPlacement {
         let rooms = PartitionShares(weights: Array(shares.weights[start...] + shares.weights[..<start]))
             .rooms(for: unplaced.count, besides: zeros, holding: zeros)
         distribute(Array(rooms.suffix(start) + rooms.dropLast(start)))
+    }
+
+    /// Each member without partitions gets all those of one that is drained, and with them a load that was balanced.
+    private mutating func replaceDrained() {
+        guard !group.settings.draining.isEmpty else { return }
+        var own = group.members.map { _ in [Int]() }
+        var isEmpty = group.members.indices.map { isReceiver[$0] && !group.members[$0].isAway }
+        for index in open {
+            let partition = group.partitions[index]
+            guard let member = targets[index] ?? seats[partition.meant] else { continue }
+            isEmpty[member] = false
+            if targets[index] == nil { own[member].append(index) }
+            guard case .split(let parts) = partition.reshaping else { continue }
+            for case let member? in parts.map({ seats[$0.next] }) { isEmpty[member] = false }
+        }
+        let drained = own.indices.filter { !isReceiver[$0] && !own[$0].isEmpty }
+        for (old, new) in zip(drained, isEmpty.indices.filter { isEmpty[$0] }) {
+            #if Mutations
+                if hasMutation(.replacementGetsShare) { return }
+            #endif
+            for index in own[old] { targets[index] = new }
+        }
     }
 
     private mutating func fillEmptyMembers(from movable: inout [[Int]]) {

@@ -7,6 +7,9 @@ struct PartitionChecker {
     /// How often a partition got another owner.
     private(set) var grants = 0
 
+    /// Whether the cluster has ``Feature/replacementByLoad``.
+    var replacesByLoad = false
+
     init() {}
 
     init(_ view: StoreView) {
@@ -27,7 +30,7 @@ struct PartitionChecker {
             return last.members.allSatisfy(\.isAway) ? nil : (.a3, "deletes a group that has members")
         }
         return checkOwners(last, group, action) ?? checkRecalls(last, group) ?? checkSuccessors(last, group)
-            ?? checkAway(last, group, action) ?? checkPlacement(last, group)
+            ?? checkAway(last, group, action) ?? checkPlacement(last, group) ?? checkReplacement(last, group)
     }
 
     /// After the end of leases.
@@ -129,6 +132,21 @@ struct PartitionChecker {
             }
         }
         return nil
+    }
+
+    /// A5: in a group that follows load, the one member without partitions gets all of the one that is drained, and nothing else moves.
+    private func checkReplacement(_ last: PartitionGroup, _ group: PartitionGroup) -> RegistryModel.Finding? {
+        let settings = group.settings
+        let empty = zip(last.members, last.counts).filter { $1 == 0 }.map(\.0)
+        guard replacesByLoad, [last, group].allSatisfy({ $0.settings.assignor == .load }), last.settings != settings,
+            settings.approval == .none, settings.pins.isEmpty, settings.cordoned.isEmpty, settings.draining.count == 1,
+            last.away.isEmpty, empty.count == 1, !settings.draining.contains(empty[0].name),
+            last.partitions.allSatisfy({ $0.next == .zero && ($0.owner != .zero || $0.isUnused) }),
+            last.meantNames.contains(settings.draining[0])
+        else { return nil }
+        let expected = last.meantNames.map { $0 == settings.draining[0] ? empty[0].name : $0 }
+        return group.meantNames == expected
+            ? nil : (.a5, "does not give a member exactly the partitions of the one that it replaces")
     }
 
     /// Checks A5 and A6 for the intended owners of the partitions.
