@@ -20,53 +20,68 @@ struct PartitionDiffCommand: ClientCommand {
     let revision: Revision?
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let (before, after) = try await context.withClient { client in
+        let (changes, before, after) = try await context.withClient { client in
             let group = client.partitions(of: group)
             let table = try await group.table()
             if let revision {
-                // A partition that a split has added had no owner.
                 let earlier = try await group.table(at: revision)
-                let numbers = 0..<max(earlier.count, table.count)
-                return (numbers.map { earlier[$0].owner }, numbers.map { table[$0].owner })
+                let owners = [earlier, table].map { table in table.numbers.compactMap { table[$0].owner } }
+                return (Self.changes(from: earlier, to: table), owners[0], owners[1])
             }
             // Counts moves in progress as completed, because the plan does not cause them.
-            var before = (0..<table.count).map { table[$0].nextOwner ?? table[$0].owner }
-            var (after, seen) = (before, Set<Int>())
-            for move in try await group.plan().moves where move.partition < table.count {
-                if seen.insert(move.partition).inserted {
-                    after[move.partition] = move.to
-                } else {
-                    before.append(nil)
-                    after.append(move.to)
-                }
+            let meant = (0..<table.count).map { table[$0].nextOwner ?? table[$0].owner }
+            var (changes, owners) = (try await group.plan().changes, meant.map { $0.map { [$0] } ?? [] })
+            changes.removeAll { $0.partition >= table.count }
+            var isSecond: [String?: Bool] = [:]
+            for place in changes.indices {
+                changes[place].from = meant[changes[place].partition]
+                let change = changes[place]
+                if change.isMerge { isSecond[change.from] = isSecond[change.from] == false }
+                owners[change.partition] = change.isMerge && isSecond[change.from] == true ? [] : change.owners
             }
-            return (before, after)
+            changes.removeAll { !$0.isMerge && $0.owners == [$0.from] }
+            return (changes, meant.compactMap(\.self), owners.flatMap(\.self))
         }
-        let moves = before.indices.filter { before[$0] != after[$0] }
-        let counts = Set((before + after).compactMap(\.self)).sorted().map { name in
+        let counts = Set(before + after).sorted().map { name in
             (name: name, before: before.count { $0 == name }, after: after.count { $0 == name })
         }
         try context.show(
-            lines(moves.map { ($0, "\(before[$0] ?? "nobody") → \(after[$0] ?? "nobody")") }, counts),
-            json: .members([
-                "moves": .array(
-                    moves.map { number in
-                        .members([
-                            "partition": .number(number), "from": before[number].map { .text($0) },
-                            "to": after[number].map { .text($0) },
-                        ])
-                    })
-            ]),
+            lines(changes, counts), json: .members(["moves": .array(changes.flatMap(Self.moves))]),
             table: TextTable(
                 ["member", "before", "after"], counts.map { [$0.name, "\($0.before)", "\($0.after)"] }))
         return .done
     }
 
-    private func lines(
-        _ moves: [(Int, String)], _ counts: [(name: String, before: Int, after: Int)]
-    ) -> Lines {
-        guard !moves.isEmpty else { return Lines("no changes") }
-        var lines = Lines(PartitionRanges.lines(moves).map { "\($0.title):  \($0.numbers)" })
+    /// By the numbers of the earlier table. Splits and merges give numbers other keys, so partitions are matched by their ranges.
+    private static func changes(from earlier: PartitionTable, to table: PartitionTable) -> [PartitionChange] {
+        let ranges = table.numbers.compactMap { number in table.range(of: number).map { (number: number, range: $0) } }
+        let byBase = Dictionary(grouping: ranges, by: \.range.base)
+        return earlier.numbers.compactMap { number in
+            guard let old = earlier.range(of: number) else { return nil }
+            let parts = (byBase[old.base] ?? []).filter { _, new in
+                new.end.map { old.start < $0 } ?? true && old.end.map { new.start < $0 } ?? true
+            }
+            var change = PartitionChange(
+                partition: number, from: earlier[number].owner, owners: parts.compactMap { table[$0.number].owner })
+            guard change.owners.count <= 1, change.owners.first == change.from else { return change }
+            change.reason = "merge"
+            return parts.count == 1 && parts[0].range != old ? change : nil
+        }
+    }
+
+    private static func moves(_ change: PartitionChange) -> [JSONValue] {
+        (change.owners.isEmpty ? [nil] : change.owners.map(Optional.some)).filter { $0 != change.from }.map { owner in
+            .members([
+                "partition": .number(change.partition), "from": change.from.map { .text($0) },
+                "to": owner.map { .text($0) },
+            ])
+        }
+    }
+
+    private func lines(_ changes: [PartitionChange], _ counts: [(name: String, before: Int, after: Int)]) -> Lines {
+        guard !changes.isEmpty else { return Lines("no changes") }
+        let moves = PartitionRanges.lines(changes.map { ($0.partition, $0.text(withReason: false)) })
+        var lines = Lines(moves.map { "\($0.title):  \($0.numbers)" })
         for count in counts where count.before != count.after {
             lines.add("\(count.name) has \(count.after) instead of \(count.before)")
         }
