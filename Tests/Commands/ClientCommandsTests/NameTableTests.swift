@@ -9,7 +9,7 @@ import Testing
         -> [String]
     {
         var (table, all) = (try NameTable(CSVReader(bytes, encoding: encoding), columns: columns), [String]())
-        while let entry = try table.next() { all.append("\(entry.name)=\(entry.owner)") }
+        while let entry = try table.next() { all.append(entry.defect ?? "\(entry.name)=\(entry.owner)") }
         #expect(all.count == table.count)
         return all
     }
@@ -32,7 +32,11 @@ import Testing
     func options() throws {
         #expect(try entries([0x8A, 0xE9, 0x2C, 0x37], .windows1252) == ["Šé=7"])
         #expect(try entries(Array("Konto;Ort;Benutzer\n7;Ulm;ann".utf8), columns: ["benutzer", "Konto"]) == ["ann=7"])
-        #expect(try entries(Array("7,ann\n\\N,bob".utf8), columns: ["2", "1"]) == ["ann=7", "bob="])
+        #expect(
+            try entries(Array("7,ann\n\\N,bob".utf8), columns: ["2", "1"]) == [
+                "ann=7", "the owner \\N stands for a missing value; put it in quotes if it is none",
+            ])
+        #expect(try entries(Array("ann,7,\nbob,8,\ncid,9,x".utf8), columns: ["1", "2"]).count == 3)
     }
 
     @Test(
@@ -44,9 +48,56 @@ import Testing
             ("ann,7\nname,id\nbob,8\n", "line 2 is a header, and line 1"),
             ("ann,auth0|7\n", "the rows contain , and |"),
             ("id,name,email\n7,Ann,a@b\n", "line 1: the names could be in any of the columns name, email"),
+            ("customer_no,nickname\n1001,ann\n1002,bob\n", "line 1 may be a header"),
+            ("0,1\nann,7\n", "line 1 may be a header"),
+            ("V1,V2\nann,a7\n", "line 1 may be a header"), ("1001,ann\n1002,bob\n", "there is no header"),
+            ("nick,team\nann,red\n", "there is no header"), ("C1,user1\nC2,user2\n", "there is no header"),
+            ("\"name\",\"id\"\n\"1\",\"ann\",7\n", "line 2 has 3 fields"),
+            ("name,id,note\nLi, B,8,\n", "line 2 has 4 fields"),
+            ("id\tname\tbio\n2\tbob\t\"Hi\n3\tcy\t5 ft 11\"\n", "lines 2 to 3 are one field in quotes"),
+            ("name,id\nann,7\nuid,nick\n8,bob\n", "line 4 looks as if name and owner had changed places"),
+            (
+                ",name,owner,kind,expires,lease,metadata\n0,steps,trim,rule,,,\n",
+                "line 1: this export has other columns"
+            ),
         ])
     func rejected(text: String, message: String) {
         #expect(#expect(throws: CommandError.self) { try entries(Array(text.utf8)) }?.text.hasPrefix(message) == true)
+    }
+
+    @Test(
+        "the output of SQL clients and statistics programs, and files that were joined, have only their rows",
+        arguments: [
+            " id | username \n----+----------\n  7 | ann\n  8 | bob\n(2 rows)\n\n",
+            "+----+----------+\n| id | username |\n+----+----------+\n|  7 | ann      |\n|  8 | bob      |\n+----+----------+\n2 rows in set (0.00 sec)\n",
+            "Changed database context to 'shop'.\r\nid,username\r\n--,--------\r\n7,ann\r\n8,bob\r\n\r\n(2 rows affected)\r\n",
+            "\"\",\"username\",\"id\"\n\"1\",\"ann\",7\n\"2\",\"bob\",8\n", ",id,username\n0,7,ann\n1,8,bob\n",
+            "\u{FEFF}username,id\nann,7\n\u{FEFF}\"ID\",\"Login\"\n8,bob\n",
+        ])
+    func exporters(text: String) throws { #expect(try entries(Array(text.utf8)) == ["ann=7", "bob=8"]) }
+
+    @Test(
+        "a value that an exporter has mangled is reported",
+        arguments: [
+            "NULL,8", "NA,8", "b,nan", "#NAME?,8", "1-Mar,8", "TRUE,8", "b,1e+05", "b,1.23457E+11", "b,8.0",
+            "b,\"1,008\"",
+            "b,1234567890123450000", "Bj?rn,8", "Bj\u{C3}\u{B6}rn,8", "Bj<U+00F6>rn,8", "nick,uid", "CORP\\\\b,8",
+            "\\x40b,8", "# of March 3,2024", "#tag,", "b,-8.0", "491511234.0,8", "ann ,8",
+        ])
+    func mangled(row: String) throws {
+        let found = try entries(Array("name,id\nann,7\n\(row)\n\"NULL\",9\nBj\u{F6}rn,10\n".utf8))
+        #expect(found.map { $0.hasPrefix("the ") } == [false, true, false, false], "\(found)")
+    }
+
+    @Test("a row of data is not taken for a header, nor a second row of titles or a total for data")
+    func rowsAndTitles() throws {
+        let roles = "username,account,role,method\nann,acme,member,sso\nbob,acme,owner,email\ncid,init,admin,sso\n"
+        #expect(try entries(Array(roles.utf8)) == ["ann=acme", "bob=acme", "cid=init"])
+        #expect(try entries(Array("id,username,email\nu1,ann,a@x\n".utf8), columns: ["2", "1"]) == ["ann=u1"])
+        #expect(try entries(Array("_id,id,username\nx1,2,ann\n".utf8), columns: ["username", "_id"]) == ["ann=x1"])
+        #expect(try entries(Array(" name  | id\n-------+----\n \"Bo\" b |  7\n".utf8)) == ["\"Bo\" b=7"])
+        let found = try entries(Array("# of March 3, 2024\nname,id\nfirst,min\nann,u1\nbob,u2\ncid,u3\nTotal,3\n".utf8))
+        #expect(found.map { $0.hasPrefix("the ") } == [true, false, false, false, true])
     }
 
     @Test("a load file has the load of the partition, of keys, or both")

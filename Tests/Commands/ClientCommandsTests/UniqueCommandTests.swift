@@ -74,3 +74,62 @@ extension ServedCommands {
         }
     }
 }
+
+extension ServedCommands.UniqueCommandTests {
+    private func run(_ shell: TestShell, _ lines: String...) async {
+        for line in lines {
+            let result = await shell.run(["unique"] + line.split(separator: " ").map(String.init))
+            #expect(result.code == 0, "\(line): \(result.errors)")
+        }
+    }
+
+    @Test func `an import rebuilds a namespace from its export, also names from before its rules`() async throws {
+        try await TestServer.run { server in
+            let shell = TestShell(endpoint: server.endpoint)
+            await run(
+                shell, "configure old --steps trim --quarantine 30d", "claim old admin 1",
+                "claim old =a,\"b\\ NULL --metadata x\ny",
+                "claim old \u{202E}cba 3", "claim old cid 4 --for 1h", "claim old dan 5", "release old dan 5",
+                "block old cid",
+                "configure old --steps unicode --reserved admin")
+            let export = await shell.run("unique", "export", "old").output
+            #expect(!export.unicodeScalars.contains("\u{202E}") && !export.contains("\n="))
+            let importer = TestShell(endpoint: server.endpoint, input: Array(export.utf8))
+            #expect(
+                await importer.run("unique", "import", "new", "-", "--dry-run").output.contains("4 would be claimed"))
+            #expect(await shell.run("unique", "namespaces").output == "old\n")
+            #expect(
+                await importer.run("unique", "import", "new", "-").output
+                    == "4 claimed, 0 claimed before, 0 not claimed; blocks and quarantines: 2\n")
+            func withoutTimes(_ text: String) -> String { text.replacing(/,2\d{3}-[^,]*Z,/, with: ",time,") }
+            #expect(withoutTimes(await shell.run("unique", "export", "new").output) == withoutTimes(export))
+            #expect(await shell.run("unique", "list", "new").output.contains("\\u202ecba, 3"))
+            let cut = TestShell(endpoint: server.endpoint, input: export.utf8.dropLast(9).map(\.self))
+            #expect(await cut.run("unique", "import", "cut", "-").errors.contains("this export is incomplete"))
+        }
+    }
+
+    @Test func `blocks and quarantines tell their own time, and a namespace with names is removed only by force`()
+        async throws
+    {
+        try await TestServer.run { server in
+            let shell = TestShell(endpoint: server.endpoint)
+            await run(
+                shell, "configure n --steps unicode,lookalike --quarantine 30d", "block n paypal",
+                "block n paypal --for 1h",
+                "block n paypa1", "claim n ann 1", "release n ann 1")
+            #expect(
+                await shell.run("unique", "unblock", "n", "paypa1").output
+                    == "paypa1 unblocked; still blocked: paypal is blocked permanently\n")
+            #expect(
+                await shell.run("unique", "blocks", "n").output
+                    == "ann is in quarantine for 30 more days; its owner was 1\npaypal is blocked permanently\n")
+            #expect(
+                await shell.run("unique", "claim", "n", "Ann", "2").errors.contains(
+                    "n/ann is in quarantine for 30 more days"))
+            #expect(await shell.run("unique", "remove", "n").errors.contains("add --force"))
+            await run(shell, "remove n --force", "configure n", "claim n ann 2")
+            #expect(await shell.run("unique", "allocate", "s", "--count", "2").output == "1\n2\n")
+        }
+    }
+}

@@ -109,6 +109,7 @@ def test_advice(lab: Lab) -> None:
         "get a", "put a b", "get a", "del b/ --prefix", "get c d", "put --hex 00ff 00", "cas e f --missing",
         "elect boss one --lock-delay 1s -- true", "service register web one -- true", "lock --etcd old true",
         "lock --who other", "feed delete search", "unique configure more", "user list",
+        "unique block more ann", "unique allocate numbers", "unique remove more --force",
     ]:
         for _ in range(3):
             done = users.app(words)
@@ -117,6 +118,7 @@ def test_advice(lab: Lab) -> None:
             for advice in re.findall(r"^  holdfast (.*)", done.stderr, re.MULTILINE):
                 users.root(advice)
         expect(f"{words} works", (done.returncode, done.stderr), (0, ""))
+    expect("no advice covers another namespace", users.app("unique remove mail --force").returncode, 1)
 
 
 def test_lists(lab: Lab) -> None:

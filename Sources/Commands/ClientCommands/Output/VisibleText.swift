@@ -23,11 +23,25 @@ enum VisibleText {
             as: UTF8.self)
     }
 
+    /// Escapes only control characters and line separators, so that the text takes one line.
+    static func line(_ text: String) -> String {
+        let bytes = write(Array(text.utf8), escapesBackslash: false) { scalar, _ in
+            ![.control, .lineSeparator, .paragraphSeparator].contains(scalar.properties.generalCategory)
+        }
+        return String(decoding: bytes, as: UTF8.self)
+    }
+
     /// Escapes only characters that could control a terminal, for texts that may contain formatted parts.
     static func harmless(_ bytes: [UInt8]) -> [UInt8] {
         write(bytes, escapesBackslash: false) { scalar, _ in
             scalar == "\n" || scalar == "\t" || scalar.properties.generalCategory != .control && !isDirection(scalar)
         }
+    }
+
+    /// Escapes only characters that change the writing direction. The escapes are also valid in JSON.
+    static func withoutDirections(_ bytes: [UInt8]) -> [UInt8] {
+        guard bytes.contains(where: { $0 == 0xE2 || $0 == 0xD8 }) else { return bytes }
+        return write(bytes, escapesBackslash: false) { scalar, _ in !isDirection(scalar) }
     }
 
     /// Accented Latin letters, except those that resemble others, and Chinese, Japanese and Korean characters.
@@ -41,6 +55,7 @@ enum VisibleText {
     /// Characters that change the writing direction of a terminal.
     private static func isDirection(_ scalar: Unicode.Scalar) -> Bool {
         (0x202A...0x202E).contains(scalar.value) || (0x2066...0x2069).contains(scalar.value)
+            || [0x61C, 0x200E, 0x200F].contains(scalar.value)
     }
 
     private static func write(

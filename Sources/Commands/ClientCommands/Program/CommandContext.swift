@@ -15,6 +15,9 @@ struct CommandContext: Sendable {
     /// Nil for child processes.
     let launcher: (any ProgramLauncher)?
 
+    /// Whether the output has names that others have chosen. They must not reverse the text of a log or a pager either.
+    private let printsNames: Bool
+
     /// The variable that passes fencing tokens to child processes, separated by spaces.
     static let fenceVariable = "HOLDFAST_FENCE"
 
@@ -27,7 +30,7 @@ struct CommandContext: Sendable {
     ) throws(UsageError) {
         (self.console, self.environment, self.interruption) = (console, environment, interruption)
         (self.dialect, self.launcher) = (dialect, launcher)
-        options = line.options
+        (options, printsNames) = (line.options, line.command.hasPrefix("unique "))
         var fences: [FencingToken] = []
         for text in (environment[Self.fenceVariable] ?? "").split(separator: " ") {
             // An invalid token is an error. Ignoring it would allow writes that must depend on the lock.
@@ -143,7 +146,9 @@ struct CommandContext: Sendable {
     }
 
     func write(_ lines: Lines) throws(OutputClosed) {
-        let bytes = console.isTerminal(.output) ? VisibleText.harmless(lines.bytes) : lines.bytes
+        let bytes =
+            console.isTerminal(.output)
+            ? VisibleText.harmless(lines.bytes) : printsNames ? VisibleText.withoutDirections(lines.bytes) : lines.bytes
         guard console.write(bytes, .output) else { throw OutputClosed() }
     }
 
@@ -155,6 +160,7 @@ struct CommandContext: Sendable {
     /// Prints a message to standard error.
     func note(_ text: String) {
         let bytes = Array("\(text)\n".utf8)
-        _ = console.write(console.isTerminal(.error) ? VisibleText.harmless(bytes) : bytes, .error)
+        _ = console.write(
+            console.isTerminal(.error) ? VisibleText.harmless(bytes) : VisibleText.withoutDirections(bytes), .error)
     }
 }

@@ -3,7 +3,16 @@ struct CSVReader {
     struct Row: Equatable {
         /// The line in which it begins, counted from 1.
         var line: Int
-        var fields: [String]
+        /// Without empty ones at the end.
+        var fields: [String] = []
+        /// The number of fields, with those.
+        var width = 0
+        /// The places of the fields in quotes.
+        var quoted: [Int] = []
+        /// The places of the other fields from which spaces were removed.
+        var padded: [Int] = []
+
+        func field(_ column: Int) -> String { column < fields.count ? fields[column] : "" }
     }
 
     /// For files without a byte order mark.
@@ -16,14 +25,26 @@ struct CSVReader {
     private static let (quote, space) = (UInt8(ascii: "\""), UInt8(ascii: " "))
     private static let (lineFeed, carriageReturn) = (UInt8(ascii: "\n"), UInt8(ascii: "\r"))
 
+    private static let advice = "if quotes are ordinary text in this file, add --no-quotes"
+
     private let bytes: [UInt8]
-    private var separator = UInt8(ascii: ",")
+    private(set) var separator = UInt8(ascii: ",")
+    /// Whether it is a table with a line of dashes under its titles, as SQL clients print it.
+    let isAligned: Bool
+    private let hasQuotes: Bool
     private var place = 0
     private var line = 1
 
-    init(_ file: [UInt8], encoding: Encoding = .utf8, separator given: UInt8? = nil) throws(CommandError) {
+    /// - Parameter hasQuotes: false if quotes are ordinary text, as they also are in an aligned table.
+    init(_ file: [UInt8], encoding: Encoding = .utf8, separator given: UInt8? = nil, hasQuotes: Bool = true)
+        throws(CommandError)
+    {
         bytes = try Self.utf8(file, encoding)
-        if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { place = 3 }
+        isAligned = bytes.prefix(1 << 16).split(separator: Self.lineFeed).prefix(4).contains { line in
+            line.count { $0 == UInt8(ascii: "-") } > 3 && line.allSatisfy("-+,; \t\r".utf8.contains)
+        }
+        self.hasQuotes = hasQuotes && !isAligned
+        skipByteOrderMark()
         // Excel's way to name the separator.
         if bytes[place...].starts(with: "sep=".utf8), bytes.count > place + 4 {
             separator = bytes[place + 4]
@@ -36,9 +57,12 @@ struct CSVReader {
     /// The next row that is not empty; nil at the end.
     mutating func next() throws(CommandError) -> Row? {
         while place < bytes.count {
-            var row = Row(line: line, fields: [try field()])
-            while take(separator) { row.fields.append(try field()) }
+            // Each of several files that were joined may have one.
+            skipByteOrderMark()
+            var row = Row(line: line)
+            repeat { try addField(to: &row) } while take(separator)
             _ = takeLineEnd()
+            row.width = row.fields.count
             while row.fields.last?.isEmpty == true { row.fields.removeLast() }
             if !row.fields.isEmpty { return row }
         }
@@ -66,33 +90,45 @@ struct CSVReader {
         return score
     }
 
-    private mutating func field() throws(CommandError) -> String {
-        let first = line
+    private mutating func skipByteOrderMark() { if bytes[place...].starts(with: [0xEF, 0xBB, 0xBF]) { place += 3 } }
+
+    private mutating func addField(to row: inout Row) throws(CommandError) {
+        let (first, begin) = (line, place)
         while take(Self.space) {}
         var text: [UInt8] = []
-        if take(Self.quote) {
+        if hasQuotes, take(Self.quote) {
+            row.quoted.append(row.fields.count)
             while !take(Self.quote) || bytes[place...].first == Self.quote {
-                guard place < bytes.count else { throw CommandError("line \(first): a quote is not closed") }
+                guard place < bytes.count else {
+                    throw CommandError("line \(first): a quote is not closed; \(Self.advice)")
+                }
                 let start = place
                 if !takeLineEnd() { place += 1 }
                 text += bytes[start..<place]
             }
             while take(Self.space) {}
             guard isAtFieldEnd else {
-                throw CommandError("line \(line): text follows a closing quote. Write a quote in a field as \"\"")
+                throw CommandError(
+                    "line \(line): text follows a closing quote. Write a quote in a field as \"\"; \(Self.advice)")
+            }
+            // Such formats often have no quoting, and a value that begins with a quote would hide the rows up to the next one.
+            if line > first, "\t|".utf8.contains(separator), text.contains(separator) {
+                throw CommandError(
+                    "lines \(first) to \(line) are one field in quotes, but look like rows; \(Self.advice)")
             }
         } else {
             let start = place
             while !isAtFieldEnd { place += 1 }
             text = Array(bytes[start..<place])
             while text.last == Self.space { text.removeLast() }
+            if text.count < place - begin { row.padded.append(row.fields.count) }
         }
         guard let field = String(validating: text, as: UTF8.self) else {
             throw CommandError(
                 "line \(first) is not UTF-8. Save the file as CSV UTF-8, or add --encoding windows-1252 if it has that encoding"
             )
         }
-        return field
+        row.fields.append(field)
     }
 
     private var isAtFieldEnd: Bool {
@@ -117,6 +153,11 @@ struct CSVReader {
 
     /// The characters of the bytes 0x80 to 0x9F. The others are those of Latin-1.
     private static let windows1252 = Array("€\u{81}‚ƒ„…†‡ˆ‰Š‹Œ\u{8D}Ž\u{8F}\u{90}‘’“”•–—˜™š›œ\u{9D}žŸ".unicodeScalars)
+
+    /// Nil if that encoding lacks the character.
+    static func windows1252Byte(_ scalar: Unicode.Scalar) -> UInt8? {
+        UInt8(exactly: scalar.value) ?? windows1252.firstIndex(of: scalar).map { UInt8(0x80 + $0) }
+    }
 
     private static func utf8(_ file: [UInt8], _ encoding: Encoding) throws(CommandError) -> [UInt8] {
         if file.starts(with: [0x50, 0x4B, 0x03, 0x04]) || file.starts(with: [0xD0, 0xCF, 0x11, 0xE0]) {

@@ -1,133 +1,279 @@
-/// The names and owners in a CSV file.
+internal import Coordination
+internal import Holdfast
+internal import Observability
+
+/// The names and owners in a CSV file, or all that a ``NameExport`` has.
 struct NameTable {
     struct Entry: Equatable, Sendable {
         var line: Int
         var name: String
         var owner: String
+        var kind = NameExport.Kind.claim
+        /// In milliseconds since 1970.
+        var expires: Int64?
+        var lease: Holdfast.LeaseID?
+        var metadata: [UInt8] = []
+        /// Why it must not be claimed.
+        var defect: String?
     }
 
-    private struct Columns {
-        var name: Int
-        var owner: Int
-        /// A row with more fields has a separator in one of them.
-        var countMax: Int
-        /// The line of the header; 0 if there is none.
-        var headerLine = 0
-        /// Joined exports repeat it.
-        var header: [String] = []
-    }
+    private typealias Likeness = NameColumns.Likeness
 
-    /// Titles of columns.
-    private static let nameTitles = ["username", "login", "handle", "name", "email", "value"]
-    private static let ownerTitles = ["owner", "ownerid", "accountid", "account", "userid", "id"]
-    /// Rows in which a header is looked for. A title or notes may precede it.
-    private static let headRows = 20
-    private static let advice = "Name the columns with --columns NAME,OWNER"
+    /// If at most this part of the rows has owners that are no IDs, each may be the header of a file that was appended.
+    private static let oddRowsPartMax = 0.25
+
+    private static let longID = 12
+    private static let totals: Set = [
+        "Total", "Totals", "TOTAL", "Grand Total", "Sum", "Summe", "Gesamt", "Gesamtergebnis",
+    ]
 
     private var reader: CSVReader
-    private let columns: Columns
+    private var columns: NameColumns
+    private let wanted: [String]?
+    /// Whether values that look mangled are taken as they are.
+    private let isVerbatim: Bool
+    /// The first entry, with which the others are compared.
+    private var sample: Entry?
+    private var previous: CSVReader.Row?
+    private var hasOddOwners = false
+    private var hasEnd = false
+    /// The lengths of long IDs. A random one may have no digit.
+    private var idLengths: Set<Int> = []
+    private let hasColumnNumbers: Bool
+    /// The line of the last entry, after the first pass.
+    private var lastLine = 0
+    /// Whether spaces around a name are part of it, rather than of the layout.
+    private var hasOddPadding = false
+    /// Set it if the namespace ignores such spaces.
+    var ignoresPadding = false
     /// The number of entries.
     private(set) var count = 0
+    /// The rules in an export.
+    private(set) var policy: NamePolicy?
 
     /// Reads the whole file once, so that an error in it is found before anything is claimed.
     ///
     /// - Parameter wanted: the titles or numbers of the two columns; nil to recognize them.
-    init(_ reader: CSVReader, columns wanted: [String]? = nil) throws(CommandError) {
+    init(_ reader: CSVReader, columns wanted: [String]? = nil, isVerbatim: Bool = false) throws(CommandError) {
         var (head, ahead) = ([CSVReader.Row](), reader)
-        while head.count < Self.headRows, let row = try ahead.next() { head.append(row) }
-        self.reader = reader
-        columns = if let wanted { try Self.columns(wanted, in: head) } else { try Self.columns(in: head) }
-        var rest = self
-        while try rest.next() != nil { count += 1 }
+        while head.count < NameColumns.headRows, let row = try ahead.next() {
+            if !Self.isDecoration(row, isAtTop: head.isEmpty) { head.append(row) }
+        }
+        (self.reader, self.isVerbatim) = (reader, isVerbatim)
+        hasColumnNumbers = wanted?.allSatisfy { Int($0) ?? 0 > 0 } == true
+        self.wanted = hasColumnNumbers ? nil : wanted
+        columns = try NameColumns(in: head, wanted: wanted)
+        if let header = columns.header, !isExport, Set(header.fields).isSuperset(of: NameExport.titles.prefix(4)) {
+            throw CommandError(
+                "line \(header.line): this export has other columns than \(NameExport.titles.joined(separator: ",")). Save it with exactly these, without row numbers"
+            )
+        }
+        var (rest, owners) = (self, [Likeness: Int]())
+        var padded = 0
+        while let entry = try rest.next() {
+            (count, lastLine) = (count + 1, entry.line)
+            if rest.previous?.padded.contains(rest.columns.name) == true { padded += 1 }
+            guard entry.defect == nil else { continue }
+            let likeness = Likeness(entry.owner)
+            owners[likeness, default: 0] += 1
+            if likeness > .text, entry.owner.utf8.count >= Self.longID { idLengths.insert(entry.owner.utf8.count) }
+        }
+        guard rest.policy == nil || rest.hasEnd else {
+            throw CommandError("this export is incomplete: its last row, of the kind end, is missing")
+        }
+        (policy, hasOddPadding) = (
+            rest.policy, padded < count && columns.header?.padded.isEmpty != false && !reader.isAligned
+        )
+        hasOddOwners =
+            !isExport && Double(owners[.text] ?? 0) <= Self.oddRowsPartMax * Double(count)
     }
+
+    var isExport: Bool { columns.header?.fields == NameExport.titles }
 
     /// Which columns are read, for the user to check.
     var description: String {
-        "names from column \(columns.name + 1), owners from column \(columns.owner + 1), "
-            + (columns.headerLine == 0 ? "no header" : "header in line \(columns.headerLine)")
+        func title(_ column: Int) -> String {
+            "column \(column + 1)" + (columns.header.map { " (\(VisibleText.cell($0.field(column))))" } ?? "")
+        }
+        guard !isExport else { return "the format of `holdfast unique export`" }
+        return "names from \(title(columns.name)), owners from \(title(columns.owner)), "
+            + (columns.header.map { "header in line \($0.line)" } ?? "no header")
     }
 
-    /// The next entry; nil at the end. Its name or its owner may be empty.
+    /// The next entry; nil at the end.
     mutating func next() throws(CommandError) -> Entry? {
         while let row = try reader.next() {
-            guard row.line > columns.headerLine, row.fields != columns.header, !Self.isComment(row) else { continue }
-            let (name, owner) = (row.field(columns.name), row.field(columns.owner))
-            guard row.fields.count <= columns.countMax else {
-                throw CommandError(
-                    "line \(row.line) has \(row.fields.count) fields instead of \(columns.countMax). Put quotes around a field that contains the separator"
-                )
+            defer { previous = row }
+            let isDecoration = Self.isDecoration(row, isAtTop: sample == nil && columns.header == nil)
+            guard row.line > columns.header?.line ?? 0, !isDecoration, try !takeHeader(row) else { continue }
+            try checkWidth(row)
+            var entry = Entry(line: row.line, name: row.field(columns.name), owner: row.field(columns.owner))
+            if isExport {
+                guard try read(exported: row, into: &entry) else { continue }
+            } else {
+                entry.defect = mangling(of: entry, row)
             }
-            // Databases write these for a missing value. NULL may be a name.
-            return Entry(
-                line: row.line, name: name == "\\N" ? "" : name, owner: ["\\N", "NULL"].contains(owner) ? "" : owner)
+            entry.defect = entry.defect ?? Self.defect(of: entry)
+            if entry.defect == nil, !isExport, !isVerbatim { try compare(&entry, row) }
+            return entry
         }
         return nil
     }
 
-    private static func isComment(_ row: CSVReader.Row) -> Bool {
-        row.fields.count == 1 && row.fields[0].hasPrefix("#")
+    /// Comments, the lines under and around the titles of SQL clients, and their counts of rows.
+    ///
+    /// - Parameter isAtTop: whether no other row precedes it. A comment there may contain the separator.
+    private static func isDecoration(_ row: CSVReader.Row, isAtTop: Bool) -> Bool {
+        guard row.quoted.isEmpty else { return false }
+        if row.fields.allSatisfy({ $0.utf8.allSatisfy("-+=:".utf8.contains) }) {
+            return row.fields.contains { $0.utf8.count > 1 }
+        }
+        let first = row.fields[0]
+        if first.hasPrefix("#") { return row.width == 1 || first.hasPrefix("# ") && (isAtTop || row.fields.count == 1) }
+        guard row.fields.count == 1 else { return false }
+        let words = first.split { " ()".contains($0) }
+        return words.count > 1 && Int(words[0]) != nil && words[1].hasPrefix("row")
     }
 
-    private static func columns(_ wanted: [String], in head: [CSVReader.Row]) throws(CommandError) -> Columns {
-        let numbers = wanted.compactMap { Int($0) }.filter { $0 > 0 }
-        if numbers.count == 2 {
-            return Columns(name: numbers[0] - 1, owner: numbers[1] - 1, countMax: head.map(\.fields.count).max() ?? 0)
+    /// Files that were joined have a header each, perhaps with its columns in another order. But a row of data may have such words too.
+    private mutating func takeHeader(_ row: CSVReader.Row) throws(CommandError) -> Bool {
+        if row.fields == columns.header?.fields { return true }
+        guard !isExport else { return false }
+        let hasSameTitles =
+            columns.header.map { $0.fields.count == row.fields.count && $0.fields.allSatisfy(row.fields.contains) }
+            == true
+        guard hasSameTitles || !isVerbatim && Likeness(row.field(columns.owner)) == .text,
+            let found = (try? NameColumns(header: row, wanted: wanted)) ?? (try? NameColumns(header: row, wanted: nil)),
+            hasSameTitles || !Set([found.name, found.owner]).isDisjoint(with: [columns.name, columns.owner])
+        else { return false }
+        // Among owners such as `alice`, one called `account` is no proof.
+        let isCertain = hasSameTitles || sample.map { Likeness($0.owner) > .text } == true
+        if isCertain, (found.name, found.owner) == (columns.name, columns.owner) { return true }
+        guard isCertain, !hasColumnNumbers, hasSameTitles || row.fields.count == 2 && wanted == nil else {
+            throw CommandError(
+                "line \(row.line) looks like the header of another file. Import the files one by one; if it is none, add --verbatim"
+            )
         }
-        guard let found = try header(in: head, names: [title(wanted[0])], owners: [title(wanted[1])]) else {
-            throw CommandError("none of the first \(headRows) rows has the titles \(wanted[0]) and \(wanted[1])")
-        }
-        return found
+        (columns, sample) = (found, nil)
+        return true
     }
 
-    private static func columns(in head: [CSVReader.Row]) throws(CommandError) -> Columns {
-        if let found = try header(in: head, names: nameTitles, owners: ownerTitles) {
-            let above = head.first {
-                $0.line < found.headerLine && !$0.field(found.name).isEmpty && !$0.field(found.owner).isEmpty
+    private func checkWidth(_ row: CSVReader.Row) throws(CommandError) {
+        // Empty fields at the end do no harm, unless the fields before them may have been shifted.
+        let isPadded = row.fields.count <= max(columns.name, columns.owner) + 1 && row.quoted.last ?? 0 < columns.width
+        guard row.width > columns.width, !isPadded || row.fields.count > columns.width else { return }
+        throw CommandError(
+            "line \(row.line) has \(row.width) fields instead of \(columns.width). Put quotes around a field that contains the separator, and give a column of row names a title"
+        )
+    }
+
+    private func mangling(of entry: Entry, _ row: CSVReader.Row) -> String? {
+        guard !isVerbatim else { return nil }
+        let hasEscapes = reader.separator == UInt8(ascii: "\t")
+        if hasEscapes, previous?.fields.last?.hasSuffix("\\") == true { return "it continues the line before it" }
+        if row.quoted.first != 0, row.fields[0].hasPrefix("# ") { return "the row may be a comment" }
+        if !isExport, row.line == lastLine, count > 1, Self.totals.contains(row.fields[0]) {
+            return "the row may be a total"
+        }
+        if hasOddPadding, !ignoresPadding, row.padded.contains(columns.name) {
+            return "the name has spaces around it; remove them, or put it in quotes"
+        }
+        for (what, column) in [("name", columns.name), ("owner", columns.owner)] + (isExport ? [("metadata", 5)] : []) {
+            let (value, isQuoted) = (row.field(column), row.quoted.contains(column))
+            // An aligned table of psql marks a value that goes on in the next line.
+            let isCut = reader.isAligned && !row.fields[0].isEmpty && value.hasSuffix("+")
+            let reason =
+                isCut
+                ? "may go on in the next line; export the table as CSV"
+                : MangledValue.reason(
+                    value, isOwner: column != columns.name, isQuoted: isQuoted, hasEscapes: hasEscapes)
+            if !isExport, value.utf8.contains(UInt8(ascii: "\\")), !isQuoted,
+                value.contains("\\\\") || value.contains("\\x")
+            {
+                return VisibleText.cell(
+                    "the \(what) \(value) may have a backslash escape; put it in quotes if it has none")
             }
-            guard let above else { return found }
-            throw CommandError(
-                "line \(found.headerLine) is a header, and line \(above.line) above it may be a name. To skip the lines above, name its titles with --columns NAME,OWNER"
-            )
-        }
-        let rows = head.filter { !isComment($0) }
-        guard let first = rows.first else { return Columns(name: 0, owner: 1, countMax: 2) }
-        guard first.fields.count == 2 else {
-            throw CommandError(
-                "line \(first.line) has \(first.fields.count == 1 ? "one field" : "\(first.fields.count) fields"), and there is no header with name and owner. \(advice)"
-            )
-        }
-        func hasDigit(_ row: CSVReader.Row) -> Bool { row.field(1).contains(where: \.isNumber) }
-        let hasTitle = (nameTitles + ownerTitles).contains { first.fields.map(title).contains($0) }
-        if hasTitle || rows.count > 1 && !hasDigit(first) && rows.dropFirst().allSatisfy(hasDigit) {
-            throw CommandError(
-                "line \(first.line) may be a header. If so, name its titles with --columns NAME,OWNER; otherwise add --columns 1,2"
-            )
-        }
-        return Columns(name: 0, owner: 1, countMax: 2)
-    }
-
-    private static func header(in head: [CSVReader.Row], names: [String], owners: [String]) throws(CommandError)
-        -> Columns?
-    {
-        for row in head {
-            let titles = row.fields.map(title)
-            let found = [names, owners].map { wanted in titles.indices.filter { wanted.contains(titles[$0]) } }
-            guard let name = found[0].first, let owner = found[1].first else { continue }
-            if let several = found.first(where: { $0.count > 1 }) {
-                let listed = several.map { VisibleText.cell(row.fields[$0]) }.joined(separator: ", ")
-                throw CommandError(
-                    "line \(row.line): the \(several == found[0] ? "names" : "owners") could be in any of the columns \(listed). \(advice)"
-                )
-            }
-            return Columns(name: name, owner: owner, countMax: titles.count, headerLine: row.line, header: row.fields)
+            if let reason { return VisibleText.cell("the \(what) \(value) \(reason)") }
         }
         return nil
     }
 
-    /// `User name`, `user_name` and `USERNAME` are one title.
-    private static func title(_ text: String) -> String { text.lowercased().filter { $0.isLetter || $0.isNumber } }
-}
+    private static func defect(of entry: Entry) -> String? {
+        if entry.name.isEmpty { return "the name is missing" }
+        if entry.owner.isEmpty, entry.kind != .block { return "the owner is missing" }
+        if entry.name.utf8.count > UniqueLimits.valueBytesMax {
+            return "the name has more than \(UniqueLimits.valueBytesMax) bytes"
+        }
+        if entry.owner.utf8.count > UniqueLimits.ownerBytesMax || entry.owner.utf8.contains(0) {
+            return "the owner has more than \(UniqueLimits.ownerBytesMax) bytes, or a zero byte"
+        }
+        return entry.metadata.count > UniqueLimits.metadataBytesMax
+            ? "the metadata has more than \(UniqueLimits.metadataBytesMax) bytes" : nil
+    }
 
-extension CSVReader.Row {
-    fileprivate func field(_ column: Int) -> String { column < fields.count ? fields[column] : "" }
+    /// Finds rows that come from another table, or from a field with a line break and without quotes.
+    private mutating func compare(_ entry: inout Entry, _ row: CSVReader.Row) throws(CommandError) {
+        let own = Likeness(entry.owner)
+        if hasOddOwners, own == .text, !entry.owner.contains("@"), !idLengths.contains(entry.owner.utf8.count) {
+            entry.defect = VisibleText.cell(
+                "the owner \(entry.owner) is no ID, as the others are: the row may be a header")
+        }
+        guard let sample, case let usual = Likeness(sample.owner), own <= usual else { return self.sample = entry }
+        guard own < usual else { return }
+        if own <= Likeness(sample.name), Likeness(sample.name) < usual,
+            Self.shape(entry.name) == Self.shape(sample.owner)
+        {
+            throw CommandError(
+                "line \(row.line) looks as if name and owner had changed places since line \(sample.line). Import files with different columns one by one, or add --verbatim"
+            )
+        }
+        if row.width < columns.width {
+            entry.defect =
+                "the row has \(row.width) fields instead of \(columns.width), and may continue the one before"
+        }
+    }
+
+    /// Equal for IDs of one kind, such as `account-7` and `account-12`.
+    private static func shape(_ value: String) -> String? {
+        switch Likeness(value) {
+        case .text: nil
+        case .hasDigit: value.filter { !$0.isNumber }
+        case .id: ""
+        }
+    }
+
+    /// Returns false for a row that is no entry.
+    private mutating func read(exported row: CSVReader.Row, into entry: inout Entry) throws(CommandError) -> Bool {
+        func invalid(_ column: Int) -> CommandError {
+            CommandError(
+                VisibleText.cell(
+                    "line \(row.line): \(row.field(column)) is not valid in the column \(NameExport.titles[column])"))
+        }
+        func text(_ column: Int) throws(CommandError) -> String {
+            guard let text = NameExport.unescaped(row.field(column)).flatMap({ String(validating: $0, as: UTF8.self) })
+            else { throw invalid(column) }
+            return text
+        }
+        guard let kind = NameExport.Kind(rawValue: row.field(2)) else { throw invalid(2) }
+        // It may have been saved by a spreadsheet since.
+        if kind != .rule { entry.defect = mangling(of: entry, row) }
+        (entry.kind, entry.name, entry.owner) = (kind, try text(0), try text(1))
+        entry.expires = Timestamp(row.field(3))?.millisecondsSince1970
+        entry.lease = UInt64(row.field(4).trimmingPrefix("0x"), radix: 16).map { .init(Int64(bitPattern: $0)) }
+        guard entry.expires != nil || row.field(3).isEmpty else { throw invalid(3) }
+        guard entry.lease != nil || row.field(4).isEmpty else { throw invalid(4) }
+        guard let metadata = NameExport.unescaped(row.field(5)) else { throw invalid(5) }
+        entry.metadata = metadata
+        hasEnd = hasEnd || kind == .end
+        guard kind == .rule else { return kind != .end }
+        // The first pass has read the rules.
+        guard count == 0 else { return false }
+        guard !hasEnd || policy == nil else {
+            throw CommandError("line \(row.line) begins another export. Import the files one by one")
+        }
+        var policy = policy ?? NamePolicy()
+        guard NameExport.apply(rule: entry.name, entry.owner, to: &policy) else { throw invalid(1) }
+        self.policy = policy
+        return false
+    }
 }

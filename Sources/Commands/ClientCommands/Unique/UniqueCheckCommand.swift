@@ -53,11 +53,18 @@ extension UniqueNames.Check {
         return claim
     }
 
+    /// For a name that is blocked, such as `Ann is in quarantine for 30 more days; only account-7 can claim it`.
+    var blockText: String {
+        guard !reason.isEmpty else { return "it is blocked or in quarantine" }
+        return "\(blocked.name) \(reason)"
+            + (blocked.formerOwner.isEmpty ? "" : "; only \(blocked.formerOwner) can claim it")
+    }
+
     /// Why the name cannot be claimed, on one line; nil if it is free.
     func obstacle(for value: String, in namespace: String) -> String? {
         switch state {
         case .free: return nil
-        case .blocked: return "blocked: only its former owner can claim it for now"
+        case .blocked: return VisibleText.cell("blocked: \(blockText)")
         case .taken(let claim):
             let name = lookalike == nil ? claim.value : "it looks like \(claim.value), which"
             return VisibleText.cell("taken: \(name) belongs to \(claim.owner)")

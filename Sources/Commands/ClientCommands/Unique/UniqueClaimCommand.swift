@@ -5,7 +5,8 @@ internal import JSON
 struct UniqueClaimCommand: ClientCommand {
     private static let time = Flag("for", .duration, "release the name after this time, unless --confirm keeps it")
     private static let mustConfirm = Flag("confirm", "keep a name that was claimed with --for; fails if it has expired")
-    private static let metadata = Flag("metadata", .text("TEXT"), "text to store with the name")
+    private static let metadata = Flag(
+        "metadata", .text("TEXT"), "text to store with the name; \"\" erases it (default: it stays)")
 
     static let entry = CommandEntry(
         "claim", ["NAMESPACE", "NAME", "OWNER"], "claim a name for an owner, unless another owner has it",
@@ -27,7 +28,7 @@ struct UniqueClaimCommand: ClientCommand {
     let time: Duration?
     let lease: LeaseID?
     let mustConfirm: Bool
-    let metadata: Value
+    let metadata: Value?
     let requestID: RequestID?
 
     var changesData: Bool { true }
@@ -37,10 +38,11 @@ struct UniqueClaimCommand: ClientCommand {
         try line.reject([Self.mustConfirm, Self.metadata])
         try line.reject([Self.mustConfirm, OutcomeCommand.flag])
         (namespace, value, owner) = (line.words[0], line.words[1], line.words[2])
+        try UniqueCommands.checkEncoding(line, of: [value, owner])
         time = try line.value(of: Self.time)
         lease = try line.value(of: PutCommand.lease) ?? nil
         mustConfirm = try line.has(Self.mustConfirm)
-        metadata = Value(try line.value(of: Self.metadata) ?? "")
+        metadata = try line.value(of: Self.metadata).map { Value($0) }
     }
 
     func run(in context: CommandContext) async throws -> ExitCode {
@@ -57,7 +59,8 @@ struct UniqueClaimCommand: ClientCommand {
             }
             return claim
         }
-        switch try await names.claim(value, for: owner, lease: lease, lasting: time, metadata: metadata, id: requestID)
+        switch try await names.claim(
+            value, for: owner, lease: lease, lasting: time, replacingMetadata: metadata, id: requestID)
         {
         case .granted(let claim): return claim
         case .taken(let since):

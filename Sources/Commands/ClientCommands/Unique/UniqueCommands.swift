@@ -1,4 +1,5 @@
 internal import Holdfast
+internal import HoldfastAPI
 internal import JSON
 
 /// The group of `unique` commands, for values that can have only one owner.
@@ -18,26 +19,76 @@ enum UniqueCommands {
             },
             CommandEntry(
                 "transfer", ["NAMESPACE", "NAME", "OWNER", "NEW-OWNER"], "transfer a name to another owner",
-                details: "No other owner can claim it meanwhile.",
+                details: "No other owner can claim it meanwhile. The claim keeps its lease, end and metadata.",
                 examples: [.init("unique transfer users ann account-7 account-8", "from account-7 to account-8")]
             ) { line throws(UsageError) in
                 let (names, value, owner, other) = (line.words[0], line.words[1], line.words[2], line.words[3])
-                return ChangeCommand("\(value) belongs to \(other)") {
-                    try await $0.uniqueNames(in: names).transfer(value, from: owner, to: other)
+                try checkEncoding(line, of: [other])
+                return ChangeCommand { client in
+                    let names = client.uniqueNames(in: names)
+                    try await names.transfer(value, from: owner, to: other)
+                    return await "\(value) belongs to \(other)" + remark(on: value, in: names)
                 }
             },
             CommandEntry(
                 "rename", ["NAMESPACE", "NAME", "NEW-NAME", "OWNER"], "replace a name of an owner by another one",
-                details: "If another owner has NEW-NAME, the owner keeps NAME.",
+                details:
+                    "The claim keeps its lease, end and metadata. If another owner has NEW-NAME, the owner keeps NAME.",
                 examples: [.init("unique rename users ann anna account-7", "claim anna and release ann in one step")]
             ) { line throws(UsageError) in
                 let (names, value, other, owner) = (line.words[0], line.words[1], line.words[2], line.words[3])
-                return ChangeCommand("\(other) belongs to \(owner); \(value) released") {
-                    try await $0.uniqueNames(in: names).rename(value, to: other, of: owner)
+                try checkEncoding(line, of: [other])
+                return ChangeCommand { client in
+                    let names = client.uniqueNames(in: names)
+                    let claim = try await names.rename(value, to: other, of: owner)
+                    let isSame = (try? await names.check([value]))?.first?.forms.first == claim?.normalized
+                    return await "\(other) belongs to \(owner)" + (isSame ? "" : "; \(value) released")
+                        + remark(on: other, in: names)
                 }
             },
-            UniqueImportCommand.entry, UniqueConfigureCommand.entry, UniqueNamespacesCommand.entry,
+            UniqueBlockCommands.block, UniqueBlockCommands.unblock, UniqueBlocksCommand.entry,
+            UniqueImportCommand.entry, UniqueExportCommand.entry, UniqueConfigureCommand.entry,
+            UniqueNamespacesCommand.entry, remove, UniqueAllocateCommand.entry,
         ])
+
+    /// Bytes that are not UTF-8 arrive as U+FFFD, so that different words would be one.
+    static func checkEncoding(_ line: ParsedArguments, of words: [String]) throws(UsageError) {
+        guard let word = words.first(where: { $0.unicodeScalars.contains("\u{FFFD}") }) else { return }
+        throw line.problem(
+            "\(UsageError.quoted(word)) is not valid UTF-8: check the encoding of your terminal or script")
+    }
+
+    /// The owner may not expect that its claim ends.
+    private static func remark(on value: String, in names: UniqueNames) async -> String {
+        guard let check = (try? await names.check([value]))?.first, check.isTemporary,
+            case .taken(let claim) = check.state
+        else { return "" }
+        let end = claim.lease.map { "ends with lease \($0)" } ?? "is only reserved"
+        return "; it \(end), unless `unique claim --confirm` keeps it"
+    }
+
+    private static let force = Flag("force", "also delete its names, blocks and quarantines")
+
+    private static let remove = CommandEntry(
+        "remove", ["NAMESPACE"], "delete a namespace that has no names", flags: [force],
+        examples: [
+            .init("unique remove trial", "fails if it has names, blocks or quarantines"),
+            .init("unique remove trial --force", "cannot be undone; `unique export` makes a copy"),
+        ]
+    ) { line throws(UsageError) in
+        var request = RemoveNamespaceRequest()
+        (request.name, request.force) = (line.words[0], try line.has(force))
+        return ChangeCommand("namespace \(request.name) removed") { [request] client in
+            do throws(HoldfastError) {
+                _ = try await client.change(.uniqueRemove, request)
+            } catch {
+                guard error.code == .exists else { throw error }
+                throw CommandError(
+                    "namespace \(request.name) has names, blocks or quarantines. To delete them too, add --force.\nNothing was changed."
+                )
+            }
+        }
+    }
 }
 
 /// `unique get`: prints the owner of a value.
@@ -55,12 +106,12 @@ struct UniqueGetCommand: ClientCommand {
     let value: String
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let state = try await context.withClient { try await $0.uniqueNames(in: namespace).state(of: value) }
+        let check = try await context.withClient { try await $0.uniqueNames(in: namespace).check([value])[0] }
         let (name, text, claim): (String, String, Claim?) =
-            switch state {
+            switch check.state {
             case .taken(let claim): ("taken", "", claim)
             case .free: ("free", "\(value) has no owner", nil)
-            case .blocked: ("blocked", "\(value) has no owner, and only its former owner can claim it for now", nil)
+            case .blocked: ("blocked", "\(value) has no owner: \(check.blockText)", nil)
             case .unfit(let reason): ("unfit", "\(value) cannot be claimed: \(reason)", nil)
             }
         try context.show(
@@ -134,8 +185,46 @@ struct UniqueListCommand: ClientCommand {
             try await client.uniqueNames(in: namespace).list(beginningWith: prefix, of: owner, limit: limit)
         }
         try context.show(
-            Lines(claims.map { "\($0.value), \($0.owner)" }), json: .members(["claims": .array(claims.map(\.json))]),
+            Lines(claims.map { VisibleText.line("\($0.value), \($0.owner)") }),
+            json: .members(["claims": .array(claims.map(\.json))]),
             table: TextTable(Claim.titles, claims.map(\.cells)))
+        return .done
+    }
+}
+
+/// `unique allocate`: takes numbers from a sequence.
+struct UniqueAllocateCommand: ClientCommand {
+    private static let count = Flag("count", .number(in: 1...1_000_000), "how many numbers, up to 1000000 (default: 1)")
+
+    static let entry = CommandEntry(
+        "allocate", ["SEQUENCE"], "print the next number of a sequence",
+        details:
+            "A sequence begins with 1 when it is first used. No number is printed twice, except for a retry with --request-id.",
+        flags: [count, OutcomeCommand.flag],
+        examples: [
+            .init("unique allocate invoices", "one number"),
+            .init("unique allocate invoices --count 3", "three in a row, one on each line"),
+        ]
+    ) { line throws(UsageError) in
+        UniqueAllocateCommand(
+            sequence: line.words[0], count: try line.value(of: count) ?? 1,
+            requestID: try line.value(of: OutcomeCommand.flag))
+    }
+
+    let sequence: String
+    let count: Int
+    let requestID: RequestID?
+
+    var changesData: Bool { true }
+
+    func run(in context: CommandContext) async throws -> ExitCode {
+        var request = AllocateRequest()
+        (request.sequence, request.count) = (sequence, UInt64(count))
+        let first = try await context.withClient { try await $0.change(.uniqueAllocate, request, id: requestID).first }
+        try context.show(
+            Lines((first..<first + request.count).lazy.map { "\($0)" }),
+            json: .members(["first": .number(Int64(clamping: first)), "count": .number(count)]),
+            table: TextTable(["first", "last"], [["\(first)", "\(first + request.count - 1)"]]))
         return .done
     }
 }

@@ -45,8 +45,8 @@ struct UniqueConfigureCommand: ClientCommand {
                 "unique configure users --steps unicode,lookalike --reserved admin",
                 "user names: those that look the same have one owner"),
             .init(
-                "unique configure mail --steps email --quarantine 30d",
-                "email addresses; a released one is blocked for 30 days"),
+                "unique configure mail --steps trim,ascii-lowercase,email --quarantine 30d",
+                "email addresses, in any case; a released one is in quarantine for 30 days"),
             .init("unique configure users --steps trim --dry-run", "check a change before you make it"),
         ]
     ) { line throws(UsageError) in try UniqueConfigureCommand(line) }
@@ -60,7 +60,7 @@ struct UniqueConfigureCommand: ClientCommand {
     init(_ line: ParsedArguments) throws(UsageError) {
         namespace = line.words[0]
         isRehearsal = try line.has(Self.isRehearsal)
-        let (steps, reserved) = (try line.value(of: Self.steps), try line.value(of: Self.reserved))
+        let (steps, reserved) = (try Self.words(line, Self.steps), try Self.words(line, Self.reserved))
         let (allowed, quarantine) = (try line.value(of: Self.allowed), try line.value(of: Self.quarantine))
         let (least, most) = (try line.value(of: Self.bytesMin), try line.value(of: Self.bytesMax))
         let (all, own) = (try line.value(of: Self.claimsMax), try line.value(of: Self.claimsPerOwnerMax))
@@ -79,6 +79,13 @@ struct UniqueConfigureCommand: ClientCommand {
             policy.ownersAreUsers = areUsers ?? policy.ownersAreUsers
             policy.indexesOwners = isIndexing ?? policy.indexesOwners
         }
+    }
+
+    /// People put a space after each comma.
+    private static func words(_ line: ParsedArguments, _ flag: Flag<[String]>) throws(UsageError) -> [String]? {
+        try line.value(of: flag)?.map { word in
+            String(word.drop(while: \.isWhitespace).reversed().drop(while: \.isWhitespace).reversed())
+        }.filter { !$0.isEmpty }
     }
 
     func run(in context: CommandContext) async throws -> ExitCode {
@@ -101,9 +108,10 @@ struct UniqueConfigureCommand: ClientCommand {
             if !reason.isEmpty { lines.add("  \(VisibleText.cell(reason))") }
         }
         if effect.unlistedConflicts > 0 { lines.add("and \(effect.unlistedConflicts) further conflicts") }
-        if isRehearsal, effect.moved > UniqueLimits.movesMax {
+        let hasTooManyMoves = isRehearsal && !effect.movesAnyNumber && effect.moved > UniqueLimits.movesMax
+        if hasTooManyMoves {
             lines.add(
-                "At most \(UniqueLimits.movesMax) names can change at once. Create a new namespace, and use `holdfast unique import`."
+                "At most \(UniqueLimits.movesMax) names can change below feature level \(Feature.nameRules.level): run `holdfast upgrade finish`."
             )
         }
         try context.show(
@@ -117,6 +125,6 @@ struct UniqueConfigureCommand: ClientCommand {
             table: TextTable(
                 ["version", "moved", "conflicts"],
                 [["\(effect.version)", "\(effect.moved)", effect.conflicts.joined(separator: ", ")]]))
-        return effect.conflicts.isEmpty && effect.moved <= UniqueLimits.movesMax ? .done : .failed
+        return effect.conflicts.isEmpty && !hasTooManyMoves ? .done : .failed
     }
 }

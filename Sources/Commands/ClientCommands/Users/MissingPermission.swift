@@ -89,9 +89,21 @@ struct NeededPermission {
             return try SubscribeRequest(decoding: message).topics.flatMap { of(.topic, $0.topic, .read) }
         case .uniqueChange:
             return try ChangeClaimsRequest(decoding: message, limits: .response).changes.flatMap {
-                of(.namespace, $0.namespace, access)
+                [.block, .unblock, .quarantine].contains($0.action)
+                    ? [Self(.readWrite, prefix: "\0holdfast/unique/b/\($0.namespace)/")]
+                    : of(.namespace, $0.namespace, access)
             }
-        case .uniqueDefine, .uniqueAllocate: return [Self(.readWrite, prefix: "\0holdfast/unique/")]
+        case .uniqueAllocate: return [Self(.readWrite, Array("\0holdfast/unique/s/\(try name())".utf8))]
+        case .uniqueDefine:
+            let namespace = try DefineNamespaceRequest(decoding: message).namespace?.name ?? ""
+            return [
+                Self(.readWrite, Array("\0holdfast/unique/n/\(namespace)".utf8)),
+                Self(.read, prefix: "\0holdfast/unique/c/\(namespace)/"),
+            ]
+        case .uniqueRemove:
+            let namespace = try name()
+            return [Self(.readWrite, Array("\0holdfast/unique/n/\(namespace)".utf8))]
+                + ["c", "b"].map { Self(.readWrite, prefix: "\0holdfast/unique/\($0)/\(namespace)/") }
         default:
             let kinds: [(String, ProtectedResource.Kind)] = [
                 ("Locks", .lock), ("Topics", .topic), ("Partitions", .group), ("Unique", .namespace),

@@ -1,0 +1,89 @@
+/// Recognizes what spreadsheets, databases and statistics programs write in place of a value.
+enum MangledValue {
+    /// From SQL clients, R and pandas. In quotes they are text.
+    private static let missing: Set = ["\\N", "NULL", "(null)", "NA", "N/A", "<NA>", "NaN", "nan", "NaT", "None"]
+    private static let spreadsheetErrors: Set = [
+        "#N/A", "#NAME?", "#VALUE!", "#REF!", "#DIV/0!", "#NUM!", "#NULL!", "#SPILL!", "#ERROR!", "#NV", "#WERT!",
+        "#BEZUG!",
+    ]
+    private static let months: Set<Substring> = [
+        "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec", "Mrz", "Mai", "Okt", "Dez",
+    ]
+    /// A spreadsheet keeps so many digits of a number.
+    private static let digitsKept = 15
+    private static let asText = "export that column as text"
+
+    /// The end of a sentence that begins with the value; nil if it looks intact.
+    ///
+    /// - Parameter hasEscapes: whether it comes from a format that may have backslash escapes.
+    static func reason(_ text: String, isOwner: Bool, isQuoted: Bool = false, hasEscapes: Bool = false) -> String? {
+        if !isQuoted, missing.contains(text) { return "stands for a missing value; put it in quotes if it is none" }
+        if !isQuoted, ["TRUE", "FALSE", "WAHR", "FALSCH"].contains(text) {
+            return "is a spreadsheet's truth value; \(asText)"
+        }
+        let bytes = text.utf8
+        // Most values end here.
+        if bytes.allSatisfy({ $0 >= 0x61 && $0 <= 0x7A || isDigit($0) }), bytes.count <= digitsKept { return nil }
+        if spreadsheetErrors.contains(text) || bytes.count > 3 && text.allSatisfy({ $0 == "#" }) {
+            return "is an error of a spreadsheet"
+        }
+        if text.hasPrefix("=\"") && text.hasSuffix("\"") || text.hasPrefix("b'") && text.hasSuffix("'") {
+            return "has the quotes of a formula or of Python"
+        }
+        if hasEscapes, !isQuoted,
+            text.hasSuffix("\\") || ["\\\\", "\\t", "\\n", "\\r", "\\0"].contains(where: text.contains)
+        {
+            return "may have a backslash escape; export the table as CSV"
+        }
+        return number(String(text.trimmingPrefix("-")), isOwner: isOwner) ?? date(text) ?? encoding(text)
+    }
+
+    private static func isDigit(_ byte: UInt8) -> Bool { byte >= 0x30 && byte <= 0x39 }
+
+    private static func isDigits(_ text: Substring) -> Bool { !text.isEmpty && text.utf8.allSatisfy(isDigit) }
+
+    private static func number(_ text: String, isOwner: Bool) -> String? {
+        guard text.utf8.first.map(isDigit) == true else { return nil }
+        let parts = text.split(omittingEmptySubsequences: false) { $0 == "." || $0 == "," }
+        let isRounded =
+            text.lowercased().contains("e+") && Double(text.replacing(",", with: ".")) != nil
+            || isDigits(text[...]) && text.count > digitsKept + 1 && text.dropFirst(digitsKept).allSatisfy { $0 == "0" }
+        if isRounded { return "is a number that has been rounded or rewritten; \(asText)" }
+        // A short name such as 2.0 may be a version.
+        guard parts.count > 1, isOwner || parts[0].count > 3, parts.allSatisfy(isDigits) else { return nil }
+        if parts.count == 2, parts[1].allSatisfy({ $0 == "0" }) {
+            return "is an ID that has become a decimal number; \(asText)"
+        }
+        let isGrouped =
+            (text.contains(",") || parts.count == 3) && parts[0].count <= 3
+            && parts.dropFirst().allSatisfy { $0.count == 3 }
+        return isGrouped ? "is a number with separators of thousands; \(asText)" : nil
+    }
+
+    /// `MARCH1` becomes `1-Mar`, and `3-1` a date of this year.
+    private static func date(_ text: String) -> String? {
+        guard text.utf8.count <= 10 else { return nil }
+        let parts = text.split { "-/. ".contains($0) }
+        let hasMonth =
+            parts.count > 1 && parts.count(where: months.contains) == 1
+            && parts.count(where: isDigits) == parts.count - 1
+        let isNumeric =
+            text.count { $0 == "/" || $0 == "." } == 2 && parts.count == 3 && parts.allSatisfy(isDigits)
+            && parts[2].count == 4
+        return hasMonth && (text.contains("-") || text.contains(". ")) || isNumeric
+            ? "is what a spreadsheet makes of text that resembles a date; \(asText)" : nil
+    }
+
+    private static func encoding(_ text: String) -> String? {
+        let scalars = Array(text.unicodeScalars)
+        // A question mark stands for a character that the encoding lacks, except in a URL.
+        let hasLost = scalars.contains("\u{FFFD}") || scalars.contains("?") && !scalars.contains("=")
+        if hasLost || text.contains("<U+") { return "has lost characters; export the table as UTF-8" }
+        // UTF-8 that was read as Windows-1252, and encoded again.
+        let bytes = scalars.compactMap(CSVReader.windows1252Byte)
+        guard bytes.count == scalars.count, bytes.contains(where: { $0 >= 0x80 }),
+            let meant = String(validating: bytes, as: UTF8.self)
+        else { return nil }
+        return "is \(meant) in a wrong encoding; export the table as UTF-8"
+    }
+}

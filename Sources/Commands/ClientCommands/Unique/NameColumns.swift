@@ -1,0 +1,158 @@
+/// Which columns of a table have the names and the owners. A claim is permanent, so a table that leaves a doubt is rejected.
+struct NameColumns {
+    typealias Row = CSVReader.Row
+
+    /// How much a value looks like the ID of an account.
+    enum Likeness: Comparable {
+        case text
+        case hasDigit
+        /// A number, a UUID, or a long hexadecimal number.
+        case id
+
+        init(_ value: String) {
+            let bytes = value.utf8
+            let digits = bytes.count { (0x30...0x39).contains($0) }
+            let isHexadecimal =
+                bytes.count >= 16
+                && bytes.allSatisfy { $0 == 0x2D || (0x30...0x39).contains($0) || (0x61...0x66).contains($0 | 0x20) }
+            self = digits == 0 ? .text : digits == bytes.count || isHexadecimal ? .id : .hasDigit
+        }
+    }
+
+    /// Rows in which a header is looked for. A title or notes may precede it.
+    static let headRows = 20
+    static let advice = "Name the columns with --columns NAME,OWNER, or give their numbers"
+    private static let nameTitles = ["username", "login", "handle", "name", "email", "value"]
+    private static let ownerTitles = ["owner", "ownerid", "accountid", "account", "userid", "id"]
+    /// With a number after them, these are owners rather than names.
+    private static let ownerPrefixes = ["account", "acct", "owner", "customer", "id", "uid"]
+
+    var name: Int
+    var owner: Int
+    /// The number of fields in a row, with empty ones.
+    var width: Int
+    /// Nil if there is none.
+    var header: Row?
+
+    /// - Parameters:
+    ///   - head: the first rows, without comments and rules.
+    ///   - wanted: the titles or numbers of the two columns; nil to recognize them.
+    init(in head: [Row], wanted: [String]?) throws(CommandError) {
+        let numbers = (wanted ?? []).compactMap { Int($0) }.filter { $0 > 0 }
+        if numbers.count == 2 {
+            let widths = head.map(\.width)
+            let usual = widths.max { a, b in (widths.count { $0 == a }, b) < (widths.count { $0 == b }, a) }
+            (name, owner, width) = (numbers[0] - 1, numbers[1] - 1, usual ?? 0)
+            try checkNumbers(in: head)
+        } else if let found = try Self.firstHeader(in: head, wanted: wanted) {
+            self = found
+            guard wanted == nil, let line = header?.line,
+                let above = head.first(where: {
+                    $0.line < line && !$0.field(found.name).isEmpty && !$0.field(found.owner).isEmpty
+                })
+            else { return }
+            throw CommandError(
+                "line \(line) is a header, and line \(above.line) above it may be a name. To skip the lines above, name its titles with --columns NAME,OWNER"
+            )
+        } else if let wanted {
+            throw CommandError("none of the first \(Self.headRows) rows has the titles \(wanted[0]) and \(wanted[1])")
+        } else {
+            (name, owner, width) = (0, 1, 2)
+            try checkOrder(in: head)
+        }
+    }
+
+    private static func firstHeader(in head: [Row], wanted: [String]?) throws(CommandError) -> Self? {
+        for row in head { if let found = try Self(header: row, wanted: wanted) { return found } }
+        return nil
+    }
+
+    /// Nil if the row does not have both titles.
+    init?(header row: Row, wanted: [String]?) throws(CommandError) {
+        let titles = row.fields.map(Self.title)
+        let lists = wanted?.map { [Self.title($0)] } ?? [Self.nameTitles, Self.ownerTitles]
+        let found = lists.enumerated().map { place, list in
+            // `id` and `_id` may both be there.
+            let exact = row.fields.indices.filter { row.fields[$0] == wanted?[place] }
+            return exact.isEmpty ? titles.indices.filter { list.contains(titles[$0]) } : exact
+        }
+        guard let name = found[0].first, let owner = found[1].first else { return nil }
+        if let several = found.first(where: { $0.count > 1 }) {
+            let listed = several.map { VisibleText.cell(row.fields[$0]) }.joined(separator: ", ")
+            throw CommandError(
+                "line \(row.line): the \(several == found[0] ? "names" : "owners") could be in any of the columns \(listed). \(Self.advice)"
+            )
+        }
+        (self.name, self.owner, width, header) = (name, owner, row.width, row)
+    }
+
+    /// The numbers say that there is no header.
+    private mutating func checkNumbers(in head: [Row]) throws(CommandError) {
+        guard let first = head.first else { return }
+        let known: Self?
+        do {
+            known = try Self(header: first, wanted: nil)
+        } catch {
+            // It has several such titles, and the numbers choose among them.
+            return header = first
+        }
+        if let known {
+            guard known.name == owner || known.owner == name else { return header = first }
+            throw CommandError(
+                "line \(first.line) is a header with the names in column \(known.name + 1) and the owners in column \(known.owner + 1). Give --columns their titles"
+            )
+        }
+        let owners = head.map { Likeness($0.field(owner)) }
+        guard owners.count > 1, owners[0] == .text, !first.field(owner).isEmpty,
+            owners.dropFirst().allSatisfy({ $0 == .id }),
+            MangledValue.reason(first.field(owner), isOwner: true) == nil
+        else { return }
+        throw CommandError(
+            "line \(first.line) may be a header, since its owner is no number. If so, give --columns its titles; otherwise add a header"
+        )
+    }
+
+    /// Without a header the name comes first. That is accepted only if the second column looks more like IDs, also in the first row.
+    private func checkOrder(in head: [Row]) throws(CommandError) {
+        guard let first = head.first else { return }
+        guard first.fields.count == 2 else {
+            throw CommandError(
+                "line \(first.line) has \(first.fields.count == 1 ? "one field" : "\(first.fields.count) fields"), and there is no header with name and owner. \(Self.advice)"
+            )
+        }
+        // A row with a separator too many has an error of its own.
+        let head = head.filter { $0.fields.count <= 2 }
+        func values(_ column: Int, _ rows: some Sequence<Row>) -> [String] {
+            rows.map { $0.field(column) }.filter { !$0.isEmpty && MangledValue.reason($0, isOwner: column == 1) == nil }
+        }
+        func likeness(_ column: Int, _ rows: some Sequence<Row>) -> Likeness? {
+            values(column, rows).map(Likeness.init).min()
+        }
+        let titles = first.fields.map(Self.title)
+        // R writes V1 and V2, and pandas 0 and 1.
+        let isNumbered =
+            titles == ["0", "1"] || titles.map(\.last) == ["1", "2"] && titles[0].dropLast() == titles[1].dropLast()
+        let below = [likeness(0, head.dropFirst()) == .id ? .id : .text, likeness(1, head.dropFirst()) ?? .text]
+        let differs = (0...1).contains { likeness($0, [first]) ?? .id < below[$0] }
+        if isNumbered || differs || (Self.nameTitles + Self.ownerTitles).contains(where: titles.contains) {
+            throw CommandError(
+                "line \(first.line) may be a header. If so, name its titles with --columns NAME,OWNER; otherwise add --columns 1,2 or --columns 2,1"
+            )
+        }
+        let (names, owners) = (likeness(0, head) ?? .text, likeness(1, head) ?? .id)
+        let hasPrefixes = values(1, head).allSatisfy { Self.ownerPrefixes.contains(where: $0.lowercased().hasPrefix) }
+        guard owners <= names, !(owners == .hasDigit && names == .hasDigit && hasPrefixes) else { return }
+        throw CommandError(
+            "there is no header, and the values do not show which column has the names. Add --columns 1,2 if they come first, or --columns 2,1"
+        )
+    }
+
+    /// `User name`, `user_name` and `USERNAME` are one title.
+    private static func title(_ text: String) -> String {
+        guard text.utf8.allSatisfy({ $0 < 0x80 }) else {
+            return text.lowercased().filter { $0.isLetter || $0.isNumber }
+        }
+        let kept = text.utf8.filter { (0x30...0x39).contains($0) || (0x61...0x7A).contains($0 | 0x20) }
+        return String(decoding: kept.map { $0 | 0x20 }, as: UTF8.self)
+    }
+}
