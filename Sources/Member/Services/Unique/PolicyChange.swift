@@ -43,8 +43,10 @@ struct PolicyChange {
     private final class Tables {
         /// Claims and blocks that lack their look-alike forms, by their present values.
         var unindexed: [NameForms] = []
-        /// For each form that is not the present value of its claim: that value.
-        var claimsByForm: [[UInt8]: [UInt8]] = [:]
+        /// For each form that is not the present value of its claim: where that value is in `values`. The key is the form's
+        /// hash, or the next free number. With an allocation for each form, growing or freeing the table would stall the member.
+        var claimsByForm: [Int: Range<Int>] = [:]
+        var values: [UInt8] = []
     }
 
     private struct Scan {
@@ -71,6 +73,7 @@ struct PolicyChange {
     mutating func begin(_ view: StoreView, at time: UInt64) {
         (claims, blocks, collisions, moveBytes) = ([], [], [], 0)
         (tables, collisionCount, replacesLookalikes, moved) = (Tables(), 0, false, 0)
+        tables.claimsByForm.reserveCapacity(view.count(.prefix(ClaimName.claims(in: name))))
         scan = Scan(view: view, time: time, cursor: RangeCursor(reading: .prefix(ClaimName.claims(in: name)), on: view))
     }
 
@@ -94,7 +97,7 @@ struct PolicyChange {
             self.scan = scan
             return false
         }
-        tables.claimsByForm = [:]
+        (tables.claimsByForm, tables.values) = ([:], [])
         self.scan = nil
         return true
     }
@@ -155,16 +158,21 @@ struct PolicyChange {
 
     /// Another claim that would have one of the claim's new forms, as its owner wrote it.
     private func rival(of claim: Claim, _ next: NameForms, in scan: Scan) -> [UInt8]? {
-        func record(_ value: [UInt8]) -> ClaimRecord? {
-            let record = scan.view.get(claim.name.with(value).claimKey).flatMap(Claim.init)?.record
-            return record?.isOver(at: scan.time) == false ? record : nil
+        func original(of value: [UInt8], with form: [UInt8]) -> [UInt8]? {
+            guard let record = scan.view.get(claim.name.with(value).claimKey).flatMap(Claim.init)?.record,
+                !record.isOver(at: scan.time)
+            else { return nil }
+            return (try? new.policy.forms(of: record.original))?.all.contains(form) == true ? record.original : nil
         }
         for form in next.all where form != claim.name.value {
-            if let holder = record(form), (try? new.policy.forms(of: holder.original))?.all.contains(form) == true {
-                return holder.original
+            if let holder = original(of: form, with: form) { return holder }
+            var key = form.hashValue
+            while let place = tables.claimsByForm[key] {
+                if let first = original(of: Array(tables.values[place]), with: form) { return first }
+                key &+= 1
             }
-            if let first = tables.claimsByForm[form].flatMap(record) { return first.original }
-            tables.claimsByForm[form] = claim.name.value
+            tables.claimsByForm[key] = tables.values.count..<tables.values.count + claim.name.value.count
+            tables.values += claim.name.value
         }
         return nil
     }
