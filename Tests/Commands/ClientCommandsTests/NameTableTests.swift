@@ -53,6 +53,8 @@ import Testing
             ("V1,V2\nann,a7\n", "line 1 may be a header"), ("1001,ann\n1002,bob\n", "there is no header"),
             ("nick,team\nann,red\n", "there is no header"), ("C1,user1\nC2,user2\n", "there is no header"),
             ("\"name\",\"id\"\n\"1\",\"ann\",7\n", "line 2 has 3 fields"),
+            ("'username','id'\n'ann',1\n", "line 1: the quotes around 'username'"),
+            ("username  id\n--------  --\nann       7\n", "each row has one field"),
             ("name,id,note\nLi, B,8,\n", "line 2 has 4 fields"),
             ("id\tname\tbio\n2\tbob\t\"Hi\n3\tcy\t5 ft 11\"\n", "lines 2 to 3 are one field in quotes"),
             ("name,id\nann,7\nuid,nick\n8,bob\n", "line 4 looks as if name and owner had changed places"),
@@ -72,9 +74,26 @@ import Testing
             "+----+----------+\n| id | username |\n+----+----------+\n|  7 | ann      |\n|  8 | bob      |\n+----+----------+\n2 rows in set (0.00 sec)\n",
             "Changed database context to 'shop'.\r\nid,username\r\n--,--------\r\n7,ann\r\n8,bob\r\n\r\n(2 rows affected)\r\n",
             "\"\",\"username\",\"id\"\n\"1\",\"ann\",7\n\"2\",\"bob\",8\n", ",id,username\n0,7,ann\n1,8,bob\n",
+            "Users\n-----\n\"username\",\"id\"\n\"ann\",\"7\"\n\"bob\",\"8\"\n",
+            "username,id,bio\nann,7,\"Ann\n--- ---\nhello\"\n\"bob\",8,x\n",
+            "| username | id |\n|----------|----|\n| ann      | 7  |\n| bob      | 8  |\n",
             "\u{FEFF}username,id\nann,7\n\u{FEFF}\"ID\",\"Login\"\n8,bob\n",
         ])
     func exporters(text: String) throws { #expect(try entries(Array(text.utf8)) == ["ann=7", "bob=8"]) }
+
+    @Test(
+        "in an aligned table, quotes are text, and the first line of a name is not the name",
+        arguments: [
+            ("| 3 | bob  +|\n|   |       |\n", true), ("| 3 | bob\nby |\n", true),
+            ("+---+-------+\n| 3 | bob   |\n|   | by    |\n", true), ("| 3 | bob   |\n|   | guest |\n", false),
+        ])
+    func framedTable(rows: String, continues: Bool) throws {
+        let top = "select * from \"user\"\n| id | name |\n|---|-------|\n| 2 | \"bob\" |\n"
+        var table = try NameTable(CSVReader(Array((top + rows).utf8)))
+        #expect(try table.next() == NameTable.Entry(line: 4, name: "\"bob\"", owner: "2"))
+        let entry = try #require(try table.next())
+        #expect(entry.defect?.contains("may go on in the next line") == (continues ? true : nil))
+    }
 
     @Test(
         "a value that an exporter has mangled is reported",
@@ -82,7 +101,9 @@ import Testing
             "NULL,8", "NA,8", "b,nan", "#NAME?,8", "1-Mar,8", "TRUE,8", "b,1e+05", "b,1.23457E+11", "b,8.0",
             "b,\"1,008\"",
             "b,1234567890123450000", "Bj?rn,8", "Bj\u{C3}\u{B6}rn,8", "Bj<U+00F6>rn,8", "nick,uid", "CORP\\\\b,8",
-            "\\x40b,8", "# of March 3,2024", "#tag,", "b,-8.0", "491511234.0,8", "ann ,8",
+            "\\x40b,8", "# of March 3,2024", "#tag,", "b,-8.0", "491511234.0,8", "b,1.008", "b,\"1,008.00\"",
+            "b,1.234.567.890", "b,\"1,00,008\"", "'b',8", "b,1 008", "b,1'008",
+            "3/1/24,8", "VRAI,8", "\"bob,2\ncy,3\ndan\",8", "ann ,8",
         ])
     func mangled(row: String) throws {
         let found = try entries(Array("name,id\nann,7\n\(row)\n\"NULL\",9\nBj\u{F6}rn,10\n".utf8))

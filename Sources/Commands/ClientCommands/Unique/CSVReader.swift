@@ -25,7 +25,7 @@ struct CSVReader {
     private static let (quote, space) = (UInt8(ascii: "\""), UInt8(ascii: " "))
     private static let (lineFeed, carriageReturn) = (UInt8(ascii: "\n"), UInt8(ascii: "\r"))
 
-    private static let advice = "if quotes are ordinary text in this file, add --no-quotes"
+    static let advice = "if quotes are ordinary text in this file, add --no-quotes"
 
     private let bytes: [UInt8]
     private(set) var separator = UInt8(ascii: ",")
@@ -40,9 +40,10 @@ struct CSVReader {
         throws(CommandError)
     {
         bytes = try Self.utf8(file, encoding)
-        isAligned = bytes.prefix(1 << 16).split(separator: Self.lineFeed).prefix(4).contains { line in
-            line.count { $0 == UInt8(ascii: "-") } > 3 && line.allSatisfy("-+,; \t\r".utf8.contains)
-        }
+        // After a quote that is not closed, dashes are the text of a field.
+        let top = bytes.prefix(1 << 16).split(separator: Self.lineFeed).prefix(4)
+        isAligned = top.prefix { $0.count { $0 == Self.quote }.isMultiple(of: 2) }.contains(
+            where: Self.underlinesColumns)
         self.hasQuotes = hasQuotes && !isAligned
         skipByteOrderMark()
         // Excel's way to name the separator.
@@ -67,6 +68,12 @@ struct CSVReader {
             if !row.fields.isEmpty { return row }
         }
         return nil
+    }
+
+    /// One run of dashes underlines a title; a table has one for each column.
+    private static func underlinesColumns(_ line: ArraySlice<UInt8>) -> Bool {
+        let runs = line.split { $0 != UInt8(ascii: "-") }
+        return runs.count > 1 && runs.contains { $0.count > 2 } && line.allSatisfy("-+,;|: \t\r".utf8.contains)
     }
 
     private func likeliestSeparator() throws(CommandError) -> UInt8 {
@@ -109,7 +116,8 @@ struct CSVReader {
             while take(Self.space) {}
             guard isAtFieldEnd else {
                 throw CommandError(
-                    "line \(line): text follows a closing quote. Write a quote in a field as \"\"; \(Self.advice)")
+                    "line \(line): text follows a closing quote. Separate fields with commas, and write a quote in a field as \"\"; \(Self.advice)"
+                )
             }
             // Such formats often have no quoting, and a value that begins with a quote would hide the rows up to the next one.
             if line > first, "\t|".utf8.contains(separator), text.contains(separator) {

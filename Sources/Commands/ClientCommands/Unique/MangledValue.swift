@@ -2,6 +2,7 @@
 enum MangledValue {
     /// From SQL clients, R and pandas. In quotes they are text.
     private static let missing: Set = ["\\N", "NULL", "(null)", "NA", "N/A", "<NA>", "NaN", "nan", "NaT", "None"]
+    private static let truthValues: Set = ["TRUE", "FALSE", "WAHR", "FALSCH", "VRAI", "FAUX", "VERDADERO", "FALSO"]
     private static let spreadsheetErrors: Set = [
         "#N/A", "#NAME?", "#VALUE!", "#REF!", "#DIV/0!", "#NUM!", "#NULL!", "#SPILL!", "#ERROR!", "#NV", "#WERT!",
         "#BEZUG!",
@@ -18,7 +19,7 @@ enum MangledValue {
     /// - Parameter hasEscapes: whether it comes from a format that may have backslash escapes.
     static func reason(_ text: String, isOwner: Bool, isQuoted: Bool = false, hasEscapes: Bool = false) -> String? {
         if !isQuoted, missing.contains(text) { return "stands for a missing value; put it in quotes if it is none" }
-        if !isQuoted, ["TRUE", "FALSE", "WAHR", "FALSCH"].contains(text) {
+        if !isQuoted, truthValues.contains(text) {
             return "is a spreadsheet's truth value; \(asText)"
         }
         let bytes = text.utf8
@@ -30,6 +31,7 @@ enum MangledValue {
         if text.hasPrefix("=\"") && text.hasSuffix("\"") || text.hasPrefix("b'") && text.hasSuffix("'") {
             return "has the quotes of a formula or of Python"
         }
+        if !isQuoted, bytes.count > 1, text.hasPrefix("'"), text.hasSuffix("'") { return "has the quotes of SQL" }
         if hasEscapes, !isQuoted,
             text.hasSuffix("\\") || ["\\\\", "\\t", "\\n", "\\r", "\\0"].contains(where: text.contains)
         {
@@ -44,7 +46,7 @@ enum MangledValue {
 
     private static func number(_ text: String, isOwner: Bool) -> String? {
         guard text.utf8.first.map(isDigit) == true else { return nil }
-        let parts = text.split(omittingEmptySubsequences: false) { $0 == "." || $0 == "," }
+        let parts = text.split(omittingEmptySubsequences: false) { ".,'’ \u{A0}\u{202F}".contains($0) }
         let isRounded =
             text.lowercased().contains("e+") && Double(text.replacing(",", with: ".")) != nil
             || isDigits(text[...]) && text.count > digitsKept + 1 && text.dropFirst(digitsKept).allSatisfy { $0 == "0" }
@@ -54,9 +56,12 @@ enum MangledValue {
         if parts.count == 2, parts[1].allSatisfy({ $0 == "0" }) {
             return "is an ID that has become a decimal number; \(asText)"
         }
+        let isAddress = parts.count == 4 && text.contains(".") && parts.allSatisfy { UInt8($0) != nil }
+        let groups = parts.count > 2 && parts.last == "00" ? parts.dropLast() : parts[...]
+        // In India the groups before the last one have two digits.
         let isGrouped =
-            (text.contains(",") || parts.count == 3) && parts[0].count <= 3
-            && parts.dropFirst().allSatisfy { $0.count == 3 }
+            !isAddress && parts[0].count <= 3 && groups.last?.count == 3
+            && groups.dropFirst().allSatisfy { $0.count == 3 || $0.count == 2 && text.contains(",") }
         return isGrouped ? "is a number with separators of thousands; \(asText)" : nil
     }
 
@@ -69,7 +74,7 @@ enum MangledValue {
             && parts.count(where: isDigits) == parts.count - 1
         let isNumeric =
             text.count { $0 == "/" || $0 == "." } == 2 && parts.count == 3 && parts.allSatisfy(isDigits)
-            && parts[2].count == 4
+            && (parts[2].count == 4 || parts[2].count == 2 && text.contains("/"))
         return hasMonth && (text.contains("-") || text.contains(". ")) || isNumeric
             ? "is what a spreadsheet makes of text that resembles a date; \(asText)" : nil
     }

@@ -59,6 +59,10 @@ struct NameTable {
         while head.count < NameColumns.headRows, let row = try ahead.next() {
             if !Self.isDecoration(row, isAtTop: head.isEmpty) { head.append(row) }
         }
+        guard head.count < 2 || head.contains(where: { $0.width > 1 }) else {
+            throw CommandError(
+                "each row has one field. Export names and owners as CSV: spaces and drawn lines do not separate fields")
+        }
         (self.reader, self.isVerbatim) = (reader, isVerbatim)
         hasColumnNumbers = wanted?.allSatisfy { Int($0) ?? 0 > 0 } == true
         self.wanted = hasColumnNumbers ? nil : wanted
@@ -66,6 +70,13 @@ struct NameTable {
         if let header = columns.header, !isExport, Set(header.fields).isSuperset(of: NameExport.titles.prefix(4)) {
             throw CommandError(
                 "line \(header.line): this export has other columns than \(NameExport.titles.joined(separator: ",")). Save it with exactly these, without row numbers"
+            )
+        }
+        if let header = columns.header, case let title = header.field(columns.name), title.first == title.last,
+            title.hasPrefix("\"") || title.hasPrefix("'")
+        {
+            throw CommandError(
+                "line \(header.line): the quotes around \(VisibleText.cell(title)) would become part of the names. Export the table as CSV, and import that without --no-quotes"
             )
         }
         var (rest, owners) = (self, [Likeness: Int]())
@@ -162,9 +173,11 @@ struct NameTable {
         // Empty fields at the end do no harm, unless the fields before them may have been shifted.
         let isPadded = row.fields.count <= max(columns.name, columns.owner) + 1 && row.quoted.last ?? 0 < columns.width
         guard row.width > columns.width, !isPadded || row.fields.count > columns.width else { return }
-        throw CommandError(
-            "line \(row.line) has \(row.width) fields instead of \(columns.width). Put quotes around a field that contains the separator, and give a column of row names a title"
-        )
+        let advice =
+            reader.isAligned
+            ? "A field contains the separator: export the table as CSV"
+            : "Put quotes around a field that contains the separator, and give a column of row names a title"
+        throw CommandError("line \(row.line) has \(row.width) fields instead of \(columns.width). \(advice)")
     }
 
     private func mangling(of entry: Entry, _ row: CSVReader.Row) -> String? {
@@ -180,8 +193,10 @@ struct NameTable {
         }
         for (what, column) in [("name", columns.name), ("owner", columns.owner)] + (isExport ? [("metadata", 5)] : []) {
             let (value, isQuoted) = (row.field(column), row.quoted.contains(column))
-            // An aligned table of psql marks a value that goes on in the next line.
-            let isCut = reader.isAligned && !row.fields[0].isEmpty && value.hasSuffix("+")
+            let isCut = reader.isAligned && mayContinue(row, in: column)
+            if !isExport, value.utf8.contains(reader.separator), value.contains(where: \.isNewline) {
+                return "the \(what) seems to contain the next rows; \(CSVReader.advice)"
+            }
             let reason =
                 isCut
                 ? "may go on in the next line; export the table as CSV"
@@ -196,6 +211,18 @@ struct NameTable {
             if let reason { return VisibleText.cell("the \(what) \(value) \(reason)") }
         }
         return nil
+    }
+
+    /// Whether a value in an aligned table may have a line break, as psql, mysql or sqlite3 print it.
+    private func mayContinue(_ row: CSVReader.Row, in column: Int) -> Bool {
+        if row.field(column).hasSuffix("+") { return true }
+        guard row.fields[0].isEmpty else { return false }
+        if row.width == column + 1 { return true }
+        // sqlite3 then draws a line above each row, and leaves the other columns of the second line empty.
+        var ahead = reader
+        guard column == columns.name, previous?.fields[0].hasPrefix("+-") == true, let next = try? ahead.next()
+        else { return false }
+        return next.field(columns.owner).isEmpty && !next.field(column).isEmpty
     }
 
     private static func defect(of entry: Entry) -> String? {
