@@ -13,7 +13,7 @@ package final class NameRuleWorkload: Workload {
 
     package init(_ host: WorkloadHost) {
         self.host = host
-        choices = NameChoices(namespace: "handles", unit: .seconds(2)) { host.choose(below: $0) }
+        choices = NameChoices(namespace: "aliases", unit: .seconds(2)) { host.choose(below: $0) }
     }
 
     package func prepare(_ client: HoldfastClient) async throws {
