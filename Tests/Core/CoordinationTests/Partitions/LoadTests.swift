@@ -75,9 +75,21 @@ import Testing
         let hot = try #require(model.summary.hotKeys.first)
         #expect(model.division(model.log.group)[hot.partition] == [17])
         #expect(model.summary.explanation(of: hot.partition).hasSuffix("cannot be divided"))
+        let alone = model.log.group.range(of: hot.partition)
         model.keyLoads[17] = 1
         for _ in 0..<15 { try model.round() }
-        #expect(model.isBalanced && !model.division(model.log.group).values.contains([17]))
+        let (group, division) = (model.log.group, model.division(model.log.group))
+        #expect(model.isBalanced && division.keys.allSatisfy { group.range(of: $0) != alone })
+        // Each key now has the load 1, and a member's share is 75.
+        let sizes: [Int: Int] = division.mapValues(\.count)
+        let loads = Dictionary(sizes.map { (group.partitions[$0.key].owner, $0.value) }, uniquingKeysWith: +)
+        for (first, second) in group.splitRanges.flatMap({ zip($0, $0.dropFirst()) }) {
+            let (one, other) = (try #require(sizes[first]), try #require(sizes[second]))
+            guard 4 * (one + other) <= 75 else { continue }
+            let owners = [first, second].map { group.partitions[$0].owner }
+            let joined: Int = min(loads[owners[0], default: 0] + other, loads[owners[1], default: 0] + one)
+            #expect(owners[0] != owners[1] && joined >= 75, "small neighbours stay apart only for lack of room")
+        }
     }
 
     @Test("a hot key is found by splits alone if members report no keys")
