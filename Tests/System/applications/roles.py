@@ -108,9 +108,12 @@ def test_advice(lab: Lab) -> None:
         "queue put 'my mail' item", "queue work 'my mail' --limit 1 -- true",
         "get a", "put a b", "get a", "del b/ --prefix", "get c d", "put --hex 00ff 00", "cas e f --missing",
         "elect boss one --lock-delay 1s -- true", "service register web one -- true", "lock --etcd old true",
-        "lock --who other", "feed delete search", "unique configure more", "user list",
-        "unique block more ann", "unique allocate numbers", "unique remove more --force",
+        "lock --who other", "feed delete search", "unique configure more",
+        "unique block more ann", "unique allocate numbers", "unique remove more --force", "user list",
     ]:
+        # The advice for this one is the role root.
+        if words == "user list":
+            expect("no advice covers another namespace", users.app("unique remove mail --force").returncode, 1)
         for _ in range(3):
             done = users.app(words)
             if done.returncode == 0:
@@ -118,7 +121,6 @@ def test_advice(lab: Lab) -> None:
             for advice in re.findall(r"^  holdfast (.*)", done.stderr, re.MULTILINE):
                 users.root(advice)
         expect(f"{words} works", (done.returncode, done.stderr), (0, ""))
-    expect("no advice covers another namespace", users.app("unique remove mail --force").returncode, 1)
 
 
 def test_lists(lab: Lab) -> None:
@@ -168,7 +170,8 @@ def test_wait_ends_at_the_rate(lab: Lab) -> None:
     users = Users(lab, "role grant-permission app readwrite --lock '' --prefix", "quota set user app --writes 1")
     for number in range(12):
         lab.start(f"other-{number}", *users.holdfast, "app:secret", "lock", f"other-{number}", "--", "true")
-    tries = (users.app("lock job --wait 1s --timeout 1s -- echo ran") for _ in range(5))
+    hurried = ["1s" if word == "60s" else word for word in users.holdfast]
+    tries = (attempt(*hurried, "app:secret", "lock", "job", "--wait", "1s", "--", "echo", "ran") for _ in range(5))
     expect("it gives up, and names the quota",
            any(done.returncode == 1 and not done.stdout and "writes per second" in done.stderr for done in tries))
 
