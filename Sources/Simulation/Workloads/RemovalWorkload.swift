@@ -69,9 +69,11 @@ package final class RemovalWorkload: Workload {
     private func useNamespace(_ name: String, _ client: HoldfastClient) async throws {
         let names = client.uniqueNames(in: name)
         for _ in 0..<2 { try await names.define() }
+        let version = try await names.definition()?.version ?? 0
         try await names.createIfMissing(NamePolicy(comparing: ["ascii-lowercase"]))
         for value in ["x", "X"] { _ = try await names.claim(value, for: value) }
-        let effect = try await names.define(NamePolicy(comparing: ["ascii-lowercase"]), replacing: 1, isRehearsal: true)
+        let effect = try await names.define(
+            NamePolicy(comparing: ["ascii-lowercase"]), replacing: version, isRehearsal: true)
         expect(!effect.conflicts.isEmpty, .oneOwner, "a policy of \(name) would give one name two owners")
 
         var (change, request) = (ClaimChange(), ChangeClaimsRequest())
