@@ -57,6 +57,15 @@ import Testing
             ("username  id\n--------  --\nann       7\n", "each row has one field"),
             ("name,id,note\nLi, B,8,\n", "line 2 has 4 fields"),
             ("id\tname\tbio\n2\tbob\t\"Hi\n3\tcy\t5 ft 11\"\n", "lines 2 to 3 are one field in quotes"),
+            (
+                "id,name,screen_name\n7,Ann Lee,ann\n",
+                "line 1: the names could be in any of the columns name, screen_name"
+            ),
+            ("id,customer_id,username\n1,7,ann\n", "line 1: the owners could be in any of the columns id, customer_id"),
+            ("account-1,4915112345671\naccount-2,4915112345672\n", "there is no header"),
+            ("id,username,created\n1,ann,2020\nid,email,username\n3,c@x,carl\n", "line 3 looks like the header"),
+            ("id,username\n1,ann\n,username\n0,carl\n", "line 3 looks like the header"),
+            ("name,id\nann,cus_N8xk2LqP0a\ncus_P5hd9WsX2c,carl\n", "line 3 looks as if name and owner had changed"),
             ("name,id\nann,7\nuid,nick\n8,bob\n", "line 4 looks as if name and owner had changed places"),
             (
                 ",name,owner,kind,expires,lease,metadata\n0,steps,trim,rule,,,\n",
@@ -70,7 +79,7 @@ import Testing
     @Test(
         "the output of SQL clients and statistics programs, and files that were joined, have only their rows",
         arguments: [
-            " id | username \n----+----------\n  7 | ann\n  8 | bob\n(2 rows)\n\n",
+            " id | username \n----+----------\n  7 | ann\n  8 | bob\n(2 rows)\n\nTime: 0.412 ms\n",
             "+----+----------+\n| id | username |\n+----+----------+\n|  7 | ann      |\n|  8 | bob      |\n+----+----------+\n2 rows in set (0.00 sec)\n",
             "Changed database context to 'shop'.\r\nid,username\r\n--,--------\r\n7,ann\r\n8,bob\r\n\r\n(2 rows affected)\r\n",
             "\"\",\"username\",\"id\"\n\"1\",\"ann\",7\n\"2\",\"bob\",8\n", ",id,username\n0,7,ann\n1,8,bob\n",
@@ -104,6 +113,8 @@ import Testing
             "\\x40b,8", "# of March 3,2024", "#tag,", "b,-8.0", "491511234.0,8", "b,1.008", "b,\"1,008.00\"",
             "b,1.234.567.890", "b,\"1,00,008\"", "'b',8", "b,1 008", "b,1'008",
             "3/1/24,8", "VRAI,8", "\"bob,2\ncy,3\ndan\",8", "ann ,8",
+            "Bj√∂rn,8", "Jos├⌐,8", "Bj÷rn,8", "JosÚ,8", "Bj”rn,8", "Jos‚,8", "b,null", "1.00E-05,8",
+            "2024-03-01 00:00:00,8",
         ])
     func mangled(row: String) throws {
         let found = try entries(Array("name,id\nann,7\n\(row)\n\"NULL\",9\nBj\u{F6}rn,10\n".utf8))
@@ -119,6 +130,22 @@ import Testing
         #expect(try entries(Array(" name  | id\n-------+----\n \"Bo\" b |  7\n".utf8)) == ["\"Bo\" b=7"])
         let found = try entries(Array("# of March 3, 2024\nname,id\nfirst,min\nann,u1\nbob,u2\ncid,u3\nTotal,3\n".utf8))
         #expect(found.map { $0.hasPrefix("the ") } == [true, false, false, false, true])
+    }
+
+    @Test("what shows only beside other rows is reported")
+    func evidenceOfOtherRows() throws {
+        func reported(_ text: String) throws -> [Bool] { try entries(Array(text.utf8)).map { $0.hasPrefix("the ") } }
+        let rounded = "name,id\n" + (1...4).map { "n\($0),1234567890123\($0)50\n" }.joined()
+        #expect(try reported(rounded) == [true, true, true, true])
+        #expect(try !reported(rounded + "n5,1234567890123551\n").contains(true))
+        #expect(try reported("name,id\nann,7\nTotal,1\nname,id\nbob,8\n") == [false, true, false])
+        let wrapped = "| name | id |\n|---|---|\n| ann | \(String(repeating: "a1", count: 30)) |\n| | a1a1 |\n"
+        #expect(try reported(wrapped) == [true, true])
+        #expect(try reported(" name | id\n---+---\n bob\\r | 7\n do    ra | 8\n") == [true, true])
+        #expect(throws: CommandError.self) {
+            try entries(
+                Array("id,username,name\n1,ann,A\nid,name,nick\n3,C F,carl\n".utf8), columns: ["username", "id"])
+        }
     }
 
     @Test("a load file has the load of the partition, of keys, or both")

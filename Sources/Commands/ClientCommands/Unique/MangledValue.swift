@@ -1,17 +1,19 @@
 /// Recognizes what spreadsheets, databases and statistics programs write in place of a value.
 enum MangledValue {
     /// From SQL clients, R and pandas. In quotes they are text.
-    private static let missing: Set = ["\\N", "NULL", "(null)", "NA", "N/A", "<NA>", "NaN", "nan", "NaT", "None"]
+    private static let missing: Set = [
+        "\\N", "NULL", "null", "(null)", "[NULL]", "<null>", "NA", "N/A", "<NA>", "NaN", "nan", "NaT", "None",
+    ]
     private static let truthValues: Set = ["TRUE", "FALSE", "WAHR", "FALSCH", "VRAI", "FAUX", "VERDADERO", "FALSO"]
     private static let spreadsheetErrors: Set = [
         "#N/A", "#NAME?", "#VALUE!", "#REF!", "#DIV/0!", "#NUM!", "#NULL!", "#SPILL!", "#ERROR!", "#NV", "#WERT!",
-        "#BEZUG!",
+        "#BEZUG!", "#CALC!",
     ]
     private static let months: Set<Substring> = [
         "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec", "Mrz", "Mai", "Okt", "Dez",
     ]
     /// A spreadsheet keeps so many digits of a number.
-    private static let digitsKept = 15
+    static let digitsKept = 15
     private static let asText = "export that column as text"
 
     /// The end of a sentence that begins with the value; nil if it looks intact.
@@ -31,6 +33,7 @@ enum MangledValue {
         if text.hasPrefix("=\"") && text.hasSuffix("\"") || text.hasPrefix("b'") && text.hasSuffix("'") {
             return "has the quotes of a formula or of Python"
         }
+        if !isQuoted, text.first == "\u{A0}" || text.last == "\u{A0}" { return "has a no-break space at an end" }
         if !isQuoted, bytes.count > 1, text.hasPrefix("'"), text.hasSuffix("'") { return "has the quotes of SQL" }
         if hasEscapes, !isQuoted,
             text.hasSuffix("\\") || ["\\\\", "\\t", "\\n", "\\r", "\\0"].contains(where: text.contains)
@@ -38,6 +41,11 @@ enum MangledValue {
             return "may have a backslash escape; export the table as CSV"
         }
         return number(String(text.trimmingPrefix("-")), isOwner: isOwner) ?? date(text) ?? encoding(text)
+    }
+
+    /// Whether it has one digit more than a spreadsheet keeps, and that is 0. One in ten intact IDs looks the same.
+    static func mayBeRounded(_ text: String) -> Bool {
+        text.utf8.count == digitsKept + 1 && text.hasSuffix("0") && isDigits(text[...])
     }
 
     private static func isDigit(_ byte: UInt8) -> Bool { byte >= 0x30 && byte <= 0x39 }
@@ -48,7 +56,7 @@ enum MangledValue {
         guard text.utf8.first.map(isDigit) == true else { return nil }
         let parts = text.split(omittingEmptySubsequences: false) { ".,'’ \u{A0}\u{202F}".contains($0) }
         let isRounded =
-            text.lowercased().contains("e+") && Double(text.replacing(",", with: ".")) != nil
+            (text.lowercased().contains("e+") || text.contains("E-")) && Double(text.replacing(",", with: ".")) != nil
             || isDigits(text[...]) && text.count > digitsKept + 1 && text.dropFirst(digitsKept).allSatisfy { $0 == "0" }
         if isRounded { return "is a number that has been rounded or rewritten; \(asText)" }
         // A short name such as 2.0 may be a version.
@@ -67,6 +75,8 @@ enum MangledValue {
 
     /// `MARCH1` becomes `1-Mar`, and `3-1` a date of this year.
     private static func date(_ text: String) -> String? {
+        let reason = "is what a spreadsheet makes of text that resembles a date; \(asText)"
+        if text.hasSuffix(" 00:00:00") { return reason }
         guard text.utf8.count <= 10 else { return nil }
         let parts = text.split { "-/. ".contains($0) }
         let hasMonth =
@@ -75,8 +85,7 @@ enum MangledValue {
         let isNumeric =
             text.count { $0 == "/" || $0 == "." } == 2 && parts.count == 3 && parts.allSatisfy(isDigits)
             && (parts[2].count == 4 || parts[2].count == 2 && text.contains("/"))
-        return hasMonth && (text.contains("-") || text.contains(". ")) || isNumeric
-            ? "is what a spreadsheet makes of text that resembles a date; \(asText)" : nil
+        return hasMonth && (text.contains("-") || text.contains(". ")) || isNumeric ? reason : nil
     }
 
     private static func encoding(_ text: String) -> String? {
@@ -86,9 +95,28 @@ enum MangledValue {
         if hasLost || text.contains("<U+") { return "has lost characters; export the table as UTF-8" }
         // UTF-8 that was read as Windows-1252, and encoded again.
         let bytes = scalars.compactMap(CSVReader.windows1252Byte)
-        guard bytes.count == scalars.count, bytes.contains(where: { $0 >= 0x80 }),
+        if bytes.count == scalars.count, bytes.contains(where: { $0 >= 0x80 }),
             let meant = String(validating: bytes, as: UTF8.self)
-        else { return nil }
-        return "is \(meant) in a wrong encoding; export the table as UTF-8"
+        {
+            return "is \(meant) in a wrong encoding; export the table as UTF-8"
+        }
+        return zip(scalars, scalars.dropFirst()).contains(where: showsWrongCodePage)
+            ? "seems to be in a wrong encoding; export the table as UTF-8" : nil
+    }
+
+    /// The code pages of DOS, Windows and the Mac have symbols and capitals where the others have small letters.
+    private static func showsWrongCodePage(_ first: Unicode.Scalar, _ second: Unicode.Scalar) -> Bool {
+        func isLetter(_ scalar: Unicode.Scalar) -> Bool { scalar.isASCII && scalar.properties.isAlphabetic }
+        func isMisplaced(_ scalar: Unicode.Scalar) -> Bool {
+            switch scalar.value {
+            case 0..<0x80: false
+            // Control characters, mathematical operators, and the parts of boxes.
+            case 0x80...0x9F, 0x2200...0x22FF, 0x2500...0x259F: true
+            default: "÷¬¤¦§¨¯±¶¸¼½¾‚„†‡ˆ‰˜‹›".unicodeScalars.contains(scalar)
+            }
+        }
+        if isLetter(first), isMisplaced(second) || second == "”" { return true }
+        if isMisplaced(first), isLetter(second) || isMisplaced(second) { return true }
+        return (0x61...0x7A).contains(first.value) && (0xC0...0xDE).contains(second.value) && second != "×"
     }
 }

@@ -24,6 +24,9 @@ struct NameColumns {
     static let advice = "Name the columns with --columns NAME,OWNER, or give their numbers"
     private static let nameTitles = ["username", "login", "handle", "name", "email", "value"]
     private static let ownerTitles = ["owner", "ownerid", "accountid", "account", "userid", "id"]
+    private static let generalTitles = ["name", "email", "value", "id"]
+    /// With `name` after them, these are no user names.
+    private static let personalNames = ["first", "middle", "last", "given", "family", "sur", "full", "real", "display"]
     /// With a number after them, these are owners rather than names.
     private static let ownerPrefixes = ["account", "acct", "owner", "customer", "id", "uid"]
 
@@ -77,13 +80,38 @@ struct NameColumns {
             return exact.isEmpty ? titles.indices.filter { list.contains(titles[$0]) } : exact
         }
         guard let name = found[0].first, let owner = found[1].first else { return nil }
-        if let several = found.first(where: { $0.count > 1 }) {
+        let candidates = wanted == nil ? Self.withRivals(found, in: row) : found
+        if let several = candidates.first(where: { $0.count > 1 }) {
             let listed = several.map { VisibleText.cell(row.fields[$0]) }.joined(separator: ", ")
             throw CommandError(
-                "line \(row.line): the \(several == found[0] ? "names" : "owners") could be in any of the columns \(listed). \(Self.advice)"
+                "line \(row.line): the \(several == candidates[0] ? "names" : "owners") could be in any of the columns \(listed). \(Self.advice)"
             )
         }
         (self.name, self.owner, width, header) = (name, owner, row.width, row)
+    }
+
+    /// A general title such as `name` or `id` selects its column only if no other column may be the more exact one.
+    private static func withRivals(_ found: [[Int]], in row: Row) -> [[Int]] {
+        func namesUser(_ text: String) -> Bool {
+            let word = title(text)
+            return ["nick", "alias", "slug", "handle", "login"].contains(where: word.hasPrefix)
+                || word.hasSuffix("name") && !personalNames.contains(where: word.hasPrefix)
+        }
+        func namesID(_ text: String) -> Bool {
+            ["_id", " id", "-id", ".id", "Id", "ID"].contains(where: text.hasSuffix) || title(text).hasSuffix("uid")
+        }
+        return zip(found, [namesUser, namesID]).map { columns, isRival in
+            guard generalTitles.contains(title(row.fields[columns[0]])) else { return columns }
+            return row.fields.indices.filter {
+                columns.contains($0) || isRival(row.fields[$0]) && !found.joined().contains($0)
+            }
+        }
+    }
+
+    /// The fields of the row that are usual titles, or titles of the header.
+    func titles(in row: Row) -> [Int] {
+        let known = Self.nameTitles + Self.ownerTitles + (header?.fields.map(Self.title) ?? []).filter { !$0.isEmpty }
+        return row.fields.indices.filter { known.contains(Self.title(row.fields[$0])) }
     }
 
     /// The numbers say that there is no header.
@@ -140,8 +168,11 @@ struct NameColumns {
             )
         }
         let (names, owners) = (likeness(0, head) ?? .text, likeness(1, head) ?? .id)
-        let hasPrefixes = values(1, head).allSatisfy { Self.ownerPrefixes.contains(where: $0.lowercased().hasPrefix) }
-        guard owners <= names, !(owners == .hasDigit && names == .hasDigit && hasPrefixes) else { return }
+        func hasPrefixes(_ column: Int) -> Bool {
+            likeness(column, head) == .hasDigit
+                && values(column, head).allSatisfy { Self.ownerPrefixes.contains(where: $0.lowercased().hasPrefix) }
+        }
+        guard hasPrefixes(0) || owners <= names && !(names == .hasDigit && hasPrefixes(1)) else { return }
         throw CommandError(
             "there is no header, and the values do not show which column has the names. Add --columns 1,2 if they come first, or --columns 2,1"
         )

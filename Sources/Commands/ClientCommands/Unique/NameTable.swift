@@ -23,6 +23,10 @@ struct NameTable {
     private static let oddRowsPartMax = 0.25
 
     private static let longID = 12
+    /// sqlite3 wraps longer values.
+    private static let wrappedLength = 60
+    /// So many IDs do not all end with 0 by chance.
+    private static let roundedOwnersMin = 4
     private static let totals: Set = [
         "Total", "Totals", "TOTAL", "Grand Total", "Sum", "Summe", "Gesamt", "Gesamtergebnis",
     ]
@@ -36,6 +40,7 @@ struct NameTable {
     private var sample: Entry?
     private var previous: CSVReader.Row?
     private var hasOddOwners = false
+    private var hasRoundedOwners = false
     private var hasEnd = false
     /// The lengths of long IDs. A random one may have no digit.
     private var idLengths: Set<Int> = []
@@ -80,13 +85,15 @@ struct NameTable {
             )
         }
         var (rest, owners) = (self, [Likeness: Int]())
-        var padded = 0
+        var (padded, long, rounded) = (0, 0, 0)
         while let entry = try rest.next() {
             (count, lastLine) = (count + 1, entry.line)
             if rest.previous?.padded.contains(rest.columns.name) == true { padded += 1 }
             guard entry.defect == nil else { continue }
             let likeness = Likeness(entry.owner)
             owners[likeness, default: 0] += 1
+            if likeness == .id, entry.owner.utf8.count > MangledValue.digitsKept { long += 1 }
+            if MangledValue.mayBeRounded(entry.owner) { rounded += 1 }
             if likeness > .text, entry.owner.utf8.count >= Self.longID { idLengths.insert(entry.owner.utf8.count) }
         }
         guard rest.policy == nil || rest.hasEnd else {
@@ -95,6 +102,7 @@ struct NameTable {
         (policy, hasOddPadding) = (
             rest.policy, padded < count && columns.header?.padded.isEmpty != false && !reader.isAligned
         )
+        hasRoundedOwners = !isExport && rounded >= Self.roundedOwnersMin && rounded == long
         hasOddOwners =
             !isExport && Double(owners[.text] ?? 0) <= Self.oddRowsPartMax * Double(count)
     }
@@ -131,7 +139,7 @@ struct NameTable {
         return nil
     }
 
-    /// Comments, the lines under and around the titles of SQL clients, and their counts of rows.
+    /// Comments, the lines under and around the titles of SQL clients, and their counts of rows and times.
     ///
     /// - Parameter isAtTop: whether no other row precedes it. A comment there may contain the separator.
     private static func isDecoration(_ row: CSVReader.Row, isAtTop: Bool) -> Bool {
@@ -143,7 +151,8 @@ struct NameTable {
         if first.hasPrefix("#") { return row.width == 1 || first.hasPrefix("# ") && (isAtTop || row.fields.count == 1) }
         guard row.fields.count == 1 else { return false }
         let words = first.split { " ()".contains($0) }
-        return words.count > 1 && Int(words[0]) != nil && words[1].hasPrefix("row")
+        guard words.count > 1 else { return false }
+        return Int(words[0]) != nil && words[1].hasPrefix("row") || words[0] == "Time:" && words.contains("ms")
     }
 
     /// Files that were joined have a header each, perhaps with its columns in another order. But a row of data may have such words too.
@@ -153,20 +162,24 @@ struct NameTable {
         let hasSameTitles =
             columns.header.map { $0.fields.count == row.fields.count && $0.fields.allSatisfy(row.fields.contains) }
             == true
-        guard hasSameTitles || !isVerbatim && Likeness(row.field(columns.owner)) == .text,
-            let found = (try? NameColumns(header: row, wanted: wanted)) ?? (try? NameColumns(header: row, wanted: nil)),
-            hasSameTitles || !Set([found.name, found.owner]).isDisjoint(with: [columns.name, columns.owner])
-        else { return false }
+        guard hasSameTitles || !isVerbatim && Likeness(row.field(columns.owner)) == .text else { return false }
         // Among owners such as `alice`, one called `account` is no proof.
         let isCertain = hasSameTitles || sample.map { Likeness($0.owner) > .text } == true
-        if isCertain, (found.name, found.owner) == (columns.name, columns.owner) { return true }
-        guard isCertain, !hasColumnNumbers, hasSameTitles || row.fields.count == 2 && wanted == nil else {
-            throw CommandError(
-                "line \(row.line) looks like the header of another file. Import the files one by one; if it is none, add --verbatim"
-            )
+        let titles = columns.titles(in: row)
+        let (isInColumn, areSeveral) = (
+            titles.contains(columns.name) || titles.contains(columns.owner), titles.count > 1
+        )
+        guard hasSameTitles || (isCertain ? isInColumn || areSeveral : isInColumn && areSeveral) else { return false }
+        if isCertain, let found = try? NameColumns(header: row, wanted: wanted) {
+            if (found.name, found.owner) == (columns.name, columns.owner) { return true }
+            if !hasColumnNumbers, hasSameTitles || row.fields.count == 2 && wanted == nil {
+                (columns, sample) = (found, nil)
+                return true
+            }
         }
-        (columns, sample) = (found, nil)
-        return true
+        throw CommandError(
+            "line \(row.line) looks like the header of another file. Import the files one by one; if it is none, add --verbatim"
+        )
     }
 
     private func checkWidth(_ row: CSVReader.Row) throws(CommandError) {
@@ -185,15 +198,21 @@ struct NameTable {
         let hasEscapes = reader.separator == UInt8(ascii: "\t")
         if hasEscapes, previous?.fields.last?.hasSuffix("\\") == true { return "it continues the line before it" }
         if row.quoted.first != 0, row.fields[0].hasPrefix("# ") { return "the row may be a comment" }
-        if !isExport, row.line == lastLine, count > 1, Self.totals.contains(row.fields[0]) {
+        if !isExport, count > 1, Self.totals.contains(row.fields[0]),
+            row.line == lastLine || nextRow.map({ columns.titles(in: $0).count > 1 }) == true
+        {
             return "the row may be a total"
+        }
+        if hasRoundedOwners, MangledValue.mayBeRounded(entry.owner) {
+            return
+                "the owner \(entry.owner) ends with 0 like all long IDs here, so a spreadsheet has rounded them; export that column as text"
         }
         if hasOddPadding, !ignoresPadding, row.padded.contains(columns.name) {
             return "the name has spaces around it; remove them, or put it in quotes"
         }
         for (what, column) in [("name", columns.name), ("owner", columns.owner)] + (isExport ? [("metadata", 5)] : []) {
             let (value, isQuoted) = (row.field(column), row.quoted.contains(column))
-            let isCut = reader.isAligned && mayContinue(row, in: column)
+            let isCut = reader.isAligned && !isExport && mayContinue(row, in: column)
             if !isExport, value.utf8.contains(reader.separator), value.contains(where: \.isNewline) {
                 return "the \(what) seems to contain the next rows; \(CSVReader.advice)"
             }
@@ -201,7 +220,11 @@ struct NameTable {
                 isCut
                 ? "may go on in the next line; export the table as CSV"
                 : MangledValue.reason(
-                    value, isOwner: column != columns.name, isQuoted: isQuoted, hasEscapes: hasEscapes)
+                    value, isOwner: column != columns.name, isQuoted: isQuoted,
+                    hasEscapes: hasEscapes || reader.isAligned)
+            if reader.isAligned, !isCut, value.contains("  ") {
+                return "the \(what) may have a tab; export the table as CSV"
+            }
             if !isExport, value.utf8.contains(UInt8(ascii: "\\")), !isQuoted,
                 value.contains("\\\\") || value.contains("\\x")
             {
@@ -216,13 +239,16 @@ struct NameTable {
     /// Whether a value in an aligned table may have a line break, as psql, mysql or sqlite3 print it.
     private func mayContinue(_ row: CSVReader.Row, in column: Int) -> Bool {
         if row.field(column).hasSuffix("+") { return true }
-        guard row.fields[0].isEmpty else { return false }
-        if row.width == column + 1 { return true }
-        // sqlite3 then draws a line above each row, and leaves the other columns of the second line empty.
+        if row.fields[0].isEmpty, row.width == column + 1 { return true }
+        // sqlite3 leaves the other columns of the second line empty. In a table it then draws a line above each row.
+        let isBelowLine = column == columns.name && previous?.fields[0].hasPrefix("+-") == true
+        guard isBelowLine || row.field(column).count >= Self.wrappedLength, let next = nextRow else { return false }
+        return next.field(columns.name + columns.owner - column).isEmpty && !next.field(column).isEmpty
+    }
+
+    private var nextRow: CSVReader.Row? {
         var ahead = reader
-        guard column == columns.name, previous?.fields[0].hasPrefix("+-") == true, let next = try? ahead.next()
-        else { return false }
-        return next.field(columns.owner).isEmpty && !next.field(column).isEmpty
+        return try? ahead.next()
     }
 
     private static func defect(of entry: Entry) -> String? {
@@ -247,8 +273,12 @@ struct NameTable {
         }
         guard let sample, case let usual = Likeness(sample.owner), own <= usual else { return self.sample = entry }
         guard own < usual else { return }
+        let length = sample.owner.utf8.count
+        let hasRandomID =
+            length >= Self.longID && entry.name.utf8.count == length && entry.owner.utf8.count != length
+            && Likeness(entry.name) == usual
         if own <= Likeness(sample.name), Likeness(sample.name) < usual,
-            Self.shape(entry.name) == Self.shape(sample.owner)
+            hasRandomID || Self.shape(entry.name) == Self.shape(sample.owner)
         {
             throw CommandError(
                 "line \(row.line) looks as if name and owner had changed places since line \(sample.line). Import files with different columns one by one, or add --verbatim"
