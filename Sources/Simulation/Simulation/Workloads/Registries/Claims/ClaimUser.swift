@@ -130,7 +130,11 @@ struct ClaimUser: RegistryUser {
         switch outcome?.result {
         case .success(.registry(let result)):
             if case .unique(.namespace)? = result.result { isDefined = true }
-            if case .unique(.claims(let claims))? = result.result, let claim = claims.last { latest = claim }
+            if case .unique(.claims(let claims))? = result.result {
+                latest = claims.last ?? latest
+                // A rename keeps the end of a reservation, also if it adds a lease.
+                for claim in claims where claim.record.expires != 0 { hopes[claim.name] = .other }
+            }
             titles.merge(hopes) { $1 }
         case .success(.rejected(let rejection)): if rejection.code == .exists { isDefined = true }
         default: break
