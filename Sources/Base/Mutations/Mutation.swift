@@ -289,6 +289,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case replacementGetsShare = 453
     case trustsLaggingLoads = 454
     case splitsAtReportedKeys = 455
+    case exportOmitsBlocks = 456
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

@@ -287,6 +287,7 @@
                 Row("a counter does not check its limits after a conflict", whole: "library-calls", seeds: 40)
             case .exitCodeDependsOnFormat:
                 Row("`cas -w json` exits with 0 for a key that differs", whole: "commands", seeds: 40)
+            case .exportOmitsBlocks: Row("`unique export` leaves out the blocks", whole: "commands", seeds: 60)
             case .deleteOmitsRequestID: Row("`del` does not send its request ID", whole: "commands", seeds: 40)
             case .lostSessionIsNotRevoked:
                 Row(

@@ -25,7 +25,7 @@ extension CommandWorkload {
 
     func runScript(_ worker: Worker) async throws {
         let script = CommandScript(self, worker)
-        switch worker.draw(below: isRoot(worker) ? 10 : 7) {
+        switch worker.draw(below: isRoot(worker) ? 12 : 9) {
         case 0: try await script.configureTopic()
         case 1: try await script.configureGroup()
         case 2: try await script.configureNamespace()
@@ -33,8 +33,10 @@ extension CommandWorkload {
         case 4: try await script.decidePlan()
         case 5: try await script.removeFeed()
         case 6: try await script.listServices()
-        case 7: try await script.setQuota()
-        case 8: if !host.hasTinyStore { try await script.audit() }
+        case 7: try await script.copyNamespace()
+        case 8: try await script.allocateNumbers()
+        case 9: try await script.setQuota()
+        case 10: if !host.hasTinyStore { try await script.audit() }
         default: try await script.manageUser()
         }
     }

@@ -66,7 +66,9 @@ final class CommandWorkload: ModelWorkload {
                 isUnchanged || errors.contains("may have been applied") || errors.contains("APPLIED")
             }
         }
-        guard code != 1 || !Self.outages.contains(where: { errors.contains(": \($0)") }) else {
+        let isOutage =
+            Self.outages.contains { errors.contains(": \($0)") } || errors.contains("rows are done, and more may be")
+        guard code != 1 || !isOutage else {
             host.logFailure(HoldfastError(.unavailable, .unknown, summary))
             return nil
         }
