@@ -101,6 +101,8 @@ PARTS = [
     Part("runbooks", tests("operations/runbooks.py"), GATE, after=RELEASE, needs=[*ETCD, "strace"],
          short=["restore_w", "killed_restore", "import_beside", "swapped", "etcd_does", "import_from", "moment",
                 "scripts"]),
+    Part("recipes", tests("operations/recipes/suite.py"), after=RELEASE, minutes=60,
+         needs=["etcd", "etcdctl", "openssl", "strace", "ip"]),
     Part("second-site", tests("operations/second_site.py"), GATE, after=RELEASE, needs=[*ETCD, "openssl"],
          short=["users_are", "alive"]),
     Part("drill", tests("operations/drill.py"), after=RELEASE, needs=["openssl", "ip"]),

@@ -1,0 +1,43 @@
+"""Each message in a table of the page has a test, or a reason why it has none."""
+
+import re
+
+from page import RECIPES, find, follows, messages
+
+from harness import ROOT, Lab, expect
+
+# The file below Tests/System, and the test.
+IN_OTHER_PARTS = {
+    "has format version": ("operations/upgrade.py", "test_new_directory_stops_released_programs"),
+    "this release is too old for the cluster": ("operations/upgrade.py", "test_from_abf8708"),
+    "this needs feature level": ("operations/upgrade.py", "test_from_abf8708"),
+    "the write was applied at revision": ("faults/memory.py", "test_ranges_in_a_write"),
+}
+
+WITHOUT_TEST = {
+    "Exit codes: 132 to 134": "it needs a bug, and has no steps",
+    "holdfast: internal error": "it needs a bug",
+    "was written by a newer release": "it needs a snapshot that only a later release can write",
+    "the records of the log are inconsistent": "it needs records that contradict each other and have valid checksums",
+    "the log in … is inconsistent": "it needs entries that contradict each other and have valid checksums",
+    "the last log segment is missing": "after that loss a member prints `the end of the log is damaged`",
+    "the snapshot is damaged": "the file must change between two reads of one start; see test_snapshot_without_log",
+    "an initial member started with different data":
+        "the cluster ID depends on the restored data, so it is `a different cluster`; see test_one_member_not_restored",
+    "/readyz fails: etcdserver: no leader": "the read of a probe waits for a leader, and so times out",
+}
+
+
+@follows()
+def test_each_row_has_a_test(_: Lab) -> None:
+    followed = {find(key) for recipe in RECIPES.values() for key in recipe.keys}
+    listed = {find(key) for key in [*IN_OTHER_PARTS, *WITHOUT_TEST]}
+    rows = [message for message in messages() if message.advice is not None]
+    expect("each message of a table has a test or a reason",
+           [str(message) for message in rows if message not in followed | listed], [])
+    expect("no message with a test here is also listed", sorted(map(str, followed & listed)), [])
+    expect("the tests of other parts exist",
+           [test for file, test in IN_OTHER_PARTS.values()
+            if not re.search(rf"^def {test}\(", (ROOT / "Tests/System" / file).read_text(), re.MULTILINE)], [])
+    print(f"      {len(rows)} messages, of which {len(IN_OTHER_PARTS)} are in other parts and {len(WITHOUT_TEST)} "
+          "have no test")
