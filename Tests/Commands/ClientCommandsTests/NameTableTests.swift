@@ -62,6 +62,10 @@ import Testing
                 "line 1: the names could be in any of the columns name, screen_name"
             ),
             ("id,customer_id,username\n1,7,ann\n", "line 1: the owners could be in any of the columns id, customer_id"),
+            ("ID,user_login,email\n1,ann,a@x\n", "line 1: the names could be in any of the columns user_login, email"),
+            ("id,customerid,username\n1,501,ann\n2,502,bob\n", "line 1: the owners could be in any of the columns"),
+            ("cus_NffrFeUf7NV2Hb,as1234\ncus_QhTzKpLmWxYbRc,bl2201\n", "there is no header"),
+            ("id,username\n1,ann\nid,name\n1,Admins\n", "line 3 looks like the header"),
             ("account-1,4915112345671\naccount-2,4915112345672\n", "there is no header"),
             ("id,username,created\n1,ann,2020\nid,email,username\n3,c@x,carl\n", "line 3 looks like the header"),
             ("id,username\n1,ann\n,username\n0,carl\n", "line 3 looks like the header"),
@@ -113,7 +117,8 @@ import Testing
             "\\x40b,8", "# of March 3,2024", "#tag,", "b,-8.0", "491511234.0,8", "b,1.008", "b,\"1,008.00\"",
             "b,1.234.567.890", "b,\"1,00,008\"", "'b',8", "b,1 008", "b,1'008",
             "3/1/24,8", "VRAI,8", "\"bob,2\ncy,3\ndan\",8", "ann ,8",
-            "Bj√∂rn,8", "Jos├⌐,8", "Bj÷rn,8", "JosÚ,8", "Bj”rn,8", "Jos‚,8", "b,null", "1.00E-05,8",
+            "V1,V2", "'@cid,8", "01-mars,8", "2025-03-01,8", "(NULL),8", "Bj√∂rn,8", "Jos├⌐,8", "Bj÷rn,8", "JosÚ,8",
+            "Bj”rn,8", "Jos‚,8", "b,null", "1.00E-05,8",
             "2024-03-01 00:00:00,8",
         ])
     func mangled(row: String) throws {
@@ -139,6 +144,10 @@ import Testing
         #expect(try reported(rounded) == [true, true, true, true])
         #expect(try !reported(rounded + "n5,1234567890123551\n").contains(true))
         #expect(try reported("name,id\nann,7\nTotal,1\nname,id\nbob,8\n") == [false, true, false])
+        #expect(
+            try reported("name,id,created\nann,1001,2024-01-01\nbob,1002,2024-01-02\ncid,10") == [false, false, true])
+        #expect(try reported("id|username\n1|ann\n2|cid|\n3|bob\n") == [false, true, false])
+        #expect(try !reported("name,id\na,c_N7\nb,c_Qh\nc,c_P4\nd,c_9a\ne,c_77\n").contains(true))
         let wrapped = "| name | id |\n|---|---|\n| ann | \(String(repeating: "a1", count: 30)) |\n| | a1a1 |\n"
         #expect(try reported(wrapped) == [true, true])
         #expect(try reported(" name | id\n---+---\n bob\\r | 7\n do    ra | 8\n") == [true, true])

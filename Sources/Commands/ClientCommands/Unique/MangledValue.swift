@@ -2,16 +2,19 @@
 enum MangledValue {
     /// From SQL clients, R and pandas. In quotes they are text.
     private static let missing: Set = [
-        "\\N", "NULL", "null", "(null)", "[NULL]", "<null>", "NA", "N/A", "<NA>", "NaN", "nan", "NaT", "None",
+        "\\N", "NULL", "null", "NA", "N/A", "<NA>", "NaN", "nan", "NaT", "None",
     ]
     private static let truthValues: Set = ["TRUE", "FALSE", "WAHR", "FALSCH", "VRAI", "FAUX", "VERDADERO", "FALSO"]
     private static let spreadsheetErrors: Set = [
         "#N/A", "#NAME?", "#VALUE!", "#REF!", "#DIV/0!", "#NUM!", "#NULL!", "#SPILL!", "#ERROR!", "#NV", "#WERT!",
         "#BEZUG!", "#CALC!",
     ]
-    private static let months: Set<Substring> = [
-        "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec", "Mrz", "Mai", "Okt", "Dez",
-    ]
+    /// In English, German, French, Spanish, Italian, Portuguese and Dutch.
+    private static let months = Set(
+        """
+        jan feb mar apr may jun jul aug sep oct nov dec mrz mär mai okt dez janv févr mars avr juin juil août sept déc \
+        ene abr ago dic gen mag giu lug set ott fev out mrt mei
+        """.split(separator: " ").map(String.init))
     /// A spreadsheet keeps so many digits of a number.
     static let digitsKept = 15
     private static let asText = "export that column as text"
@@ -20,7 +23,9 @@ enum MangledValue {
     ///
     /// - Parameter hasEscapes: whether it comes from a format that may have backslash escapes.
     static func reason(_ text: String, isOwner: Bool, isQuoted: Bool = false, hasEscapes: Bool = false) -> String? {
-        if !isQuoted, missing.contains(text) { return "stands for a missing value; put it in quotes if it is none" }
+        if !isQuoted, missing.contains(text) || isMarker(text) {
+            return "stands for a missing value; put it in quotes if it is none"
+        }
         if !isQuoted, truthValues.contains(text) {
             return "is a spreadsheet's truth value; \(asText)"
         }
@@ -32,6 +37,9 @@ enum MangledValue {
         }
         if text.hasPrefix("=\"") && text.hasSuffix("\"") || text.hasPrefix("b'") && text.hasSuffix("'") {
             return "has the quotes of a formula or of Python"
+        }
+        if ["'=", "'+", "'-", "'@"].contains(where: text.hasPrefix) {
+            return "has an apostrophe that protects spreadsheets from it"
         }
         if !isQuoted, text.first == "\u{A0}" || text.last == "\u{A0}" { return "has a no-break space at an end" }
         if !isQuoted, bytes.count > 1, text.hasPrefix("'"), text.hasSuffix("'") { return "has the quotes of SQL" }
@@ -46,6 +54,17 @@ enum MangledValue {
     /// Whether it has one digit more than a spreadsheet keeps, and that is 0. One in ten intact IDs looks the same.
     static func mayBeRounded(_ text: String) -> Bool {
         text.utf8.count == digitsKept + 1 && text.hasSuffix("0") && isDigits(text[...])
+    }
+
+    /// Such as `(NULL)` or `<blank>`.
+    private static func isMarker(_ text: String) -> Bool {
+        text.utf8.first.map("([<".utf8.contains) == true
+            && ["null", "blank", "empty", "none"].contains(text.dropFirst().dropLast().lowercased())
+    }
+
+    static func isISODate(_ text: Substring) -> Bool {
+        let parts = text.split(separator: "-")
+        return parts.map(\.count) == [4, 2, 2] && parts.allSatisfy(isDigits)
     }
 
     private static func isDigit(_ byte: UInt8) -> Bool { byte >= 0x30 && byte <= 0x39 }
@@ -76,11 +95,15 @@ enum MangledValue {
     /// `MARCH1` becomes `1-Mar`, and `3-1` a date of this year.
     private static func date(_ text: String) -> String? {
         let reason = "is what a spreadsheet makes of text that resembles a date; \(asText)"
-        if text.hasSuffix(" 00:00:00") { return reason }
+        if text.hasSuffix(" 00:00:00") || isISODate(text[...]) { return reason }
         guard text.utf8.count <= 10 else { return nil }
         let parts = text.split { "-/. ".contains($0) }
+        // A name such as jan-12 is common, and 12-jan is not.
+        func isMonth(_ word: Substring) -> Bool {
+            months.contains(word.lowercased()) && (word != parts[0] || word.first?.isUppercase == true)
+        }
         let hasMonth =
-            parts.count > 1 && parts.count(where: months.contains) == 1
+            parts.count > 1 && parts.count(where: isMonth) == 1
             && parts.count(where: isDigits) == parts.count - 1
         let isNumeric =
             text.count { $0 == "/" || $0 == "." } == 2 && parts.count == 3 && parts.allSatisfy(isDigits)

@@ -66,12 +66,14 @@ struct NameColumns {
     }
 
     private static func firstHeader(in head: [Row], wanted: [String]?) throws(CommandError) -> Self? {
-        for row in head { if let found = try Self(header: row, wanted: wanted) { return found } }
+        for (place, row) in head.enumerated() {
+            if let found = try Self(header: row, wanted: wanted, above: Array(head[(place + 1)...])) { return found }
+        }
         return nil
     }
 
     /// Nil if the row does not have both titles.
-    init?(header row: Row, wanted: [String]?) throws(CommandError) {
+    init?(header row: Row, wanted: [String]?, above rows: [Row] = []) throws(CommandError) {
         let titles = row.fields.map(Self.title)
         let lists = wanted?.map { [Self.title($0)] } ?? [Self.nameTitles, Self.ownerTitles]
         let found = lists.enumerated().map { place, list in
@@ -80,7 +82,9 @@ struct NameColumns {
             return exact.isEmpty ? titles.indices.filter { list.contains(titles[$0]) } : exact
         }
         guard let name = found[0].first, let owner = found[1].first else { return nil }
-        let candidates = wanted == nil ? Self.withRivals(found, in: row) : found
+        let candidates =
+            wanted == nil && !NameExport.titles.prefix(4).allSatisfy(row.fields.contains)
+            ? Self.withRivals(found, in: row, above: rows) : found
         if let several = candidates.first(where: { $0.count > 1 }) {
             let listed = several.map { VisibleText.cell(row.fields[$0]) }.joined(separator: ", ")
             throw CommandError(
@@ -90,20 +94,46 @@ struct NameColumns {
         (self.name, self.owner, width, header) = (name, owner, row.width, row)
     }
 
-    /// A general title such as `name` or `id` selects its column only if no other column may be the more exact one.
-    private static func withRivals(_ found: [[Int]], in row: Row) -> [[Int]] {
-        func namesUser(_ text: String) -> Bool {
-            let word = title(text)
-            return ["nick", "alias", "slug", "handle", "login"].contains(where: word.hasPrefix)
-                || word.hasSuffix("name") && !personalNames.contains(where: word.hasPrefix)
+    /// A general title such as `name` or `id` selects its column only if the titles or values of all others rule them out.
+    private static func withRivals(_ found: [[Int]], in header: Row, above rows: [Row]) -> [[Int]] {
+        func values(_ column: Int) -> [String] {
+            rows.filter { $0.width == header.width && $0.fields != header.fields }.map { $0.field(column) }
+                .filter { !$0.isEmpty && MangledValue.reason($0, isOwner: false) == nil && !isTime($0) }
         }
-        func namesID(_ text: String) -> Bool {
-            ["_id", " id", "-id", ".id", "Id", "ID"].contains(where: text.hasSuffix) || title(text).hasSuffix("uid")
+        func mayHaveNames(_ column: Int) -> Bool {
+            let word = title(header.fields[column])
+            guard !personalNames.contains(where: { word == $0 + "name" }) else { return false }
+            return word.hasSuffix("name")
+                || values(column).contains { value in
+                    value.contains(where: \.isLetter) && !["true", "false", "t", "f"].contains(value.lowercased())
+                }
         }
-        return zip(found, [namesUser, namesID]).map { columns, isRival in
-            guard generalTitles.contains(title(row.fields[columns[0]])) else { return columns }
-            return row.fields.indices.filter {
-                columns.contains($0) || isRival(row.fields[$0]) && !found.joined().contains($0)
+        func mayHaveIDs(_ column: Int) -> Bool {
+            let (text, all) = (header.fields[column], values(column))
+            return ["_id", " id", "-id", ".id", "Id", "ID"].contains(where: text.hasSuffix)
+                || title(text).hasSuffix("uid")
+                || !all.isEmpty && Set(all).count == all.count
+                    && all.allSatisfy { Likeness($0) > .text && !$0.contains { " @".contains($0) } }
+        }
+        return zip(found, [mayHaveNames, mayHaveIDs]).map { columns, isRival in
+            guard generalTitles.contains(title(header.fields[columns[0]])) else { return columns }
+            return header.fields.indices.filter {
+                columns.contains($0) || !header.fields[$0].isEmpty && !found.joined().contains($0) && isRival($0)
+            }
+        }
+    }
+
+    /// Whether it begins with a date such as 2026-03-01.
+    private static func isTime(_ value: String) -> Bool { MangledValue.isISODate(value.prefix(10)) }
+
+    /// Whether the names are under a title that a table of other things may have too.
+    var hasGeneralNameTitle: Bool { header.map { Self.generalTitles.contains(Self.title($0.field(name))) } ?? false }
+
+    /// R writes V1 and V2, and others col1 or Column1.
+    static func isNumbered(_ titles: [String]) -> Bool {
+        ["v", "x", "col", "column", "field"].contains { word in
+            titles.map(title).allSatisfy {
+                $0.hasPrefix(word) && $0.count == word.count + 1 && $0.last?.isNumber == true
             }
         }
     }
@@ -172,7 +202,12 @@ struct NameColumns {
             likeness(column, head) == .hasDigit
                 && values(column, head).allSatisfy { Self.ownerPrefixes.contains(where: $0.lowercased().hasPrefix) }
         }
-        guard hasPrefixes(0) || owners <= names && !(names == .hasDigit && hasPrefixes(1)) else { return }
+        // A random ID may have no digit.
+        let lengths = values(0, head).map(\.utf8.count)
+        let hasRandomIDs = lengths.count > 1 && Set(lengths).count == 1 && lengths[0] >= 12 && owners < .id
+        guard hasPrefixes(0) || hasRandomIDs || owners <= names && !(names == .hasDigit && hasPrefixes(1)) else {
+            return
+        }
         throw CommandError(
             "there is no header, and the values do not show which column has the names. Add --columns 1,2 if they come first, or --columns 2,1"
         )

@@ -41,6 +41,8 @@ struct NameTable {
     private var previous: CSVReader.Row?
     private var hasOddOwners = false
     private var hasRoundedOwners = false
+    /// The number of fields that most rows have, after the first pass.
+    private var usualWidth: Int?
     private var hasEnd = false
     /// The lengths of long IDs. A random one may have no digit.
     private var idLengths: Set<Int> = []
@@ -85,11 +87,12 @@ struct NameTable {
             )
         }
         var (rest, owners) = (self, [Likeness: Int]())
-        var (padded, long, rounded) = (0, 0, 0)
+        var (padded, long, rounded, widths) = (0, 0, 0, [columns.width: 1])
         while let entry = try rest.next() {
             (count, lastLine) = (count + 1, entry.line)
             if rest.previous?.padded.contains(rest.columns.name) == true { padded += 1 }
             guard entry.defect == nil else { continue }
+            widths[rest.previous?.width ?? 0, default: 0] += 1
             let likeness = Likeness(entry.owner)
             owners[likeness, default: 0] += 1
             if likeness == .id, entry.owner.utf8.count > MangledValue.digitsKept { long += 1 }
@@ -102,6 +105,7 @@ struct NameTable {
         (policy, hasOddPadding) = (
             rest.policy, padded < count && columns.header?.padded.isEmpty != false && !reader.isAligned
         )
+        usualWidth = widths.max { ($0.value, $0.key) < ($1.value, $1.key) }?.key
         hasRoundedOwners = !isExport && rounded >= Self.roundedOwnersMin && rounded == long
         hasOddOwners =
             !isExport && Double(owners[.text] ?? 0) <= Self.oddRowsPartMax * Double(count)
@@ -171,8 +175,9 @@ struct NameTable {
         )
         guard hasSameTitles || (isCertain ? isInColumn || areSeveral : isInColumn && areSeveral) else { return false }
         if isCertain, let found = try? NameColumns(header: row, wanted: wanted) {
-            if (found.name, found.owner) == (columns.name, columns.owner) { return true }
-            if !hasColumnNumbers, hasSameTitles || row.fields.count == 2 && wanted == nil {
+            let isOfUsers = hasSameTitles || wanted != nil || !found.hasGeneralNameTitle || columns.header == nil
+            if isOfUsers, (found.name, found.owner) == (columns.name, columns.owner) { return true }
+            if isOfUsers, !hasColumnNumbers, hasSameTitles || row.fields.count == 2 && wanted == nil {
                 (columns, sample) = (found, nil)
                 return true
             }
@@ -202,6 +207,11 @@ struct NameTable {
             row.line == lastLine || nextRow.map({ columns.titles(in: $0).count > 1 }) == true
         {
             return "the row may be a total"
+        }
+        if NameColumns.isNumbered([entry.name, entry.owner])
+            || sample == nil && columns.header == nil && row.fields == ["0", "1"]
+        {
+            return "the row may be a header"
         }
         if hasRoundedOwners, MangledValue.mayBeRounded(entry.owner) {
             return
@@ -267,7 +277,15 @@ struct NameTable {
     /// Finds rows that come from another table, or from a field with a line break and without quotes.
     private mutating func compare(_ entry: inout Entry, _ row: CSVReader.Row) throws(CommandError) {
         let own = Likeness(entry.owner)
-        if hasOddOwners, own == .text, !entry.owner.contains("@"), !idLengths.contains(entry.owner.utf8.count) {
+        if let usualWidth, row.width < usualWidth || row.width > usualWidth && row.quoted.isEmpty {
+            entry.defect =
+                "the row has \(row.width) fields and most have \(usualWidth): it may be cut off, or have a line break or a separator in a value"
+        }
+        let hasKnownPrefix =
+            entry.owner.firstIndex(of: "_").map { sample?.owner.hasPrefix(entry.owner[...$0]) == true } ?? false
+        if hasOddOwners, own == .text, !entry.owner.contains("@"), !hasKnownPrefix,
+            !idLengths.contains(entry.owner.utf8.count)
+        {
             entry.defect = VisibleText.cell(
                 "the owner \(entry.owner) is no ID, as the others are: the row may be a header")
         }
