@@ -39,6 +39,18 @@ import Testing
         #expect(found == ResourceLimits(memoryBytes: 1 << 30, processors: 1))
     }
 
+    @Test("version 1: the limit of a parent that the container cannot see")
+    func hiddenParent() {
+        let found = limits(
+            cgroup: "4:memory:/ecs/task/x\n", mounts: "1 0 0:1 /ecs/task/x /cg/memory ro - cgroup cgroup rw,memory",
+            [
+                "/cg/memory/memory.limit_in_bytes": "9223372036854771712\n",
+                "/cg/memory/memory.stat":
+                    "cache 4096\nhierarchical_memory_limit 536870912\nhierarchical_memsw_limit 1\n",
+            ])
+        #expect(found.memoryBytes == 1 << 29)
+    }
+
     @Test("without limits, or with files that make no sense, the machine counts")
     func unlimited() {
         for text in ["max\n", "", "-1", "9223372036854771712", "99999999999999999999999", "x y z"] {

@@ -26,6 +26,12 @@ public struct ResourceLimits: Hashable, Sendable {
             let controllers = fields[1].split(separator: ",")
             for mount in mounts where mount.has(controllers) {
                 for folder in mount.folders(to: fields[2]) {
+                    // Version 1 names the limit of the parents here, which a container cannot see.
+                    let words = read("\(folder)/memory.stat")?.split(whereSeparator: \.isWhitespace) ?? []
+                    let inherited = words.drop { $0 != "hierarchical_memory_limit" }.dropFirst().first.flatMap {
+                        Int($0)
+                    }
+                    if let inherited, inherited > 0 { memoryBytes = min(memoryBytes, inherited) }
                     apply { read("\(folder)/\($0)")?.split(whereSeparator: \.isWhitespace).map { Int($0) } ?? [] }
                 }
             }

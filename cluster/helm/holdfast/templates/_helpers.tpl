@@ -178,5 +178,9 @@ volumeMounts:
 {{- $text := ternary . (toJson .) (kindIs "string" .) -}}
 {{- $unit := regexFind "[A-Za-z]*$" $text -}}
 {{- $factors := dict "" 1 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 -}}
-{{- mulf (trimSuffix $unit $text | float64) (get $factors $unit | default 0) 0.9 | int64 -}}
+{{- $bytes := mulf (trimSuffix $unit $text | float64) (get $factors $unit | default 0) 0.9 | int64 -}}
+{{- if lt $bytes 134217728 -}}
+{{- fail (printf "resources.limits.memory is %s, and a member needs at least 143Mi; write it with a unit such as Mi or Gi" $text) -}}
+{{- end -}}
+{{- $bytes -}}
 {{- end }}
