@@ -13,26 +13,20 @@ struct KeyScan {
     private(set) var count = 0
     private let start: MVCC.Revision
     private var ranges: [Holdfast.KeyRange]
-    private let pageBytes: Int
-    private var pageKeys = 4
+    private var size: PageSize
 
     init(of ranges: [Holdfast.KeyRange], at revision: MVCC.Revision, pageBytes: Int) {
-        (self.ranges, start, readAt, self.pageBytes) = (ranges, revision, revision, pageBytes)
+        (self.ranges, start, readAt) = (ranges, revision, revision)
+        size = PageSize(keys: 4, keysMax: MigrationStep.versionsMax, bytes: pageBytes)
     }
 
     var isDone: Bool { ranges.isEmpty }
 
     /// In ascending order of their revisions.
     mutating func nextPage(of source: HoldfastClient) async throws -> [StoredVersion] {
-        let page = try await source.list(ranges[0], limit: pageKeys)
+        let (page, rest) = try await size.page(of: ranges[0], from: source)
         readAt = max(readAt, MVCC.Revision(page.revision.number))
-        if let last = page.content.last, page.content.count == pageKeys {
-            ranges[0] = ranges[0].after(last.key)
-            let bytes = page.content.reduce(0) { $0 + $1.key.bytes.count + $1.value.bytes.count }
-            pageKeys = max(1, min(pageKeys * pageBytes / max(bytes, 1), pageKeys * 4, MigrationStep.versionsMax))
-        } else {
-            ranges.removeFirst()
-        }
+        if let rest { ranges[0] = rest } else { ranges.removeFirst() }
         let keys = page.content.map { MVCC.KeyValue(.put($0, previous: nil)) }.filter { $0.modified <= start }
         defer { count += keys.count }
         // The keys of one revision need different numbers, whichever pages they are on.

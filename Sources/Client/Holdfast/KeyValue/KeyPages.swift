@@ -10,17 +10,21 @@ public struct KeyPages: AsyncSequence, Sendable {
     /// Keys that are left out.
     var hidden: KeyRange?
 
-    public func makeAsyncIterator() -> Iterator { Iterator(pages: self, rest: range) }
+    public func makeAsyncIterator() -> Iterator {
+        Iterator(pages: self, rest: range, size: PageSize(keysMax: keysPerPage))
+    }
 
     public struct Iterator: AsyncIteratorProtocol {
         let pages: KeyPages
         /// Nil after the last page.
         var rest: KeyRange?
+        var size: PageSize
 
         public mutating func next(isolation: isolated (any Actor)?) async throws(HoldfastError) -> [KeyValue]? {
             while let range = rest {
-                var page = try await pages.client.list(range, limit: pages.keysPerPage, at: pages.revision).content
-                rest = page.count < pages.keysPerPage ? nil : page.last.map { range.after($0.key) }
+                let read = try await size.page(of: range, at: pages.revision, from: pages.client)
+                var page = read.page.content
+                rest = read.rest
                 if let hidden = pages.hidden { page.removeAll { hidden.contains($0.key) } }
                 if !page.isEmpty { return page }
             }
@@ -32,7 +36,9 @@ public struct KeyPages: AsyncSequence, Sendable {
 extension HoldfastClient {
     /// Reads a range that is too large for one response. A page fails with ``HoldfastError/Code/compacted`` if the revision is gone by then.
     ///
-    /// - Parameter revision: nil for the current one.
+    /// - Parameters:
+    ///   - revision: nil for the current one.
+    ///   - keysPerPage: a page has fewer keys if their values are too large for one response.
     public func pages(
         of range: KeyRange, at revision: Revision? = nil, keysPerPage: Int = 256
     ) async throws(HoldfastError) -> KeyPages {

@@ -60,8 +60,9 @@ final class MakeMirrorCopy: Sendable {
     /// Copies all keys as of one revision, and returns that revision.
     private func copyAll() async throws -> Revision {
         var (revision, range) = (Revision?.none, KeyRange.prefix(prefix))
+        var pages = PageSize(keysMax: Self.pageKeys, bytes: 8 * Self.transactionBytes)
         while true {
-            let page = try await source.list(range, limit: Self.pageKeys, at: revision)
+            let (page, rest) = try await pages.page(of: range, at: revision, from: source)
             revision = revision ?? page.revision
             var (group, bytes) = ([Operation](), 0)
             for pair in page.content {
@@ -74,8 +75,8 @@ final class MakeMirrorCopy: Sendable {
                 bytes += size
             }
             try await write(group)
-            guard page.content.count == Self.pageKeys, let last = page.content.last else { return page.revision }
-            range = range.after(last.key)
+            guard let rest else { return page.revision }
+            range = rest
         }
     }
 

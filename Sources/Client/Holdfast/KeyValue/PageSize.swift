@@ -1,0 +1,31 @@
+/// How many keys to read at once. Neither server limits a page by bytes, so the size follows the values that were read.
+package struct PageSize: Sendable {
+    private var keys: Int
+    private let keysMax: Int
+    private let bytes: Int
+
+    /// - Parameter bytes: the size that pages should have; nil to read `keysMax` keys whenever the server can send them.
+    package init(keys: Int? = nil, keysMax: Int, bytes: Int? = nil) {
+        (self.keys, self.keysMax, self.bytes) = (keys ?? keysMax, keysMax, bytes ?? .max)
+    }
+
+    /// Reads the first keys of the range. A page that is too large for the member or for this client is read again with fewer.
+    ///
+    /// - Returns: `rest` is nil after the last page.
+    package mutating func page(of range: KeyRange, at revision: Revision? = nil, from client: HoldfastClient)
+        async throws(HoldfastError) -> (page: Read<[KeyValue]>, rest: KeyRange?)
+    {
+        while true {
+            do throws(HoldfastError) {
+                let page = try await client.list(range, limit: keys, at: revision)
+                guard page.content.count == keys, let last = page.content.last else { return (page, nil) }
+                let read = page.content.reduce(0) { $0 + $1.key.bytes.count + $1.value.bytes.count }
+                keys = max(1, min(bytes / max(read / keys, 1), keys > keysMax / 4 ? keysMax : keys * 4))
+                return (page, range.after(last.key))
+            } catch {
+                guard error.code == .resourceExhausted, keys > 1 else { throw error }
+                keys = max(1, keys / 8)
+            }
+        }
+    }
+}
