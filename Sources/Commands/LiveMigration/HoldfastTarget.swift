@@ -13,6 +13,8 @@ package struct HoldfastTarget: MigrationTarget {
 
     package func status() async throws -> (cluster: UInt64, migration: MigrationStatus) {
         let response: MigrationResponse = try await ask(.migrationStatus, MigrationStatusRequest())
+        // Every command of a migration begins here, before it changes either cluster.
+        guard !response.mirror else { throw MigrationError.targetIsMirror }
         return (response.header?.clusterID ?? 0, MigrationStatus(response))
     }
 

@@ -56,6 +56,8 @@ public enum MigrationError: Error, Hashable, Sendable {
     case takenOver
     /// A migration cannot be aborted once the target serves clients.
     case alreadyFinished
+    /// The copy of a mirror may be all that is left of a cluster, so a migration neither continues nor drops it.
+    case targetIsMirror
     /// The target reports no migration, although it has just accepted a claim.
     case invalidResponse
 }

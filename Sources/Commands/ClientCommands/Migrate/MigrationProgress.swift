@@ -94,6 +94,8 @@ extension MigrationError {
                 + "and the new cluster lacks the writes since"
         case .takenOver: "another `holdfast migrate` has taken the migration over"
         case .alreadyFinished: "the migration is finished, and the new cluster serves clients: it cannot be aborted"
+        case .targetIsMirror:
+            "the cluster at --to is a mirror, and neither cluster was changed. Migrate into a new cluster, or stop etcd and run `holdfast mirror takeover`"
         case .invalidResponse: "invalid response from the new cluster: it reports no migration"
         }
     }
