@@ -14,12 +14,13 @@ struct AuditCommand: ClientCommand {
     private static let size = Flag(
         "size", .number("BYTES", in: 1...Int.max),
         "for configure: beyond this size delete the oldest values, then the oldest records (default: 16777216)")
-    private static let keepsValues = Flag("values", "for configure: also record the new and the replaced value")
+    private static let keepsValues = Flag(
+        "values", "for configure: also record the new and the replaced value; --values=false ends that")
 
     static let entry = CommandEntry(
         "audit", ["[configure|disable|ranges|show]", "[PREFIX]"], "show who changed keys, and when",
         details: """
-            `audit configure PREFIX` begins to record every write to these keys, or replaces the settings; "" is all keys. `audit disable PREFIX` ends that, and
+            `audit configure PREFIX` begins to record every write to these keys, or changes the settings that it names; "" is all keys. `audit disable PREFIX` ends that, and
             `audit ranges` lists the prefixes. `audit PREFIX`, or `audit show PREFIX`, prints the records, newest first. With authentication, all need the role root.
             """,
         flags: [since, limit, isExact, isJSON, keep, size, keepsValues],
@@ -48,8 +49,16 @@ struct AuditCommand: ClientCommand {
             try line.value(of: keep).map(milliseconds) ?? 0, UInt64(try line.value(of: size) ?? 0)
         )
         return ChangeCommand("writes to \(Escapes.quoted(prefix)) are \(range.disabled ? "no longer " : "")recorded") {
-            [range] in
-            _ = try await $0.change(.auditConfigure, range)
+            [range, namesValues = line.flags[keepsValues.name] != nil] client in
+            var range = range
+            let known: AuditedRanges =
+                range.disabled ? AuditedRanges() : try await client.ask(.auditRanges, PolicyListRequest())
+            if let old = known.ranges.first(where: { $0.prefix == prefix }) {
+                if range.milliseconds == 0 { range.milliseconds = old.milliseconds }
+                if range.bytes == 0 { range.bytes = old.bytes }
+                if !namesValues { range.values = old.values }
+            }
+            _ = try await client.change(.auditConfigure, range)
         }
     }
 
