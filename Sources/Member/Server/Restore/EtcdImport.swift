@@ -58,9 +58,13 @@ enum EtcdImport {
         else {
             throw SnapshotError("its database is missing, or on a disk of its own. Use `holdfast snapshot restore`")
         }
-        // What etcd wrote after a crash of this process would be lost when the next start completes the import.
-        MemberFolder.keepEtcdOut(ofDataDirectory: settings.dataDirectory)
-        let stored = try StoredBackup(settings.dataDirectory, logDirectory: hasOwnLog ? nil : settings.etcdLogDirectory)
+        // etcd waits for this lock. Unlike a file, it is gone if this process is killed.
+        let database = try? File.openFollowingLinks("\(directory.path)/snap/db")
+        _ = try? database?.lockShared()
+        defer { _ = try? database?.size() }
+        let stored = try StoredBackup(
+            settings.dataDirectory, logDirectory: hasOwnLog ? nil : settings.etcdLogDirectory,
+            memoryLimit: settings.memoryLimit)
         guard let tail = stored.log, tail.memberID != 0 else { throw SnapshotError("its log names no member") }
         let isFresh = tail.isFromRestore && stored.contents.consistentIndex == tail.lastIndex
         var members = try (isFresh ? tail.firstMembers : stored.contents.etcdMembers).map(address)
@@ -86,7 +90,10 @@ enum EtcdImport {
             clusterID: MemberIdentity.clusterID(from: tail.clusterID, beginningWith: state),
             member: MemberID(tail.memberID),
             way: .imported, configuration: Configuration(voters: members.map(\.member), addresses: members))
-        try RestoredDirectory.commit(state, as: origin, in: directory, settings, keeping: keptName)
+        try RestoredDirectory.commit(state, as: origin, in: directory, settings, keeping: keptName) {
+            // What etcd wrote after a crash of this process would be lost when the next start completes the import.
+            MemberFolder.keepEtcdOut(ofDataDirectory: settings.dataDirectory)
+        }
         log.warn(
             "imported the data of etcd; its files are kept, and lack all later writes",
             [

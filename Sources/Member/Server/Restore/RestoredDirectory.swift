@@ -30,11 +30,13 @@ enum RestoredDirectory {
     /// - Parameters:
     ///   - kept: the name of a directory for the old files.
     ///   - mark: the name of an empty file that comes with the new ones.
+    ///   - beforeCommit: runs when the new files are complete.
     @_optimize(none)
     static func commit(
         _ state: CoordinationState, as origin: MemberIdentity, in directory: borrowing Directory,
         _ settings: ServerSettings,
-        keeping kept: String? = nil, mark: String? = nil, limits: MemberLimits = MemberLimits()
+        keeping kept: String? = nil, mark: String? = nil, limits: MemberLimits = MemberLimits(),
+        beforeCommit: () -> Void = {}
     ) throws(SnapshotError) {
         do throws(SnapshotError) {
             let (new, kept) = try SnapshotError.translating { () throws(SystemError) in
@@ -48,6 +50,7 @@ enum RestoredDirectory {
                 // With this file the directory defines the member, whatever the flags of its first start are.
                 try origin.write(in: new)
                 if let mark { try new.open(mark, .create).flush() }
+                beforeCommit()
                 try AtomicDirectorySwap.commit(in: directory, keeping: kept)
             }
         } catch {

@@ -32,8 +32,12 @@ package struct StoredBackup {
     ///
     /// - Parameter path: a file, a data directory of etcd, or the file `member/snap/db` in one.
     /// - Parameter logDirectory: etcd's `--wal-dir`, if it had one.
+    /// - Parameter memoryLimit: reading ends with an error before the process reaches it.
     @_optimize(none)
-    package init(_ path: String, _ options: BackupFile.Options = BackupFile.Options(), logDirectory: String? = nil)
+    package init(
+        _ path: String, _ options: BackupFile.Options = BackupFile.Options(), logDirectory: String? = nil,
+        memoryLimit: MemoryLimit = .automatic
+    )
         throws(SnapshotError)
     {
         self.path = path
@@ -49,6 +53,7 @@ package struct StoredBackup {
                 "\(path): it is a directory, and not the data directory of an etcd member: it has no member/snap")
         }
         let file = try OpenFile(filePath)
+        file.memoryLimit = memoryLimit.bytes(available: ResourceLimits.current.memoryBytes)
         // etcd holds the exclusive lock while it runs, and reuses pages while we would read them.
         guard file.lockShared() else {
             throw SnapshotError(
@@ -145,6 +150,9 @@ package struct StoredBackup {
 private final class OpenFile {
     private let file: File
     private var failure: SystemError?
+    var memoryLimit = Int.max
+    private var isOutOfMemory = false
+    private var bytesUnchecked = 0
 
     init(_ path: String) throws(SnapshotError) {
         file = try SnapshotError.translating { () throws(SystemError) in try File.openFollowingLinks(path) }
@@ -163,10 +171,24 @@ private final class OpenFile {
         }
         let value = body(FileContents(size: size, read: read))
         if let failure { throw SnapshotError("\(failure)") }
+        guard !isOutOfMemory else {
+            throw SnapshotError(
+                "\(file.path): its keys and old revisions do not fit into the memory limit of \(memoryLimit >> 20) MiB. Give this process more memory, or compact the cluster that the data is from"
+            )
+        }
         return value
     }
 
+    /// What is built from the file takes a little more memory later.
+    private static let usedPercentMax = 85
+
     private func read(_ count: Int, at offset: Int) -> [UInt8] {
+        bytesUnchecked += count
+        if bytesUnchecked >= 1 << 20 {
+            bytesUnchecked = 0
+            if ResidentMemory.bytes > memoryLimit / 100 * Self.usedPercentMax { isOutOfMemory = true }
+        }
+        guard !isOutOfMemory else { return [] }
         do throws(SystemError) {
             return try file.read(count, at: offset)
         } catch {
