@@ -44,6 +44,9 @@ public struct WebSocketConnection: ~Copyable {
 
     public init(limits: WebSocketLimits = WebSocketLimits()) { self.limits = limits }
 
+    /// The bytes of a message that is not complete.
+    public var heldBytes: Int { message.count }
+
     /// Whether messages can still be sent.
     public var isOpen: Bool { state == .open }
 

@@ -32,8 +32,10 @@ final class BufferedRequest {
         return true
     }
 
-    func end() {
-        total.bytes -= bytes
-        bytes = 0
+    func shrink(to count: Int) {
+        total.bytes -= bytes - min(count, bytes)
+        bytes = min(count, bytes)
     }
+
+    func end() { shrink(to: 0) }
 }

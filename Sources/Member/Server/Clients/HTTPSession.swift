@@ -78,8 +78,8 @@ final class HTTPSession: ConnectionHandler, JSONClient {
             return connection.closeAfterLinger()
         }
         if let socket {
-            if socket.received(bytes) { buffered.end() }
-            return
+            socket.received(bytes)
+            return buffered.shrink(to: socket.heldBytes)
         }
         carryOut(machine.receive(bytes, now: member.loop.now.nanoseconds))
     }
@@ -232,7 +232,7 @@ final class HTTPSession: ConnectionHandler, JSONClient {
         let socket = WebSocketSession(method, request, token: handshake.token, on: connection, of: member)
         self.socket = socket
         socket.start()
-        rest.withUnsafeBytes { _ = socket.received($0) }
+        rest.withUnsafeBytes { socket.received($0) }
     }
 
     private func carryOut(_ step: HTTP1Connection.Step) {

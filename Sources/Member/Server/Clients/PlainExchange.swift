@@ -68,8 +68,10 @@ final class PlainExchange {
             return nil
         }
         request.body.append(contentsOf: bytes)
-        if isLast { buffered.end() }
-        return isLast ? request : nil
+        guard isLast else { return nil }
+        buffered.end()
+        defer { request.body = [] }
+        return request
     }
 
     // MARK: The response

@@ -23,6 +23,9 @@ final class WebSocketSession: JSONClient {
     /// When to close the connection of a client that does not respond to the close frame.
     private var closesAt: Instant?
     private var lastSentAt: Instant
+    private var messageBegan: Instant?
+    /// A message that never ends would keep memory that all JSON requests share.
+    private static let messageTimeout: Duration = .seconds(120)
 
     private static let closeTimeout: Duration = .seconds(5)
     /// Proxies commonly close a connection that is silent for a minute.
@@ -54,8 +57,10 @@ final class WebSocketSession: JSONClient {
 
     // MARK: From the client
 
-    /// Returns whether the bytes completed a message.
-    func received(_ bytes: UnsafeRawBufferPointer) -> Bool {
+    /// The bytes of a message that is not complete.
+    var heldBytes: Int { machine.heldBytes }
+
+    func received(_ bytes: UnsafeRawBufferPointer) {
         let step = machine.receive(bytes)
         if let pong = step.pong {
             if connection.isCongested { heldPong = pong } else { send(pong) }
@@ -66,7 +71,7 @@ final class WebSocketSession: JSONClient {
             link.close()
             connection.closeAfterFlush()
         }
-        return !step.messages.isEmpty || step.pong != nil
+        messageBegan = heldBytes == 0 ? nil : step.messages.isEmpty ? messageBegan ?? member.loop.now : member.loop.now
     }
 
     private func take(_ message: [UInt8]) {
@@ -74,6 +79,7 @@ final class WebSocketSession: JSONClient {
             // Messages after the only request of a call are ignored.
             guard !hasBegun else { return }
             request.body = message
+            defer { request.body = [] }
             return begin()
         }
         do throws(JSONAPIError) {
@@ -112,6 +118,7 @@ final class WebSocketSession: JSONClient {
     func checkDeadlines(now: Instant) {
         link.checkDeadlines()
         if let closesAt, closesAt <= now { return connection.close() }
+        if let messageBegan, messageBegan + Self.messageTimeout <= now { return connection.close() }
         if machine.isOpen, !connection.isCongested, lastSentAt + Self.pingInterval <= now {
             send(WebSocketConnection.pingFrame)
         }
@@ -123,7 +130,10 @@ final class WebSocketSession: JSONClient {
     var isCongested: Bool { connection.isCongested }
     var pendingBytes: Int { connection.pendingOutputBytes }
 
-    func maySendMore() { connection.resumeReading() }
+    func maySendMore() {
+        if messageBegan != nil { messageBegan = member.loop.now }
+        connection.resumeReading()
+    }
 
     func respond(_ response: HTTP1Response) {
         write(response.body)

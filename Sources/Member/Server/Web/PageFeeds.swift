@@ -6,6 +6,7 @@ internal import JSON
 internal import JSONAPI
 internal import LinuxSystem
 internal import Reactor
+internal import Services
 
 /// Repeats the calls that open pages have subscribed to, and pushes what has changed.
 ///
@@ -20,6 +21,8 @@ final class PageFeeds {
     private var feeds: [PageSubscription.Call: PageFeed] = [:]
     private var pages: [ObjectIdentifier: [PageSubscription.Call]] = [:]
     private var timer: TimerID?
+    /// The last responses of all feeds.
+    fileprivate var heldBytes: Int { feeds.values.reduce(0) { $0 + $1.heldBytes } }
 
     init(member: MemberServer) { self.member = member }
 
@@ -72,6 +75,7 @@ private final class PageFeed: JSONClient {
     }
 
     private static let responseBytesMax = 4 << 20
+    private static let smallResponseBytes = 1 << 10
 
     let peer: SocketAddress
     private let call: PageSubscription.Call
@@ -79,6 +83,7 @@ private final class PageFeed: JSONClient {
     private lazy var link = JSONLink(member: member, owner: self)
     private var subscribers: [Subscriber] = []
     private var last: Result<ResponsePieces, JSONAPIError>?
+    private(set) var heldBytes = 0
     /// When to repeat the call; nil while it is in progress.
     private(set) var due: Instant? = Instant(nanoseconds: 0)
 
@@ -148,10 +153,19 @@ private final class PageFeed: JSONClient {
             let message = "holdfast: the response has more than the \(Self.responseBytesMax) bytes that a page shows"
             return respond(JSONAPIError(code: StatusCode.resourceExhausted.rawValue, message: message))
         }
+        heldBytes = 0
+        let bytes = response.body.count
+        guard bytes <= Self.smallResponseBytes || member.page.feeds.heldBytes + bytes <= member.host.memory.limit / 32
+        else {
+            let message = "holdfast: the open web pages have their share of this member's memory; close some"
+            return respond(JSONAPIError(code: StatusCode.resourceExhausted.rawValue, message: message))
+        }
+        heldBytes = bytes
         publish(.success(ResponsePieces(response.body)))
     }
 
     func respond(_ rejection: JSONAPIError) {
+        heldBytes = 0
         publish(.failure(rejection))
         // Clients without a login must not take the places of users' pages.
         guard rejection.code == StatusCode.unauthenticated.rawValue || rejection.message == EtcdError.userEmpty.message
