@@ -155,6 +155,22 @@ import Testing
             })
     }
 
+    @Test("one member that is left over from an earlier restore stops no other; a majority of them does")
+    func leftOver() throws {
+        var cluster = SimulatedCluster(members: 3, seed: 7)
+        let (state, id) = (try restoredState(keys: 5), MemberID(1))
+        for id in cluster.ids {
+            try found(state, id, &cluster)
+            cluster.start(id)
+        }
+        #expect(cluster.run(milliseconds: 6_000) { $0[id]?.state.members[id.rawValue] != nil })
+        let rejection = PeerRejection(try #require(cluster[id]?.sender), because: .otherStore)
+        for _ in 0..<3 { cluster.step(id, .rejectedByPeer(rejection, by: MemberID(3))) }
+        #expect(cluster.machine(id).failure == nil)
+        cluster.step(id, .rejectedByPeer(rejection, by: MemberID(2)))
+        #expect({ if case .otherCluster = cluster.machine(id).failure { true } else { false } }())
+    }
+
     @Test("bootstrapping on a full disk fails with an error")
     func fullDisk() throws {
         let state = try restoredState(keys: 50)

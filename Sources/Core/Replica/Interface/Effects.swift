@@ -95,6 +95,8 @@ public enum ReplicaError: Error, Sendable {
     /// Another disk is recorded for this member than the one it was started with. The votes and acknowledgements on the recorded disk are lost.
     /// Remove the member and add it again.
     case diskLost
+    /// This member's own log records its disk, but most voters record another one. They are a second cluster with the same ID.
+    case otherCluster
     /// Other members have seen a later incarnation of this member, so its directory is an older copy. Remove the member and add it again.
     case directoryOutdated
     /// Another process runs as this member, and the others are connected to it. This process was started from a copy of the member's directory and

@@ -1,3 +1,5 @@
+internal import Raft
+
 internal import Bytes
 
 /// Whether a member runs, and the timers that make it stop or keep it from leading.
@@ -21,6 +23,8 @@ struct Lifecycle: Sendable {
     private var removedSince: UInt64?
     /// The tick at which a peer first reported that another process runs as this member.
     private var inUseSince: UInt64?
+    /// The peers that have recorded another disk for this member, and have sent no message since.
+    private var strangers: [MemberID] = []
     /// The tick until which the member must not lead.
     private var stepsDownUntil: UInt64 = 0
 
@@ -58,7 +62,16 @@ struct Lifecycle: Sendable {
     }
 
     /// No member sends anything to a copy, so this process is the member.
-    mutating func receivedMessage() { inUseSince = nil }
+    mutating func receivedMessage(from peer: MemberID) {
+        inUseSince = nil
+        if !strangers.isEmpty { strangers.removeAll { $0 == peer } }
+    }
+
+    /// Returns all peers that do so.
+    mutating func rejectedAsStranger(by peer: MemberID) -> [MemberID] {
+        if !strangers.contains(peer) { strangers.append(peer) }
+        return strangers
+    }
 
     mutating func stepDown(until tick: UInt64) { stepsDownUntil = tick }
 

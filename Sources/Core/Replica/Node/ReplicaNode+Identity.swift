@@ -33,7 +33,7 @@ extension ReplicaNode {
             effects.rejectedPeers.append(PeerRejection(sender, because: rejectionReason))
             return false
         }
-        lifecycle.receivedMessage()
+        lifecycle.receivedMessage(from: sender.member)
         // Store nothing about unknown members, because any process can claim any ID.
         if peers.incarnation(of: sender.member) != sender.incarnation, raft.configuration.contains(sender.member) {
             peers.record(sender)
@@ -55,11 +55,27 @@ extension ReplicaNode {
     mutating func handleRejection(_ peerRejection: PeerRejection, by peer: MemberID, _ effects: inout Effects) {
         guard peerRejection.sender == sender, peer != id else { return }
         switch peerRejection.because {
-        case .removed: beRemoved(&effects)
+        case .removed:
+            // While another member leads this one, the peer may be left over from a cluster with the same ID.
+            guard let leader = raft.facts.leader, leader != peer, hasOwnRecord, raft.configuration.contains(id) else {
+                return beRemoved(&effects)
+            }
+        case .otherStore where hasOwnRecord: stopIfOutnumbered(by: peer, &effects)
         case .otherStore: fail(.diskLost, &effects)
         case .staleIncarnation: fail(.directoryOutdated, &effects)
         case .memberInUse: stopIfInUse(&effects)
         }
+    }
+
+    /// Whether a committed entry of this member's own log records its disk.
+    private var hasOwnRecord: Bool { state.members.incarnation(of: id.rawValue)?.storeID == storeID }
+
+    /// The peer belongs to another cluster with the same ID: both were started with the same flags, or restored from the same file.
+    /// One member that is left over must not stop a cluster, so it takes a majority.
+    private mutating func stopIfOutnumbered(by peer: MemberID, _ effects: inout Effects) {
+        let configuration = raft.configuration
+        let strangers = lifecycle.rejectedAsStranger(by: peer).count(where: configuration.isVoter)
+        if strangers > configuration.members.count(where: configuration.isVoter) / 2 { fail(.otherCluster, &effects) }
     }
 
     /// Stops a process that was started from a copy of a running member's directory.

@@ -27,7 +27,7 @@ public enum HandshakeError: UInt8, Error, Hashable, Sendable, CustomStringConver
         case .wrongAddressee: "this address belongs to another member"
         case .removed: "the member was removed from the cluster"
         case .wrongStore:
-            "the data directory is not the one recorded for the member: remove the member and add it again"
+            "the data directory is not the one recorded for the member: it was replaced, or one of the two is left over from an earlier cluster"
         case .staleIncarnation: "the data directory is an old copy: remove the member and add it again"
         case .malformedHello: "the handshake is malformed"
         case .busy: "too many connections wait for their handshake"

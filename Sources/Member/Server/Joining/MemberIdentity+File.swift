@@ -74,7 +74,7 @@ extension MemberIdentity {
                 code: 1)
         } catch {
             throw StartError(
-                "\(directory.path)/\(fileName) is damaged; nothing was changed; if this member was in the cluster from the beginning, start it with the --initial-cluster of its first start and --initial-cluster-state new; if it was added later, remove this member from the cluster and add it again with an empty directory",
+                "\(directory.path)/\(fileName) is damaged; nothing was changed; if this member was in the cluster from the beginning, start it with the --initial-cluster of its first start and --initial-cluster-state new; otherwise, \(MemberExit.replacementSteps)",
                 code: 1)
         }
     }

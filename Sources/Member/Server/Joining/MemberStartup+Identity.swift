@@ -113,7 +113,7 @@ extension MemberStartup {
             settings.initialCluster.members.count > 1
         {
             throw StartError(
-                "--data-dir: \(settings.dataDirectory) was restored as a cluster of one member, but --initial-cluster lists several; restore it again with this --initial-cluster",
+                "--data-dir: \(settings.dataDirectory) was restored as a cluster of one member, but --initial-cluster lists several; move its member/ away, and restore it again with this --initial-cluster",
                 code: 1)
         }
         let own = node.state.members[id.rawValue]

@@ -15,13 +15,13 @@ enum MemberExit {
     static let diskFailureCode: Int32 = 74
 
     /// What to do about a member whose directory can no longer be used.
-    private static let replacementSteps =
-        "remove the member from the cluster and add it again with an empty directory"
+    static let replacementSteps =
+        "if the other members work without it, remove the member from the cluster and add it again with an empty directory. Keep this directory until the cluster is healthy: it may be the only copy"
 
     static func removed(_ member: MemberID, directory: String) -> MemberExit {
         .failed(
             code: 1,
-            "member \(member) was removed from the cluster permanently; delete \(directory). To bring the member back, add it again with an empty directory"
+            "member \(member) was removed from the cluster permanently; delete \(directory) if the other members work and have the data. To bring the member back, add it again with an empty directory"
         )
     }
 
@@ -39,6 +39,11 @@ enum MemberExit {
             self = .failed(
                 code: 1,
                 "data directory \(directory) is not the one recorded for member \(member); the member was not started, because that could lose acknowledged writes; \(Self.replacementSteps)"
+            )
+        case .otherCluster:
+            self = .failed(
+                code: 1,
+                "most members at the peer URLs belong to another cluster with the same ID, which was started with the same flags or restored from the same file; \(directory) is intact, and may have writes that they lack; do not delete it before you know which cluster has the right data"
             )
         case .directoryOutdated:
             self = .failed(
@@ -108,7 +113,7 @@ enum StorageFailureText {
         case .useANewerRelease: "nothing was changed; start the newer release"
         case .useTheOlderRelease: "nothing was changed; start the release that wrote it"
         case .replaceMember:
-            "nothing was changed; starting the member could lose acknowledged writes: remove it from the cluster and add it again with an empty directory"
+            "nothing was changed; starting the member could lose acknowledged writes: \(MemberExit.replacementSteps)"
         case .checkDiskAndRestart:
             "no write was acknowledged after that; check the disk and start the member again, which checks and repairs the end of the log"
         }

@@ -108,7 +108,7 @@ extension MemberServer {
     private func reportDifferentStart(of member: MemberID) {
         let cluster = settings.initialCluster
         log.error(
-            "an initial member started with different data: restore all members from the same backup, or start all of them with empty data directories",
+            "an initial member started with different data: keep the backups, and restore all members from the same one",
             ["member": .text(cluster.members.first { cluster.id(of: $0) == member }?.name ?? "")])
     }
 

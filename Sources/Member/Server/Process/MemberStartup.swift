@@ -113,9 +113,20 @@ final class MemberStartup {
                     "incarnation": .unsigned(recovered.incarnation),
                 ])
             for name in recovered.damagedSnapshots {
-                log.warn("ignored a damaged snapshot: no data is lost", ["file": .text(name.rawValue)])
+                log.warn(
+                    recovered.hardState.promisedEnd == nil
+                        ? "ignored a damaged snapshot: no data is lost"
+                        : "ignored a damaged snapshot: its data must be recovered",
+                    ["file": .text(name.rawValue)])
             }
             warnOfLoss(recovered)
+            if recovered.hardState.promisedEnd != nil, origin.configuration.members == [origin.member],
+                node.raft.configuration.members.count <= 1
+            {
+                log.error(
+                    "this member has no peer to recover from: keep its directory, and try --force-new-cluster or restore a backup"
+                )
+            }
             do throws(StartError) {
                 try checkFlags(against: node, as: origin)
                 let host = ServiceHost(
