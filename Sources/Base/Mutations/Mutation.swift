@@ -290,6 +290,11 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case trustsLaggingLoads = 454
     case splitsAtReportedKeys = 455
     case exportOmitsBlocks = 456
+    case marksOutgrowQuota = 457
+    case restoreKeepsAuthRevision = 458
+    case newPasswordEndsKeepAlive = 459
+    case lastTombstonesStay = 460
+    case largeRevisionSkipsChange = 461
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

@@ -73,6 +73,7 @@ import Testing
             var budget = 1 + requests.random.below(10)
             switch hub.catchUp(id, on: store.view, budget: &budget, bytesMax: 1 + requests.random.below(400)) {
             case nil: watched[id]?.isBehind = false
+            case .tooLarge: Issue.record("the memory has no limit")
             case .compacted(let floor): watched[id]?.end = floor
             case .read(let pieces, let isSynced):
                 for piece in pieces {

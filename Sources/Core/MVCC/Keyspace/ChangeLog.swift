@@ -41,6 +41,23 @@ struct ChangeLog: Sendable {
             }
             return found
         }
+
+        /// A revision may have millions of changes. They are usually in order already, and then only their IDs are copied.
+        func orderedChanges(at slot: Int) -> [VersionID] {
+            var (count, later, place) = (0, Int.max, Int(~heads[slot]))
+            while place >= 0 {
+                guard links[place].order < later else {
+                    return changes(at: slot).sorted { $0.order < $1.order }.map(\.id)
+                }
+                (count, later, place) = (count + 1, Int(links[place].order), Int(links[place].next))
+            }
+            var ids = [VersionID](repeating: .none, count: count)
+            place = Int(~heads[slot])
+            for position in ids.indices.reversed() {
+                (ids[position], place) = (links[place].id, Int(links[place].next))
+            }
+            return ids
+        }
     }
 
     private struct Link: Sendable {
@@ -68,7 +85,7 @@ struct ChangeLog: Sendable {
         guard revision > 0, let page = pages[UInt64(number)] else { return [] }
         let head = page.heads[Int(slot)]
         if head > 0 { return [VersionID(number: UInt64(head))] }
-        return page.changes(at: Int(slot)).sorted { $0.order < $1.order }.map(\.id)
+        return page.orderedChanges(at: Int(slot))
     }
 
     /// Removes revisions below the floor. Those in the floor's own page stay if they take little memory.

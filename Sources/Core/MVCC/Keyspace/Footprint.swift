@@ -34,10 +34,12 @@ struct Footprint: Hashable, Sendable {
 public struct StoreMemory: Hashable, Sendable {
     /// The current keys and values.
     public var current = 0
+    /// The part of those that belongs to registries.
+    public var registries = 0
     /// Old versions and the lists of changes, of the users' keys and of the registries'. A compaction frees them.
     public var history = 0
     public var registryHistory = 0
-    /// What the deletion of all keys at one revision would take in addition, with its delivery to watchers.
+    /// What the deletion of all keys at one revision would take in addition.
     public var deletion = 0
 
     public init() {}
@@ -49,10 +51,12 @@ extension StoreView {
         var memory = StoreMemory()
         memory.current = users.currentMemoryBytes + system.currentMemoryBytes
         (memory.history, memory.registryHistory) = (users.historyMemoryBytes, system.historyMemoryBytes)
-        // For each key: its tombstone, its change with the key and the value, and a watcher's copy of that.
-        memory.deletion =
-            520 * (users.live.count + system.live.count) + 5 * (users.liveSize.keyBytes + system.liveSize.keyBytes)
-            + 2 * (users.liveSize.inlineValueBytes + system.liveSize.inlineValueBytes)
+        memory.registries = system.currentMemoryBytes
+        let (keys, keyBytes) = (
+            users.live.count + system.live.count, users.liveSize.keyBytes + system.liveSize.keyBytes
+        )
+        // For each key: its tombstone, which has the key again, its place among the deleted keys, and two lists of changes.
+        memory.deletion = 18 * keys + keyBytes + OrderedTree.memoryBytes(keys: keys, keyBytes: keyBytes) + 40 * keys
         return memory
     }
 }

@@ -7,6 +7,15 @@ public struct WriteOutcome: Hashable, Sendable {
     public var changes: [Change]
     /// The ``StableHash`` of all changes, in order. Equal on every member.
     public var changesHash: UInt64
+    public var rest = Rest.none
+
+    /// Whether `changes` has only the first ones; ``RevisionChanges`` then reads all. See ``VersionedStore/keepsAllChanges``.
+    public enum Rest: Hashable, Sendable {
+        case none
+        /// No change of the revision attaches a key to a lease, or detaches one.
+        case withoutLeases
+        case withLeases
+    }
 
     public init(
         result: Result<WriteResult, StoreError>,

@@ -46,8 +46,8 @@ public struct DeferredRead: Sendable {
     func detached(in writing: PendingRevision) -> DeferredRead {
         var read = self
         read.contents = nil
-        if isLatest, !writing.changes.isEmpty {
-            (read.revision, read.orderEnd) = (writing.revision, UInt32(clamping: writing.changes.count))
+        if isLatest, writing.count > 0 {
+            (read.revision, read.orderEnd) = (writing.revision, UInt32(clamping: writing.count))
         }
         return read
     }

@@ -9,10 +9,10 @@ struct KeyDeletion: Sendable {
     /// The copy of the store that the steps change; nil if a single step is enough.
     var building: StoreView?
 
-    init(_ keys: [[UInt8]], putting puts: [PutOperation], after revision: Revision) {
+    init(_ keys: [[UInt8]], putting puts: [PutOperation], into pending: PendingRevision) {
         self.keys = keys
         self.puts = puts
-        writing = PendingRevision(after: revision)
+        writing = pending
         writing.reserve(keys.count)
     }
 

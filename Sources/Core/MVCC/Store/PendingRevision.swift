@@ -3,19 +3,26 @@ internal import Bytes
 /// The changes of a new revision on a view that is not visible to others yet.
 struct PendingRevision: Sendable {
     let revision: Revision
+    /// The first changes, up to `changesKept`.
     private(set) var changes: [Change] = []
+    private(set) var count = 0
+    /// Whether a change attaches a key to a lease, or detaches one.
+    private(set) var touchesLeases = false
+    private let changesKept: Int
     private(set) var hash = StableHash()
 
-    init(after revision: Revision) { self.revision = revision.next }
+    init(after revision: Revision, changesKept: Int = .max) {
+        (self.revision, self.changesKept) = (revision.next, changesKept)
+    }
 
     /// Reserves memory for about this many changes, so that no step has to move a long list when it grows.
     ///
     /// `count` is only an estimate, because overlapping deletes count twice, so the reservation is limited.
-    mutating func reserve(_ count: Int) { changes.reserveCapacity(min(count, Self.changesReservedMax)) }
+    mutating func reserve(_ count: Int) { changes.reserveCapacity(min(count, changesKept, Self.changesReservedMax)) }
 
     private static let changesReservedMax = 1 << 21
 
-    private var order: UInt32 { UInt32(truncatingIfNeeded: changes.count) }
+    private var order: UInt32 { UInt32(truncatingIfNeeded: count) }
 
     mutating func put(_ operation: PutOperation, in view: inout StoreView) -> PutResult {
         let (modified, order) = (revision.number, order)
@@ -31,13 +38,20 @@ struct PendingRevision: Sendable {
 
     /// Deletes the first keys of the range, at most `keysMax`, and returns their number. If it is less than `keysMax`, the range is empty.
     mutating func delete(_ range: KeyRange, atMost keysMax: Int, in view: inout StoreView) -> Int {
-        let order = order
-        let deleted = view.withKeyspace(of: range.key) { keyspace in
-            keyspace.delete(range, atMost: keysMax, modified: revision.number, order: order)
+        let before = count
+        while count - before < keysMax {
+            let (order, wanted) = (order, min(keysMax - (count - before), Self.deletedAtOnce))
+            let deleted = view.withKeyspace(of: range.key) { keyspace in
+                keyspace.delete(range, atMost: wanted, modified: revision.number, order: order)
+            }
+            for previous in deleted { note(previous.key, previous) }
+            if deleted.count < wanted { break }
         }
-        for previous in deleted { note(previous.key, previous) }
-        return deleted.count
+        return count - before
     }
+
+    /// The last versions of so many keys are in memory together.
+    private static let deletedAtOnce = 4_096
 
     /// Deletes a key, if it exists.
     mutating func delete(_ key: [UInt8], in view: inout StoreView) {
@@ -54,11 +68,14 @@ struct PendingRevision: Sendable {
     }
 
     /// The store's revision including the changes so far.
-    func revisionNow(_ view: StoreView) -> Revision { changes.isEmpty ? view.revision : revision }
+    func revisionNow(_ view: StoreView) -> Revision { count == 0 ? view.revision : revision }
 
     @inline(__always)
     private mutating func add(_ change: consuming Change) {
         change.add(to: &hash)
+        count &+= 1
+        if change.current.lease != .none || change.previous?.lease ?? .none != .none { touchesLeases = true }
+        guard count <= changesKept else { return }
         if changes.capacity == 0 { changes = [change] } else { changes.append(change) }
     }
 }

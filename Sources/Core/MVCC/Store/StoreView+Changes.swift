@@ -21,13 +21,7 @@ extension StoreView {
 
     /// The last put or deletion of a key, which must not be compacted; nil if there was none.
     public func lastChange(of key: [UInt8]) -> Change? {
-        guard let record = self[keyspaceOf: key].newest(key).flatMap({ self[keyspaceOf: key].versions[$0] }) else {
-            return nil
-        }
-        let previous = self[keyspaceOf: key].versions[record.header.link.previous]
-        return Change(
-            kind: record.isTombstone ? .delete : .put, current: record.keyValue(key),
-            previous: previous?.isTombstone == false ? previous?.keyValue(key) : nil)
+        self[keyspaceOf: key].newest(key).flatMap { self[keyspaceOf: key].change($0, of: key) }
     }
 
     /// The changes of one revision to keys of the range, in order. The revision must not be swept.
@@ -37,21 +31,32 @@ extension StoreView {
     public func changes(
         at revision: Revision, in range: KeyRange, withPrevious: Bool, budget: inout Int
     ) -> [Change] {
-        self[keyspaceOf: range.key].changes(at: revision, in: range, withPrevious: withPrevious, &budget)
+        let noted = self[keyspaceOf: range.key].changes.changes(at: revision.number)
+        budget -= max(1, noted.count)
+        return noted.compactMap {
+            self[keyspaceOf: range.key].event($0, withPrevious: withPrevious, if: range.contains)
+        }
     }
 }
 
 extension Keyspace {
-    fileprivate func changes(at revision: Revision, in range: KeyRange, withPrevious: Bool, _ budget: inout Int)
-        -> [Change]
-    {
-        let noted = changes.changes(at: revision.number)
-        budget -= max(1, noted.count)
-        return noted.compactMap { id in
-            guard let record = versions[id], case let key = record.key, range.contains(key) else { return nil }
-            let previous = withPrevious && revision > intactFrom ? version(before: record)?.keyValue(key) : nil
-            return Change(kind: record.isTombstone ? .delete : .put, current: record.keyValue(key), previous: previous)
-        }
+    /// The change that has made a version; nil if that was swept.
+    func change(_ id: VersionID, of known: [UInt8]? = nil) -> Change? {
+        guard let record = versions[id] else { return nil }
+        let (key, previous) = (known ?? record.key, versions[record.header.link.previous])
+        return Change(
+            kind: record.isTombstone ? .delete : .put, current: record.keyValue(key),
+            previous: previous?.isTombstone == false ? previous?.keyValue(key) : nil)
+    }
+
+    /// The same as a watcher gets it, if its key is wanted.
+    @inline(__always)
+    func event(_ id: VersionID, withPrevious: Bool, if isWanted: ([UInt8]) -> Bool) -> Change? {
+        guard let record = versions[id], case let key = record.key, isWanted(key) else { return nil }
+        let hasPrevious = withPrevious && record.modified > intactFrom.number
+        return Change(
+            kind: record.isTombstone ? .delete : .put, current: record.keyValue(key),
+            previous: hasPrevious ? version(before: record)?.keyValue(key) : nil)
     }
 
     /// The version that the key had before the revision of this one; nil if it did not exist then.

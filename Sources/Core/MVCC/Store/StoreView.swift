@@ -37,6 +37,9 @@ public struct StoreView: Sendable {
     /// No decision may depend on it when an entry is applied.
     public var historyBytes: Int { users.historySize.bytes + system.historySize.bytes }
 
+    /// The part of ``historyBytes`` that belongs to registries. No compaction of the users' keys frees it.
+    public var registryHistoryBytes: Int { system.historySize.bytes }
+
     /// Whether all compacted versions were removed from memory.
     public var isSwept: Bool { users.sweep == nil && system.sweep == nil }
 

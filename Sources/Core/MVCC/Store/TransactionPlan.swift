@@ -105,6 +105,14 @@ struct TransactionPlan: Sendable {
     }
 }
 
+extension Transaction {
+    /// Which branch it takes; nil if that depends on the comparison of a range, which may have to read many keys.
+    public func succeeds(bySingleKeysIn view: StoreView) -> Bool? {
+        if comparisons.contains(where: { $0.range.isSingleKey && !$0.holds(forKeyIn: view) }) { return false }
+        return comparisons.allSatisfy(\.range.isSingleKey) ? true : nil
+    }
+}
+
 extension Comparison {
     /// Whether a comparison of a single key holds.
     func holds(forKeyIn view: StoreView) -> Bool {

@@ -45,10 +45,10 @@ struct TransactionRun: Sendable {
 
     private enum Phase: Sendable { case planning, checking, executing }
 
-    init(_ transaction: Transaction, after revision: Revision, _ keyBytesKept: Int) {
+    init(_ transaction: Transaction, into writing: PendingRevision, _ keyBytesKept: Int) {
         keyBytesLeft = keyBytesKept
         plan = TransactionPlan(transaction)
-        writing = PendingRevision(after: revision)
+        self.writing = writing
     }
 
     /// Evaluates the comparisons and runs all checks, without writing.
@@ -135,7 +135,7 @@ struct TransactionRun: Sendable {
         if let reading {
             cursor = reading
         } else {
-            let changed = !writing.changes.isEmpty
+            let changed = writing.count > 0
             #if Mutations
                 if changed, let viewBefore, hasMutation(.transactionIgnoresOwnWrites) {
                     var before = RangeCursor(checked: query, on: viewBefore, hasUnpublishedChanges: false)

@@ -11,6 +11,8 @@ public struct VersionedStore: Sendable {
     public internal(set) var counts = OperationCounts()
     /// The bytes of keys that the result of a write keeps; see ``FoundKeys``. No result depends on it.
     public var keyBytesKept = FoundKeys.keyBytesKept
+    /// Whether ``WriteOutcome/changes`` is complete however long it is. Otherwise it has only as many as ``keyBytesKept`` is worth.
+    public var keepsAllChanges = true
 
     // Behind pointers, because both are large and every write checks whether they are set.
     private var unfinished: Indirect<Unfinished>?
@@ -77,12 +79,13 @@ public struct VersionedStore: Sendable {
                 return .done(try compact(compaction, by: author))
             case .deleteRange(let operation):
                 try operation.validate(by: author)
-                let run = TransactionRun(Transaction(success: [.deleteRange(operation)]), after: revision, keyBytesKept)
+                let run = TransactionRun(
+                    Transaction(success: [.deleteRange(operation)]), into: nextRevision, keyBytesKept)
                 var work = Unfinished(run: run, results: .deleteRange)
                 return advance(&work, leaseExists, &budget)
             case .transaction(let transaction):
                 try transaction.validate(.replicated, by: author)
-                let run = TransactionRun(transaction, after: revision, keyBytesKept)
+                let run = TransactionRun(transaction, into: nextRevision, keyBytesKept)
                 var work = Unfinished(run: run, results: .transaction)
                 return advance(&work, leaseExists, &budget)
             }
@@ -99,7 +102,7 @@ public struct VersionedStore: Sendable {
         _ keys: [[UInt8]], putting puts: [PutOperation] = [], budget: inout Int
     ) -> WriteProgress {
         invariant(!isApplying, "one write is applied at a time")
-        var work = KeyDeletion(keys, putting: puts, after: revision)
+        var work = KeyDeletion(keys, putting: puts, into: nextRevision)
         if keys.count > budget { work.building = view }
         return advance(&work, &budget)
     }
@@ -226,7 +229,7 @@ public struct VersionedStore: Sendable {
             _ = work.advance(in: &view, &unlimited)
             budget -= .max - unlimited
         }
-        return .done(publish(work.writing, .deleteRange(DeleteResult(deleted: Int64(work.writing.changes.count)))))
+        return .done(publish(work.writing, .deleteRange(DeleteResult(deleted: Int64(work.writing.count)))))
     }
 
     private mutating func finish(_ step: TransactionRun.Step, _ work: Unfinished) -> WriteProgress {
@@ -242,15 +245,21 @@ public struct VersionedStore: Sendable {
         }
     }
 
+    private var nextRevision: PendingRevision {
+        PendingRevision(after: revision, changesKept: keepsAllChanges ? .max : keyBytesKept / Self.keyBytesPerChange)
+    }
+
+    private static let keyBytesPerChange = 16
+
     /// Sets the revision of the view, which makes the changes visible.
     private mutating func publish(_ writing: PendingRevision, _ result: WriteResult) -> WriteOutcome {
         view.revision = writing.revisionNow(view)
         counts.count(result)
-        return WriteOutcome(
-            result: .success(result),
-            revision: view.revision,
-            changes: writing.changes,
-            changesHash: writing.hash.value)
+        var outcome = WriteOutcome(
+            result: .success(result), revision: view.revision, changes: writing.changes, changesHash: writing.hash.value
+        )
+        if writing.count > writing.changes.count { outcome.rest = writing.touchesLeases ? .withLeases : .withoutLeases }
+        return outcome
     }
 
     private func rejection(_ error: StoreError) -> WriteOutcome {

@@ -36,6 +36,9 @@ public protocol WatchEventSink: AnyObject {
     /// Delivers complete revisions of history, read when the store was at `revision`. Returns false like the method above.
     func take(_ pieces: [WatchHub.Piece], readAt revision: Revision, for watcher: WatchAddress) -> Bool
 
+    /// The stream must be closed, because the events of a revision do not fit into memory.
+    func noteLackOfMemory(for stream: WatchStreamID)
+
     /// The events that the watcher needs next were compacted. The watcher has ended.
     func takeCompacted(_ floor: Revision, for watcher: WatchAddress)
 
@@ -44,5 +47,7 @@ public protocol WatchEventSink: AnyObject {
 }
 
 extension WatchEventSink {
+    public func noteLackOfMemory(for stream: WatchStreamID) {}
+
     public func hasRoom(for changes: [Change], at places: [Int], for watcher: WatchAddress) -> Bool { true }
 }

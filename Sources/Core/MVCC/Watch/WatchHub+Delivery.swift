@@ -15,10 +15,17 @@ extension WatchHub {
             let places: [Int]
             /// The part of the budget that the delivery to one watcher takes.
             let cost: Int
+
+            init(_ watchers: WatcherList, _ places: [Int], of changes: [Change]) {
+                (self.changes, self.watchers, self.places) = (changes, watchers, places)
+                cost = places.count + places.reduce(0) { $0 + changes[$1].byteCount } / WatchHub.bytesPerCost
+            }
         }
 
         let revision: Revision
-        let audiences: [Audience]
+        var audiences: [Audience] = []
+        /// These find further audiences before the first one gets anything.
+        var scans: [RevisionScan] = []
         /// The next audience, and the next watcher in it.
         var audience = 0
         var entry = 0
@@ -52,10 +59,10 @@ extension WatchHub {
             if !system.isEmpty, coming < view.changesIntactFrom(ofKeysLike: SystemKeyspace.prefix) {
                 allFallBehind(system: true)
             }
-            let audiences =
-                audiences(of: coming, in: users, .all, on: view, &budget)
-                + audiences(of: coming, in: system, .prefix(SystemKeyspace.prefix), on: view, &budget)
-            if !audiences.isEmpty { delivering = DeliveryInProgress(revision: coming, audiences: audiences) }
+            var found = DeliveryInProgress(revision: coming)
+            if !users.isEmpty { addAudiences(in: view.users, isOfSystem: false, to: &found, &budget) }
+            if !system.isEmpty { addAudiences(in: view.system, isOfSystem: true, to: &found, &budget) }
+            if !found.audiences.isEmpty || !found.scans.isEmpty { delivering = found }
             coming = coming.next
         }
     }
@@ -69,17 +76,36 @@ extension WatchHub {
         return false
     }
 
-    private func audiences(
-        of revision: Revision, in index: WatcherIndex, _ range: KeyRange, on view: StoreView, _ budget: inout Int
-    ) -> [DeliveryInProgress.Audience] {
-        guard !index.isEmpty else { return [] }
-        let changes = view.changes(at: revision, in: range, withPrevious: true, budget: &budget)
-        return index.audiences(of: changes).map { audience in
-            let bytes = audience.places.reduce(0) { $0 + changes[$1].byteCount }
-            return DeliveryInProgress.Audience(
-                changes: changes, watchers: audience.watchers, places: audience.places,
-                cost: audience.places.count + bytes / Self.bytesPerCost)
+    private func addAudiences(
+        in keyspace: Keyspace, isOfSystem: Bool, to delivery: inout DeliveryInProgress, _ budget: inout Int
+    ) {
+        let ids = keyspace.changes.changes(at: delivery.revision.number)
+        guard ids.count <= changesAtOnce else {
+            return delivery.scans.append(
+                RevisionScan(ids, in: keyspace, isOfSystem: isOfSystem, bytesMax: revisionBytesMax))
         }
+        budget -= max(1, ids.count)
+        let changes = ids.compactMap { keyspace.event($0, withPrevious: true) { _ in true } }
+        for audience in (isOfSystem ? system : users).audiences(of: changes) {
+            delivery.audiences.append(.init(audience.watchers, audience.places, of: changes))
+        }
+    }
+
+    /// Returns false if the budget is used up before all audiences are known.
+    private mutating func finishScans(of delivery: inout DeliveryInProgress, _ budget: inout Int) -> Bool {
+        while let isOfSystem = delivery.scans.first?.isOfSystem {
+            guard delivery.scans[0].advance(for: isOfSystem ? system : users, &budget) else { return false }
+            let scan = delivery.scans.removeFirst()
+            for (range, places) in scan.ranges {
+                guard let list = (isOfSystem ? system : users).watchers(of: range) else { continue }
+                if let places {
+                    delivery.audiences.append(.init(list, places, of: scan.changes))
+                } else {
+                    for (id, isIn) in list.entries where isIn { fallBehind(id, at: delivery.revision) }
+                }
+            }
+        }
+        return true
     }
 
     /// Writing this many bytes takes about as long as one small event.
@@ -90,6 +116,7 @@ extension WatchHub {
         _ delivering: inout DeliveryInProgress, _ budget: inout Int,
         _ report: (_ watcher: WatcherID, _ revision: Revision, _ changes: [Change], _ places: [Int]) -> Void
     ) -> Bool {
+        guard delivering.scans.isEmpty || finishScans(of: &delivering, &budget) else { return false }
         while delivering.audience < delivering.audiences.count {
             let audience = delivering.audiences[delivering.audience]
             let entries = audience.watchers.entries

@@ -32,6 +32,8 @@ public struct WatchHub: Sendable {
         case read([Piece], isSynced: Bool)
         /// Events before this revision were compacted. The watcher was removed.
         case compacted(Revision)
+        /// The watcher's events of this revision take more than ``WatchHub/revisionBytesMax``. It stays before them.
+        case tooLarge(Revision)
     }
 
     public struct Piece: Hashable, Sendable {
@@ -42,6 +44,9 @@ public struct WatchHub: Sendable {
     /// The first revision that some synced watchers have not received.
     public var next: Revision { delivering?.revision ?? coming }
 
+    /// A revision with more changes is read over several turns, and its events may take `revisionBytesMax` of memory.
+    public var changesAtOnce = 1_024
+    public var revisionBytesMax = Int.max
     /// The first revision that no watcher has received.
     var coming: Revision
     /// The revision that only some watchers have received.
@@ -159,12 +164,13 @@ public struct WatchHub: Sendable {
         var bytes = 0
         // Stop at revisions that no watcher has received: this watcher gets them together with the others.
         while revision < coming, budget > 0, bytes < bytesMax {
-            // As in etcd, the version before the compacted revision is not delivered, whether it has been swept or not.
-            let changes = whole(
-                view.changes(
-                    at: revision, in: interest.range, withPrevious: interest.wantsPrevious && revision > floor,
-                    budget: &budget
-                ).filter { interest.wants($0.kind) })
+            guard let changes = events(at: revision, for: interest, on: view, floor: floor, &budget).map(whole) else {
+                if pieces.isEmpty {
+                    watchers[id]?.progress = .behind(next: revision)
+                    return .tooLarge(revision)
+                }
+                break
+            }
             if !changes.isEmpty {
                 bytes += changes.reduce(0) { $0 + $1.byteCount }
                 pieces.append(Piece(revision: revision, changes: changes))
@@ -182,6 +188,27 @@ public struct WatchHub: Sendable {
         #endif
         watchers[id]?.progress = isSynced ? .synced(from: revision) : .behind(next: revision)
         return .read(pieces, isSynced: isSynced)
+    }
+
+    /// Nil if they take too much memory.
+    private func events(
+        at revision: Revision, for interest: WatchFilter, on view: StoreView, floor: Revision, _ budget: inout Int
+    ) -> [Change]? {
+        let keyspace = view[keyspaceOf: interest.range.key]
+        let ids = keyspace.changes.changes(at: revision.number)
+        budget -= max(1, ids.count)
+        // As in etcd, the version before the compacted revision is not delivered, whether it has been swept or not.
+        let withPrevious = interest.wantsPrevious && revision > floor
+        var (changes, bytes) = ([Change](), 0)
+        for id in ids {
+            guard let change = keyspace.event(id, withPrevious: withPrevious, if: interest.range.contains),
+                interest.wants(change.kind)
+            else { continue }
+            changes.append(change)
+            bytes += change.heldBytes
+            if bytes > revisionBytesMax, changes.count > changesAtOnce { return nil }
+        }
+        return changes
     }
 
     /// All changes of a revision. Only a mutation omits the last one.
@@ -202,7 +229,14 @@ public struct WatchHub: Sendable {
         }
     }
 
-    /// Returns the watchers that were marked as behind because the store lacks their events.
+    /// Lets a synced watcher read on by itself, if it has not received this revision.
+    mutating func fallBehind(_ id: WatcherID, at revision: Revision) {
+        guard case .synced(let from) = watchers[id]?.progress, from <= revision else { return }
+        markUnsynced(id, from: revision)
+        fallen.append(id)
+    }
+
+    /// Returns the watchers that were marked as behind because their events are missing, or too many.
     public mutating func takeFallen() -> [WatcherID] {
         defer { fallen = [] }
         return fallen

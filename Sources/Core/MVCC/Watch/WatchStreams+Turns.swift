@@ -111,6 +111,9 @@ extension WatchStreams {
         case .compacted(let floor):
             remove(number, of: stream)
             receiver.takeCompacted(floor, for: own.address)
+        case .tooLarge(let revision):
+            receiver.noteLackOfMemory(for: stream)
+            turn.overwhelmed.append((stream, revision))
         case .read(let pieces, _):
             if !pieces.isEmpty {
                 guard receiver.take(pieces, readAt: view.revision, for: own.address) else {

@@ -56,7 +56,14 @@ public struct WatchStreams: Sendable {
     /// Creates an instance without watchers. It delivers changes after those in `view`.
     public init(after view: StoreView, limits: WatchLimits = WatchLimits()) {
         hub = WatchHub(after: view)
+        hub.changesAtOnce = limits.changesPerTurn
         self.limits = limits
+    }
+
+    /// The memory that the events of one large revision may take. A stream that needs more is closed.
+    public var revisionBytesMax: Int {
+        get { hub.revisionBytesMax }
+        set { hub.revisionBytesMax = newValue }
     }
 
     public var watcherCount: Int { watchers.count }

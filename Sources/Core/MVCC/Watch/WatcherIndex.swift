@@ -35,6 +35,14 @@ struct WatcherIndex: Sendable {
         if isLast, !range.isSingleKey { ranges.remove(range) }
     }
 
+    func watchers(of range: KeyRange) -> WatcherList? { lists[range] }
+
+    /// Visits the ranges that have watchers.
+    func forEachRange(containing key: [UInt8], _ visit: (KeyRange) -> Void) {
+        if case let own = KeyRange(key: key), lists[own] != nil { visit(own) }
+        ranges.forEach(containing: key, visit)
+    }
+
     /// The watchers that may receive some of the changes, ordered by the first change in each range.
     func audiences(of changes: [Change]) -> [Audience] {
         var found: [Audience] = []
