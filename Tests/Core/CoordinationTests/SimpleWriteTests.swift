@@ -51,7 +51,7 @@ import Testing
     func likeTransaction(_ seed: UInt64) throws {
         var (random, reporting) = (Seeded(seed), try Self.prepared())
         var (member, other) = (reporting, reporting)
-        member.reportsSimpleChanges = false
+        member.reportsAllChanges = false
         for step in 0..<400 {
             var put = PutOperation(key: [UInt8(1 + random.below(3)), UInt8(random.below(8))], value: [])
             (put.ignoresValue, put.ignoresLease, put.returnsPrevious) = (
@@ -91,7 +91,7 @@ import Testing
     func likeSteps(_ seed: UInt64) throws {
         var (random, member) = (Seeded(seed), try Self.prepared())
         var stepping = member
-        member.reportsSimpleChanges = false
+        member.reportsAllChanges = false
         var (outcomes, expected, sent) = ([Outcome](), [Outcome](), [Command]())
         for step in 0..<600 {
             let write = Self.simpleWrite(&random, value: UInt8(truncatingIfNeeded: step))

@@ -22,6 +22,9 @@ public struct BackupReader: Sendable {
         zip(start, BackupFormat.magic).allSatisfy { $0 == $1 }
     }
 
+    /// The ``ClusterHistory/id``. It is known before the keys are read.
+    public var historyID: UInt64? { decoder.historyID }
+
     /// Whether the file is already rejected, whatever bytes follow.
     public var hasFailed: Bool { failure != nil }
 

@@ -23,7 +23,8 @@ public struct StateScrub: Sendable {
         let operations = state.operations.encode(shard: Int(checkpoint.round % UInt64(ClientRequestTable.shardCount)))
         if let operations { hash.add(operations) }
         content = ContentHash(
-            state.view, from: checkpoint.key, bytes: Int(min(checkpoint.bytes, Checkpoint.bytesMax)))
+            state.allows(.checkpointsOfCopies) ? state.storedView : state.view, from: checkpoint.key,
+            bytes: Int(min(checkpoint.bytes, Checkpoint.bytesMax)))
     }
 
     /// Reads about `budget` more bytes. At the end it returns the hash, and the key with which the next checkpoint should begin.

@@ -89,7 +89,10 @@ extension Command {
             return .alarm(AlarmChange(try reader.alarm(), isRaised: flags & 1 != 0, isOwn: flags & 2 != 0))
         case .migration: return .migration(try MigrationCommand(&reader))
         case .policy: return .policy(try PolicyCommand(&reader))
-        case .reclaim: return .policy(.reclaim(try Reclaim(&reader)))
+        case .reclaim, .reclaimKeys:
+            let reclaim = try Reclaim(&reader)
+            guard reclaim.kind == kind else { throw CommandReader.Malformed() }
+            return .policy(.reclaim(reclaim))
         case .attributed, .batch: throw CommandReader.Malformed()
         case .openOperations: return .operation(.open)
         case .closeOperations: return .operation(.close(client: try reader.varint()))

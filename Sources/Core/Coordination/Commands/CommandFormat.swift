@@ -60,6 +60,7 @@ enum CommandFormat {
         case keepLock = 71
         case partitionSuccessor = 72
         case nameRules = 73
+        case reclaimKeys = 74
     }
 
     enum OperationKind: UInt8 {
@@ -86,7 +87,7 @@ enum CommandFormat {
             .authAddUser, .authDeleteUser, .authChangePassword, .authGrantRole, .authRevokeRole, .authAddRole,
             .authDeleteRole, .authGrantPermission, .authRevokePermission, .authAuthenticate, .authExtendToken, .fence,
             .topic, .hold, .unique, .partitions, .migration, .policy, .attributed, .reclaim, .timeOfDay, .batch,
-            .unicodeNames, .partitionLoad, .keepLock, .partitionSuccessor, .nameRules:
+            .unicodeNames, .partitionLoad, .keepLock, .partitionSuccessor, .nameRules, .reclaimKeys:
             1
         }
     }
@@ -109,6 +110,7 @@ enum CommandFormat {
         case .partitionLoad: Feature.partitionLoad.level
         case .keepLock: Feature.delayPerHolder.level
         case .partitionSuccessor: Feature.partitionSuccessors.level
+        case .reclaimKeys: Feature.reclaimKeys.level
         case .nameRules: Feature.nameRules.level
         case .timeOfDay: Feature.timeOfDay.level
         case .batch: Feature.batches.level

@@ -50,6 +50,16 @@ public enum Feature: CaseIterable, Sendable {
     case nameRules
     /// In a group that follows load, a member without partitions takes over those of a member that is drained.
     case replacementByLoad
+    /// A quota counts the branch that a transaction takes, and a tenant above its quota creates no item of a queue.
+    case exactQuotas
+    /// A ``Reclaim`` can make a revision, so that the tombstones of the last one can be compacted.
+    case revisionForCompaction
+    /// A new history raises the revision of users and roles, so that no token of another history is current.
+    case raisedAuthRevision
+    /// A ``Reclaim`` of an operator can delete fences, sequences and the history of registries.
+    case reclaimKeys
+    /// Checkpoints compare the copy of a mirror or a migration too.
+    case checkpointsOfCopies
 
     /// The feature level that introduced it. It never changes after a release.
     @inlinable
@@ -61,7 +71,9 @@ public enum Feature: CaseIterable, Sendable {
             .lastingConfirmations, .nestedLockNames, .queueDraining, .queueItemTokens, .fullMirrors, .takeoverHistory,
             .lastingAuthentication:
             5
-        case .delayPerHolder, .partitionSuccessors, .nameRules, .replacementByLoad: 6
+        case .delayPerHolder, .partitionSuccessors, .nameRules, .replacementByLoad, .exactQuotas,
+            .revisionForCompaction, .raisedAuthRevision, .reclaimKeys, .checkpointsOfCopies:
+            6
         }
     }
 }

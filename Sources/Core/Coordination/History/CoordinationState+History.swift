@@ -26,7 +26,7 @@ extension CoordinationState {
         return finish(.stamp, at: place, about: payload)
     }
 
-    /// Also raises the other numbers that must not repeat: generations of leases, client IDs, offsets of topics and sequences.
+    /// Also raises the other numbers that must not repeat: generations of leases, client IDs, the revision of users, offsets of topics and sequences.
     mutating func chooseFirstRevision(at place: Place) {
         history.awaitsRevision = false
         var first = Int64((history.unixNanoseconds(at: time(at: place)) ?? 0) / 1_000)
@@ -44,5 +44,10 @@ extension CoordinationState {
         }
         leases.raiseGrants(to: raised(leases.grants))
         operations.issued = raised(operations.issued)
+        guard allows(.raisedAuthRevision) else { return }
+        #if Mutations
+            if hasMutation(.restoreKeepsAuthRevision) { return }
+        #endif
+        auth.revision = AuthRevision(raised(auth.revision.number))
     }
 }

@@ -145,6 +145,7 @@ extension Command {
         case .put, .deleteRange, .transaction, .compact, .compactByItself, .grantLease, .revokeLease, .registry,
             .operation, .conditional:
             true
+        case .policy(.reclaim(let reclaim)): reclaim.kind == .reclaimKeys
         case .pledgeVote, .renewLeases, .expireLeases, .deferLeases, .stamp, .timeOfDay, .publish, .raiseFeatureLevel,
             .alarm,
             .checkpoint, .compareStates, .auth, .authorised, .migration, .policy, .attributed:

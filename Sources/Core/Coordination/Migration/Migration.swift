@@ -58,6 +58,9 @@ public struct MigrationCopy: Sendable {
     var rules: AccessRules?
 
     public var view: StoreView { keys.view }
+
+    /// Whether it has all keys of some revision, so that a takeover is possible.
+    public var isComplete: Bool { complete > .zero }
 }
 
 /// The section of a snapshot: 1 · source · revision for a finished migration, otherwise

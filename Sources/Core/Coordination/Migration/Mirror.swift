@@ -69,9 +69,12 @@ public struct MirrorState: Hashable, Sendable {
 
     init(_ report: MirrorReport, at time: UInt64) { (self.report, reportedAt) = (report, time) }
 
+    /// For how long `holdfast mirror start` has sent nothing. It reports only while it reaches the first site.
+    public func silentMilliseconds(at time: UInt64) -> UInt64 { (time - min(time, reportedAt)) / 1_000_000 }
+
     /// How far behind the copy is at this cluster time and time of day. It grows while no report arrives.
     public func lagMilliseconds(at time: UInt64, unixNanoseconds: UInt64) -> UInt64 {
-        let counted = UInt64(report.lagMilliseconds) + (time - min(time, reportedAt)) / 1_000_000
+        let counted = UInt64(report.lagMilliseconds) + silentMilliseconds(at: time)
         #if Mutations
             if hasMutation(.mirrorLagIgnoresOutages) { return counted }
         #endif

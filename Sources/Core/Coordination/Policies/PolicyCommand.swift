@@ -45,7 +45,14 @@ extension CommandReader {
 }
 
 extension CoordinationState {
-    mutating func apply(_ command: PolicyCommand, at place: Place, about payload: ArraySlice<UInt8>) -> ApplyProgress {
+    mutating func apply(
+        _ command: PolicyCommand, at place: Place, about payload: ArraySlice<UInt8>, _ budget: inout Int
+    ) -> ApplyProgress {
+        if case .reclaim(let reclaim) = command, let operation = operation(of: reclaim) {
+            var place = place
+            place.purpose = .ending([], .policy)
+            return change([operation], at: place, &budget)
+        }
         let rejection =
             switch command {
             case .audit(let settings):

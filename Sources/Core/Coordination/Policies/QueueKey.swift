@@ -25,16 +25,24 @@ struct QueueKey {
 
     /// Nil unless the key belongs to an item that exists.
     init?(_ key: [UInt8], in view: StoreView) {
-        func part(of name: ArraySlice<UInt8>) -> Part? {
-            Part.allCases.first { name.reversed().starts(with: $0.rawValue.utf8.reversed()) }
-        }
-        guard let slash = key.lastIndex(of: UInt8(ascii: "/")), key.count - slash > Self.idBytesMin,
-            let found = part(of: key[..<slash])
-        else { return nil }
+        guard let slash = Self.slashBeforeID(in: key), let found = Self.part(of: key[..<slash]) else { return nil }
         let queue = key[..<slash].dropLast(found.rawValue.utf8.count)
-        guard part(of: queue) == nil, let item = view.get(Array(queue + key[slash...])) else { return nil }
+        guard Self.part(of: queue) == nil, let item = view.get(Array(queue + key[slash...])) else { return nil }
         guard found != .reason || item.value.count >= Self.largeItemBytesMin else { return nil }
         (self.part, itemBytes) = (found, item.value.count)
+    }
+
+    /// Whether a key with this name can get marks.
+    static func mayBeItem(_ key: [UInt8]) -> Bool {
+        slashBeforeID(in: key).map { part(of: key[..<$0]) == nil } ?? false
+    }
+
+    private static func slashBeforeID(in key: [UInt8]) -> Int? {
+        key.lastIndex(of: UInt8(ascii: "/")).flatMap { key.count - $0 > idBytesMin ? $0 : nil }
+    }
+
+    private static func part(of name: ArraySlice<UInt8>) -> Part? {
+        Part.allCases.first { name.reversed().starts(with: $0.rawValue.utf8.reversed()) }
     }
 
     /// Whether the value only says that the item is taken, or counts an attempt.

@@ -97,14 +97,16 @@ public struct QuotaTable: Hashable, Sendable {
     // MARK: Enforcing
 
     /// What a command adds, by the position of the quota.
-    private typealias Growth = [Int: (keys: Int, bytes: Int)]
+    typealias Growth = [Int: (keys: Int, bytes: Int)]
 
     /// The error if a command would take a prefix beyond its quota. One that adds nothing is allowed also above the quota.
     ///
-    /// The store cannot undo a write, so this is decided before it: the larger branch of a transaction counts.
+    /// The store cannot undo a write, so this is decided before it.
     ///
-    /// - Parameter letsQueuesDrain: whether the marks of a ``QueueKey`` pass, and deletions of single keys free room for their own branch.
-    func rejection(of command: Command, in view: StoreView, letsQueuesDrain: Bool) -> RegistryError? {
+    /// - Parameters:
+    ///   - letsQueuesDrain: whether the marks of a ``QueueKey`` pass, and deletions of single keys free room for their own branch.
+    ///   - isExact: whether ``QuotaGrowth`` counts. Otherwise the larger branch of a transaction does.
+    func rejection(of command: Command, in view: StoreView, letsQueuesDrain: Bool, isExact: Bool) -> RegistryError? {
         if command.writesOnly(where: { _, put in put.map(hasRoom) ?? true }) { return nil }
         let operations: [MVCC.Operation] =
             switch command {
@@ -113,7 +115,11 @@ public struct QuotaTable: Hashable, Sendable {
             default: []
             }
         var freed: Set<[UInt8]>? = letsQueuesDrain ? [] : nil
-        for (position, growth) in growth(of: operations, in: view, &freed).sorted(by: { $0.key < $1.key }) {
+        let exact = isExact ? QuotaGrowth(of: operations, in: view, index, passesMarks: letsQueuesDrain) : nil
+        let growths = exact?.byQuota ?? growth(of: operations, in: view, &freed)
+        for (position, growth) in growths.sorted(by: { $0.key < $1.key }) {
+            // An item may get marks, which pass. So a tenant that is above its quota cannot exchange a key for one.
+            let addsItem = exact?.addsItem.contains(position) == true
             let quota = quotas[position]
             #if Mutations
                 if growth.keys == 1, usedKeys[position] == quota.keys, quota.keys > 0,
@@ -129,10 +135,10 @@ public struct QuotaTable: Hashable, Sendable {
                     continue
                 }
             #endif
-            if quota.keys > 0, growth.keys > 0, usedKeys[position] + growth.keys > quota.keys {
+            if quota.keys > 0, growth.keys > 0 || addsItem, usedKeys[position] + growth.keys > quota.keys {
                 return RegistryError(.limit, "\(quota) allows \(quota.keys) keys", current: Int64(clamping: quota.keys))
             }
-            if quota.bytes > 0, growth.bytes > 0, usedBytes[position] + growth.bytes > quota.bytes {
+            if quota.bytes > 0, growth.bytes > 0 || addsItem, usedBytes[position] + growth.bytes > quota.bytes {
                 return RegistryError(
                     .limit, "\(quota) allows \(quota.bytes) bytes", current: Int64(clamping: quota.bytes))
             }

@@ -1,9 +1,14 @@
 internal import Bytes
 public import MVCC
 
+#if Mutations
+    internal import Mutations
+#endif
+
 /// Frees memory in a table of the state. Members have different limits, so an entry says what goes.
 public enum Reclaim: Hashable, Sendable {
-    /// A member compacts the registries' keys.
+    /// A member compacts the registries' keys. A compaction keeps the tombstones of its own revision, so from feature level 6
+    /// a member can name the next revision, and the entry makes that.
     case registryHistory(before: Revision)
     /// A member removes idle client IDs until they take this much memory with their results, or an entry's share of them.
     case clientIDs(bytesKept: UInt64)
@@ -12,11 +17,31 @@ public enum Reclaim: Hashable, Sendable {
     /// An operator empties a table, or removes what one user has in it.
     case clear(Table, of: UserName?)
 
+    /// The key that such an entry writes.
+    public static let revisionKey = SystemKeyspace.prefix + Array("compaction".utf8)
+
     public enum Table: UInt8, Hashable, Sendable, CaseIterable {
         case clientIDs = 1
         case requestIDs = 2
         case tokens = 3
         case audit = 4
+        /// These are keys. In the place of a user, the entry has the beginning of their names.
+        case fences = 5
+        case sequences = 6
+        case registryHistory = 7
+    }
+
+    /// The keys that it deletes; nil for the other tables.
+    var keys: KeyRange? {
+        switch self {
+        case .clear(.fences, let start): .prefix(FenceAdvance.key(of: start?.utf8 ?? []))
+        case .clear(.sequences, let start): .prefix(ClaimName.sequenceKey(start?.utf8 ?? []))
+        default: nil
+        }
+    }
+
+    var kind: CommandFormat.Kind {
+        if case .clear(let table, _) = self, table.rawValue >= Table.fences.rawValue { .reclaimKeys } else { .reclaim }
     }
 
     func encode(to bytes: inout [UInt8]) {
@@ -58,7 +83,21 @@ extension CoordinationState {
         case .clear(.tokens, nil): auth.tokens.removeAll()
         case .clear(.tokens, let user?): auth.tokens.removeAll(of: user)
         case .clear(.audit, _): audit.clear(at: time(at: place), revision: revision)
+        case .clear(.registryHistory, _): compactRegistries(before: revision)
+        case .clear(.fences, _), .clear(.sequences, _): unreachable("keys are deleted by a write")
         }
         return nil
+    }
+
+    /// The write that the entry makes; nil if it changes no key.
+    func operation(of reclaim: Reclaim) -> MVCC.Operation? {
+        if let keys = reclaim.keys { return .deleteRange(DeleteRangeOperation(keys)) }
+        guard reclaim == .registryHistory(before: revision.next), allows(.revisionForCompaction), !isMigrating else {
+            return nil
+        }
+        #if Mutations
+            if hasMutation(.lastTombstonesStay) { return nil }
+        #endif
+        return .put(PutOperation(key: Reclaim.revisionKey, value: []))
     }
 }

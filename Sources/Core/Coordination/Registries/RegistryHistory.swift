@@ -20,12 +20,15 @@ struct RegistryHistory: Hashable, Sendable {
 
     init() {}
 
-    /// Counts the changes of a revision. If they complete a part, returns the revision up to which the history is now compacted.
-    mutating func note(_ changed: [Change], at revision: Revision) -> Revision? {
+    mutating func count(_ changed: [Change]) {
         for index in changed.indices where SystemKeyspace.contains(changed[index].current.key) {
             changes += 1
             bytes += UInt64(changed[index].previous?.value.count ?? 0)
         }
+    }
+
+    /// Call this after the changes of a revision. If they complete a part, returns the revision up to which the history is now compacted.
+    mutating func endPart(at revision: Revision) -> Revision? {
         guard changes >= Self.changesMax || bytes >= Self.bytesMax else { return nil }
         defer { (mark, changes, bytes) = (revision, 0, 0) }
         return mark

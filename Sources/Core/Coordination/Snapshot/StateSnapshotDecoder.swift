@@ -55,6 +55,9 @@ public struct StateSnapshotDecoder: Sendable {
     /// The format of the keys and values, once the state is complete.
     public var format: SnapshotFormat { store.format }
 
+    /// The ``ClusterHistory/id``, as soon as all that precedes the keys has been read.
+    public var historyID: UInt64? { stage == .store ? history?.id ?? 0 : nil }
+
     /// Adds the next bytes. After `complete` or `rejected`, nothing more may be added.
     public mutating func add(_ bytes: [UInt8]) -> Progress {
         if let failure { return .rejected(failure) }

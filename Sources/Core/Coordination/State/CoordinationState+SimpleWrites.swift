@@ -13,9 +13,9 @@ extension CoordinationState {
         }
         record(change, of: put.key, at: place)
         extendHash(at: place, ofChanges: hash)
-        if put.returnsPrevious || reportsSimpleChanges, let whole = view.lastChange(of: put.key) {
+        if put.returnsPrevious || reportsAllChanges, let whole = view.lastChange(of: put.key) {
             let result = PutResult(previous: put.returnsPrevious ? whole.previous : nil)
-            let reported = reportsSimpleChanges ? [whole] : []
+            let reported = reportsAllChanges ? [whole] : []
             return remember(.done(Outcome(result: .success(.put(result)), revision: revision, changes: reported)))
         }
         if let digest = underWay?.digest { remember(ClientRequestRecord(digest: digest, ofPlainPutAt: revision)) }
@@ -36,7 +36,7 @@ extension CoordinationState {
         var outcome = Outcome(result: .success(CommandResult(simple.result)), revision: revision)
         if let (key, change) = simple.changed {
             record(change, of: key, at: place)
-            if reportsSimpleChanges, let whole = view.lastChange(of: key) { outcome.changes = [whole] }
+            if reportsAllChanges, let whole = view.lastChange(of: key) { outcome.changes = [whole] }
         }
         extendHash(at: place, ofChanges: simple.changesHash)
         return .done(outcome)

@@ -23,8 +23,11 @@ public struct CoordinationState: Sendable {
     // Both only save time, and are not part of the state.
     private var reusedFields = ReusedFields.lasting
     var checkedPermissions = CheckedPermissions()
-    /// Whether the outcome of a write to one key has its change. Members need none: watchers read the store.
-    public var reportsSimpleChanges = true
+    /// Whether an outcome has all its changes. Members need none: watchers read the store.
+    public var reportsAllChanges: Bool {
+        get { store.keepsAllChanges }
+        set { store.keepsAllChanges = newValue }
+    }
     /// Determines which kinds of entries may be logged: those that all members understood when this level was raised.
     public private(set) var featureLevel: UInt32
     public private(set) var members: MemberTable
@@ -61,7 +64,7 @@ public struct CoordinationState: Sendable {
 
     /// What a write is a part of. Indirect, because a place is copied often.
     indirect enum Purpose: Sendable {
-        /// The leases that end with the write, and the result of the command.
+        /// The leases that end with the write, if any, and the result of the command.
         case ending([LeaseID], CommandResult)
         /// The result of the registry that makes the changes.
         case registry(RegistryWork)
@@ -178,7 +181,8 @@ public struct CoordinationState: Sendable {
             return .failure(rejection)
         }
         guard !quotas.isEmpty else { return nil }
-        return quotas.rejection(of: command, in: view, letsQueuesDrain: letsQueuesDrain).map { .success(.rejected($0)) }
+        return quotas.rejection(of: command, in: view, letsQueuesDrain: letsQueuesDrain, isExact: allows(.exactQuotas))
+            .map { .success(.rejected($0)) }
     }
 
     private mutating func execute(
@@ -213,7 +217,7 @@ public struct CoordinationState: Sendable {
             return finish(.checkpoint(checkpoint), at: place, about: payload)
         case .compareStates(let result): return compare(result, at: place, about: payload)
         case .migration(let command): return apply(command, at: place, about: payload, &budget)
-        case .policy(let command): return apply(command, at: place, about: payload)
+        case .policy(let command): return apply(command, at: place, about: payload, &budget)
         case .stamp: return finish(.stamp, at: place, about: payload)
         case .timeOfDay(let timeOfDay): return apply(timeOfDay, at: place, about: payload)
         case .auth(let command): return change(command, at: place)
@@ -302,7 +306,9 @@ public struct CoordinationState: Sendable {
 
     /// For a state that is being put together from a backup.
     mutating func replaceStore(with view: StoreView) {
+        let kept = (keyBytesKept, reportsAllChanges)
         store = VersionedStore(view)
+        (keyBytesKept, reportsAllChanges) = kept
         quotas.recount(in: view)
     }
 
@@ -339,40 +345,45 @@ public struct CoordinationState: Sendable {
         var changes = StableHash()
         changes.add(outcome.changesHash)
         var result = outcome.result.map(CommandResult.init)
-        var deletion = WriteRecord.Action.delete
-        var movesKeys = leases.count > 0
+        if outcome.rest == .none {
+            record(outcome.changes, at: place)
+        } else if outcome.rest == .withLeases || place.purpose != nil || audit.isRecording || !quotas.isEmpty {
+            var all = RevisionChanges(view)
+            while let part = all.next() { record(part, at: place) }
+        }
         switch place.purpose {
         case nil: break
         case .ending(let ended, let endResult):
-            movesKeys = false
-            // A successor in a partition group has become a member.
-            for change in outcome.changes.reversed().prefix(while: { $0.kind != .delete })
-            where change.current.lease != .none {
-                leases.note(change.summary, of: change.current.key)
-            }
             for lease in ended {
                 leases.remove(lease)
                 changes.add(UInt64(bitPattern: lease.rawValue))
             }
             result = .success(endResult)
-            deletion = endResult == .revokeLease ? .revoke : .expire
         case .registry(let registry): result = outcome.result.map(registry.commandResult)
         }
-        let isRecorded = audit.isRecording && isAudited(place)
-        if movesKeys || isRecorded || !quotas.isEmpty {
-            for change in outcome.changes {
-                let (key, summary) = (change.current.key, change.summary)
-                if movesKeys { leases.note(summary, of: key) }
-                if !quotas.isEmpty { quotas.note(summary, of: key) }
-                guard isRecorded else { continue }
-                audit.note(summary, of: key, deletion: deletion, at: time(at: place), sparesRecords: allows(.reclaim)) {
-                    change
-                }
-            }
-        }
-        if place.purpose != nil { forgetRegistryHistory(outcome, &changes) }
+        if place.purpose != nil { forgetRegistryHistory(at: outcome.revision, &changes) }
         extendHash(at: place, changes: changes)
         return .done(Outcome(result: result, revision: outcome.revision, changes: outcome.changes))
+    }
+
+    /// Updates leases, quotas, the audit log and the size of the registries' history.
+    @inline(__always)
+    private mutating func record(_ changes: [Change], at place: Place) {
+        if place.purpose != nil { registryHistory.count(changes) }
+        var deletion = WriteRecord.Action.delete
+        if case .ending(_, let result) = place.purpose { deletion = result == .revokeLease ? .revoke : .expire }
+        let isRecorded = audit.isRecording && isAudited(place)
+        guard leases.count > 0 || isRecorded || !quotas.isEmpty else { return }
+        for change in changes {
+            let (key, summary) = (change.current.key, change.summary)
+            // A lease that ends is removed with its keys. A put beside that makes a successor in a partition group a member.
+            if deletion == .delete || change.current.lease != .none { leases.note(summary, of: key) }
+            if !quotas.isEmpty { quotas.note(summary, of: key) }
+            guard isRecorded else { continue }
+            audit.note(summary, of: key, deletion: deletion, at: time(at: place), sparesRecords: allows(.reclaim)) {
+                change
+            }
+        }
     }
 
     /// Every write is. Only a mutation omits some.
@@ -385,8 +396,8 @@ public struct CoordinationState: Sendable {
     }
 
     /// Compacts the registries' keys automatically, in the entry that completes a part of their history. No client can request this.
-    private mutating func forgetRegistryHistory(_ outcome: WriteOutcome, _ hash: inout StableHash) {
-        guard let floor = registryHistory.note(outcome.changes, at: outcome.revision) else { return }
+    private mutating func forgetRegistryHistory(at revision: Revision, _ hash: inout StableHash) {
+        guard let floor = registryHistory.endPart(at: revision) else { return }
         compactRegistries(before: floor)
         hash.add(UInt64(bitPattern: floor.number))
     }

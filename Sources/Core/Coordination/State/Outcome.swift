@@ -6,7 +6,7 @@ public struct Outcome: Hashable, Sendable {
     public var result: Result<CommandResult, StoreError>
     /// The revision of the store after the entry, for the header of the response.
     public var revision: Revision
-    /// All changes in order, for watches.
+    /// The changes in order; all of them only with ``CoordinationState/reportsAllChanges``.
     public var changes: [Change]
     /// Whether the result is the stored one of an earlier entry with the same request ID.
     public var replay = Replay.none

@@ -19,9 +19,12 @@ public struct StateMemory: Hashable, Sendable {
 }
 
 extension CoordinationState {
+    /// The keys that take space. For a mirror, and for the target of a migration, they are the copy that no client sees yet.
+    public var storedView: StoreView { if case .copying(let copy) = migration { copy.view } else { view } }
+
     public var memory: StateMemory {
         var memory = StateMemory()
-        memory.store = if case .copying(let copy) = migration { copy.view.memory } else { view.memory }
+        memory.store = storedView.memory
         memory.leases = leases.memoryBytes
         (memory.clientIDs, memory.requestIDs) = (operations.clientMemoryBytes, operations.nameMemoryBytes)
         memory.audit = audit.bytes

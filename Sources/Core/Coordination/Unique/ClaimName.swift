@@ -99,7 +99,7 @@ extension ClaimName {
     static func contents(of namespace: [UInt8]) -> [[UInt8]] { "cokbd".utf8.map { key($0, namespace, []) } }
 
     /// The key that stores the last number of a sequence.
-    static func sequenceKey(_ sequence: [UInt8]) -> [UInt8] { key(UInt8(ascii: "s"), sequence) }
+    public static func sequenceKey(_ sequence: [UInt8]) -> [UInt8] { key(UInt8(ascii: "s"), sequence) }
 
     /// The prefix of the keys of a namespace's claims.
     public static func claims(in namespace: [UInt8]) -> [UInt8] { key(UInt8(ascii: "c"), namespace, []) }

@@ -77,7 +77,7 @@ public struct Options: Sendable {
     /// Sets what is not a part of the replicated state.
     func configure(_ state: inout CoordinationState) {
         (state.resultsKept, state.clientIDsMax, state.keyBytesKept) = (resultsKept, clientIDsMax, keyBytesKept)
-        state.reportsSimpleChanges = false
+        state.reportsAllChanges = false
     }
 
     /// The options of the consensus core.

@@ -10,12 +10,12 @@ extension ReplicaNode {
     mutating func takeSnapshotIfDue(_ effects: inout Effects) {
         let makesUpForDamage = storage.repairIndex.map { $0.position <= state.appliedIndex } ?? false
         guard mode != .closing, makesUpForDamage || snapshots.isDue(options), ticks >= snapshots.notBeforeTick,
-            !isSendingOldest
+            !isSendingOldest || snapshots.bytesSince / 4 > options.logBytesMax
         else { return }
         beginSnapshot(&effects)
     }
 
-    /// Whether a member still receives a snapshot that would be deleted if a new one were taken.
+    /// Whether a member still receives a snapshot that would be deleted if a new one were taken. That waits, but not without a bound for the log.
     @inline(__always)
     private var isSendingOldest: Bool {
         guard raft.facts.isLeader, let latest = snapshots.latest else { return false }
@@ -127,6 +127,10 @@ extension ReplicaNode {
     }
 
     // MARK: Installing snapshots
+
+    /// Whether a second state is being built from a received snapshot.
+    @inline(__always)
+    public var isInstallingSnapshot: Bool { snapshots.isRestoring }
 
     mutating func storeChunk(_ chunk: SnapshotChunk, _ effects: inout Effects) {
         // The core passes one chunk at a time, and the next after this one is reported.

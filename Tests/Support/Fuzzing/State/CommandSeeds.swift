@@ -175,6 +175,7 @@ enum CommandSeeds {
         let origin = WriteOrigin(member: 1, unixMilliseconds: 2, address: "127.0.0.1:3", certificate: "app")
         return [
             .policy(.audit(audit)), .policy(.quota(prefix)), .policy(.quota(user)), .attributed(origin, keys[0]),
+            .policy(.reclaim(.clear(.fences, of: UserName("a")))), .policy(.reclaim(.clear(.sequences, of: nil))),
             .policy(.reclaim(.clientIDs(bytesKept: 100))), .policy(.reclaim(.registryHistory(before: Revision(2)))),
             .policy(.reclaim(.clear(.requestIDs, of: UserName("ann")))), .policy(.reclaim(.clear(.audit, of: nil))),
         ]

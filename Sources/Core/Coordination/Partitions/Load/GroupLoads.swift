@@ -46,6 +46,13 @@ public struct GroupLoads: Sendable {
 
     public var isEmpty: Bool { entries.isEmpty }
 
+    /// The memory of a partition's entry, and of each of its keys beside the key's own bytes.
+    public static let (entryBytes, keyBytes) = (192, 64)
+
+    public var memoryBytes: Int {
+        entries.values.reduce(0) { $1.keys.reduce($0 + Self.entryBytes) { $0 + Self.keyBytes + $1.position.count } }
+    }
+
     /// The time between two plans; nil if the group does not follow load, as far as ``refresh(_:in:)`` has seen.
     public var roundSeconds: Int? { settings?.value.assignor == .load ? settings?.value.effectiveRoundSeconds : nil }
 

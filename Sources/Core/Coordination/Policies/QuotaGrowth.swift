@@ -1,0 +1,84 @@
+internal import MVCC
+
+#if Mutations
+    internal import Mutations
+#endif
+
+/// What operations add to the prefixes that have quotas, in the branches that they will take.
+///
+/// It takes bounded time: a comparison of a range is not evaluated, so the larger branch counts, and only the first keys of deleted ranges free room.
+struct QuotaGrowth {
+    private static let deletedKeysMax = 4_096
+
+    private(set) var byQuota = QuotaTable.Growth()
+    /// The quotas that get a key which can be the item of a queue.
+    private(set) var addsItem: Set<Int> = []
+    private let view: StoreView
+    private let index: PrefixIndex
+    private let passesMarks: Bool
+    /// The keys whose deletion has been counted, and how many more may be visited.
+    private var freed: Set<[UInt8]> = []
+    private var visitsLeft = Self.deletedKeysMax
+
+    init(of operations: [MVCC.Operation], in view: StoreView, _ index: PrefixIndex, passesMarks: Bool) {
+        (self.view, self.index, self.passesMarks) = (view, index, passesMarks)
+        byQuota = growth(of: operations)
+    }
+
+    private mutating func growth(of operations: [MVCC.Operation]) -> QuotaTable.Growth {
+        var total = QuotaTable.Growth()
+        func add(_ position: Int, _ keys: Int, _ bytes: Int) {
+            let sum = total[position] ?? (0, 0)
+            total[position] = (sum.keys + keys, sum.bytes + bytes)
+        }
+        for operation in operations {
+            switch operation {
+            case .range: break
+            case .deleteRange(let deletion):
+                for (key, bytes) in newlyFreed(by: deletion.range) { index.forEach(of: key) { add($0, -1, -bytes) } }
+            case .put(let put):
+                guard !put.ignoresValue, !passesMarks || QueueKey(put.key, in: view)?.isMark(put.value) != true
+                else { continue }
+                let old = view.get(put.key)?.value.count
+                var positions: [Int] = []
+                index.forEach(of: put.key) { positions.append($0) }
+                for position in positions {
+                    add(position, old == nil ? 1 : 0, put.value.count - (old ?? -put.key.count))
+                }
+                if old == nil, Self.isItem(put.key) { addsItem.formUnion(positions) }
+            case .transaction(let nested):
+                for (position, part) in growth(of: nested) { add(position, part.keys, part.bytes) }
+            }
+        }
+        return total
+    }
+
+    private mutating func growth(of transaction: Transaction) -> QuotaTable.Growth {
+        if let succeeds = transaction.succeeds(bySingleKeysIn: view) {
+            return growth(of: succeeds ? transaction.success : transaction.failure)
+        }
+        // The other branch may free nothing.
+        return growth(of: transaction.success)
+            .merging(growth(of: transaction.failure)) { (max($0.keys, $1.keys), max($0.bytes, $1.bytes)) }
+            .mapValues { (max($0.keys, 0), max($0.bytes, 0)) }
+    }
+
+    private mutating func newlyFreed(by range: KeyRange) -> [(key: [UInt8], bytes: Int)] {
+        var (found, left) = ([(key: [UInt8], bytes: Int)](), range.isSingleKey ? 1 : visitsLeft)
+        guard left > 0 else { return [] }
+        view.scan(range) { key, value in
+            found.append((Array(key), key.count + value.count))
+            left -= 1
+            return left > 0
+        }
+        if !range.isSingleKey { visitsLeft = left }
+        return found.filter { freed.insert($0.key).inserted }
+    }
+
+    private static func isItem(_ key: [UInt8]) -> Bool {
+        #if Mutations
+            if QueueKey.mayBeItem(key), hasMutation(.marksOutgrowQuota) { return false }
+        #endif
+        return QueueKey.mayBeItem(key)
+    }
+}
