@@ -55,7 +55,7 @@ groups:
           severity: warning
         annotations:
           summary: "the store of {{ $labels.instance }} has {{ $value | humanizePercentage }} of its quota"
-          description: "Writes fail at 100 %. Delete keys and compact, or raise --quota-backend-bytes."
+          description: "Writes fail at 100 %. `holdfast check` says what fills it. Delete that, or raise --quota-backend-bytes."
       - alert: HoldfastMemoryNearlyFull
         expr: holdfast_memory_store_bytes / holdfast_memory_store_limit_bytes > 0.85 or process_resident_memory_bytes / (holdfast_memory_limit_bytes > 0) > 0.85
         for: 10m
@@ -63,7 +63,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of what its memory limit allows"
-          description: "Run `holdfast check`. Delete keys and compact, or give the member more memory."
+          description: "`holdfast check` says what fills it. Delete that, or give the member more memory."
       - alert: HoldfastAuditRecordsDropped
         expr: increase(holdfast_audit_records_dropped_total[1h]) > 0
         labels:
@@ -122,3 +122,27 @@ groups:
         annotations:
           summary: "the last backup of {{ $labels.instance }} was not stored elsewhere"
           description: "Read command-output.txt in the member's folder of --backup-directory."
+      - alert: HoldfastMirrorBehind
+        expr: holdfast_mirror_lag_seconds > 60 and holdfast_mirror_silence_seconds <= 60
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the mirror at {{ $labels.instance }} is {{ $value | humanizeDuration }} behind"
+          description: "A takeover would lose the writes of this time. Read the output of `holdfast mirror start`, and check the network between the sites."
+      - alert: HoldfastMirrorEnded
+        expr: holdfast_mirror_silence_seconds > 60
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "the mirror at {{ $labels.instance }} has received nothing for {{ $value | humanizeDuration }}"
+          description: "`holdfast mirror start` has ended, or cannot reach the first site. Read its last lines before you start it again. The mirror may be the only copy of the data: do not drop it."
+      - alert: HoldfastMirrorIncomplete
+        expr: holdfast_mirror_complete == 0
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the mirror at {{ $labels.instance }} has no complete copy"
+          description: "No takeover is possible. Read the output of `holdfast mirror start`."

@@ -6,7 +6,7 @@ package enum Advice {
     package static let fullnessMax = 80
 
     package static func noSpace(of member: String) -> String {
-        "NOSPACE alarm: the store of \(member) has reached its quota or its memory limit; writes fail, reads and deletions work. Delete keys and compact, or raise --quota-backend-bytes or the memory. If the alarm stays, run: holdfast alarm disarm"
+        "NOSPACE alarm: the store of \(member) has reached its quota or its memory limit; writes fail, reads and deletions work. Delete what fills it, or raise --quota-backend-bytes or the memory. If the alarm stays, run: holdfast alarm disarm"
     }
 
     /// - Parameter member: nil if no version of the data has a majority.
@@ -24,7 +24,7 @@ package enum Advice {
         let limit = "the memory limit of \(report.memoryLimitBytes >> 20) MiB"
         if report.storeMemoryPercent >= fullnessMax {
             return
-                "the store takes \(report.storeMemoryPercent) % of what \(limit) allows. Writes fail at 100 %. Delete keys and compact, or give the member more memory."
+                "the store takes \(report.storeMemoryPercent) % of what \(limit) allows. Writes fail at 100 %. Delete what fills it, or give the member more memory."
         }
         guard report.memoryLimitBytes > 0, report.residentBytes >= report.memoryLimitBytes / 100 * UInt64(fullnessMax)
         else {
@@ -32,6 +32,22 @@ package enum Advice {
         }
         return
             "\(report.residentBytes >> 20) MiB of \(limit) are in use, so large responses wait. Find the clients that do not read, or give the member more memory."
+    }
+
+    /// What fills the store; nil while no member is nearly full. All members have the same, so one speaks for them.
+    package static func usage(among members: [MemberOverview]) -> String? {
+        members.compactMap(\.report?.usage).first { !$0.isEmpty }.map { "most of the store is taken by \($0)" }
+    }
+
+    /// For a mirror that could not take over, or would lose much.
+    package static func mirror(_ report: MemberReport) -> String {
+        "this mirror is \(report.mirror). Check that `holdfast mirror start` runs."
+    }
+
+    /// The end of a summary; empty unless the cluster is a mirror.
+    package static func mirrorState(among members: [MemberOverview]) -> String {
+        members.compactMap(\.report?.mirror).first { !$0.isEmpty }.map { "; a mirror that serves no clients, \($0)" }
+            ?? ""
     }
 
     package static let writeOutage =
@@ -61,5 +77,5 @@ package enum Advice {
         }
     }
 
-    package static let nearlyFull = "Writes fail at 100 %. Delete keys and compact, or raise --quota-backend-bytes."
+    package static let nearlyFull = "Writes fail at 100 %. Delete what fills it, or raise --quota-backend-bytes."
 }

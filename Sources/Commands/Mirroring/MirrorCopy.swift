@@ -87,7 +87,10 @@ final class MirrorCopy {
             throw MirrorError("the second site serves clients: it has taken over, or was migrated to")
         }
         if status.state == .copying, status.mirror ? status.prefix != prefix : status.revision > 0 {
-            throw MirrorError("the second site has a copy of other keys: drop it with `holdfast mirror drop`")
+            throw MirrorError(
+                status.mirror
+                    ? "the second site has a copy of other keys: use its --prefix. If that copy is not needed, delete it with `holdfast mirror drop`"
+                    : "the second site is the target of `holdfast migrate`: finish that, or use another cluster")
         }
         if status.mirror, status.source != sourceID { throw Self.sourceWasRebuilt }
         let claimedAt = clock.now
@@ -166,8 +169,11 @@ final class MirrorCopy {
         throw Self.sourceWasRebuilt
     }
 
+    private static let onlyCopy =
+        "The mirror may be the only copy of the earlier data. To keep that, run `holdfast mirror takeover`; only if it is not needed, `holdfast mirror drop`"
+
     private static let sourceWasRebuilt = MirrorError(
-        "the first site was rebuilt, or is another cluster: its data does not continue that of its mirror. Take over, or drop the copy with `holdfast mirror drop`"
+        "the first site was rebuilt, or is another cluster: its data does not continue that of its mirror. \(onlyCopy)"
     )
 
     /// Two clusters with the same peer addresses and token have the same ID. They differ if the claim has not closed the first site.
@@ -179,7 +185,7 @@ final class MirrorCopy {
     }
 
     private static let sourceWentBack = MirrorError(
-        "the first site has a lower revision than its mirror: it has lost data. Take over, or drop the copy with `holdfast mirror drop`"
+        "the first site has a lower revision than its mirror: it has lost data. \(onlyCopy)"
     )
 
     private func position() async throws -> (cluster: UInt64, revision: MVCC.Revision) {

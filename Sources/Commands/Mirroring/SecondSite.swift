@@ -37,6 +37,10 @@ package struct SecondSite: Sendable {
             throw MirrorError(
                 "the cluster at --to serves clients: it took over after revision \(status.revision) of the first site")
         }
+        guard status.mirror || status.state != .copying || status.revision == 0 else {
+            throw MirrorError(
+                "the cluster at --to is the target of `holdfast migrate`: finish that, or end it with --abort")
+        }
         guard status.mirror else {
             throw MirrorError("the cluster at --to is not a mirror: begin with `holdfast mirror start`")
         }
@@ -62,6 +66,8 @@ package struct SecondSite: Sendable {
         package var authenticates: Bool
         /// False below feature level 5.
         package var doSequencesJump: Bool
+        /// Whether an alarm makes the second site reject requests.
+        package var hasAlarm: Bool
     }
 
     /// Opens the second site to clients, unless the first one responds.
@@ -79,6 +85,7 @@ package struct SecondSite: Sendable {
             )
         }
         let hadAuthentication = try await client.users.status().mustLogIn
+        let hasAlarm = try await !client.alarms().isEmpty
         let askedAt = client.clock.now
         let before = try await status()
         let done = try await client.apply(.takeOver(source: id))
@@ -88,7 +95,7 @@ package struct SecondSite: Sendable {
             knownLostRevisions: max(0, known - done.revision),
             lagMilliseconds: before.lagMilliseconds + UInt64((client.clock.now - askedAt) / .milliseconds(1)) + 1,
             doesFirstSiteRespond: first != nil, authenticates: done.authenticates || hadAuthentication,
-            doSequencesJump: done.allows(.takeoverHistory))
+            doSequencesJump: done.allows(.takeoverHistory), hasAlarm: hasAlarm)
     }
 }
 

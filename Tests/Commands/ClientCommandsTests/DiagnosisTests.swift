@@ -63,7 +63,7 @@ import Testing
         #expect(
             findings(visits { $0[2]?.storeBytes = 80_000 })
                 == [
-                    "warning: the store of m3 is 80 % full: 80.0 kB of 100 kB. Writes fail at 100 %. Delete keys and compact, or raise --quota-backend-bytes."
+                    "warning: the store of m3 is 80 % full: 80.0 kB of 100 kB. Writes fail at 100 %. Delete what fills it, or raise --quota-backend-bytes."
                 ])
         #expect(
             findings(visits { $0[2]?.version = "1.1" })

@@ -32,7 +32,7 @@ extension AnyMethod {
         access: .byContents, effect: .plainWrite, needs: .write)
     public static let userChangePassword = Method<AuthUserChangePasswordRequest, AuthUserChangePasswordResponse>(
         "/etcdserverpb.Auth/UserChangePassword", .unary, json: .etcd(["/v3/auth/user/changepw"]), page: .none,
-        access: .byContents, effect: .plainWrite, needs: .write)
+        access: .byContents, effect: .plainWrite, needs: .write.subtracting(.noMigration))
     public static let userGrantRole = Method<AuthUserGrantRoleRequest, AuthUserGrantRoleResponse>(
         "/etcdserverpb.Auth/UserGrantRole", .unary, json: .etcd(["/v3/auth/user/grant"]), page: .none,
         access: .byContents, effect: .plainWrite, needs: .write)

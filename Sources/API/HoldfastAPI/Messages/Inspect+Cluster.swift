@@ -139,6 +139,10 @@ public struct MemberReport: DescribedMessage {
     public var listsUnheard = false
     /// What is slow at this member; empty if nothing is.
     public var slowness = ""
+    /// What takes most of a store that is nearly full, with the commands that free it; otherwise empty.
+    public var usage = ""
+    /// For a mirror: how far it is behind. Otherwise empty.
+    public var mirror = ""
 
     public init() {}
 
@@ -153,7 +157,8 @@ public struct MemberReport: DescribedMessage {
         .uint64(14, "memory_limit_bytes", \.memoryLimitBytes),
         .uint64(15, "store_memory_percent", \.storeMemoryPercent),
         .bool(16, "out_of_memory", \.outOfMemory), .uint64s(17, "unheard", \.unheard),
-        .bool(18, "lists_unheard", \.listsUnheard), .string(19, "slowness", \.slowness),
+        .bool(18, "lists_unheard", \.listsUnheard), .string(19, "slowness", \.slowness), .string(20, "usage", \.usage),
+        .string(21, "mirror", \.mirror),
     ]
 }
 

@@ -14,7 +14,7 @@ final class PageReader: ConnectionHandler {
         _ path: String, of host: String, on connection: Connection,
         _ deliver: @escaping (Result<[UInt8], HoldfastError>) -> Void
     ) {
-        (self.deliver, isProbe) = (deliver, path == "/health")
+        (self.deliver, isProbe) = (deliver, path.hasPrefix("/health"))
         connection.handler = self
         connection.write(Array("GET \(path) HTTP/1.0\r\nHost: \(host)\r\n\r\n".utf8))
     }

@@ -53,7 +53,9 @@ struct CheckCommand: ClientCommand {
                 diagnosis.addFailedRead(error)
             }
         }
-        return try show(diagnosis, summary, leaderReason: overview?.leaderReason ?? "", context)
+        return try show(
+            diagnosis, summary + Advice.mirrorState(among: overview?.members ?? []),
+            leaderReason: overview?.leaderReason ?? "", context)
     }
 
     private func show(
@@ -145,7 +147,7 @@ struct CheckCommand: ClientCommand {
     private func probe(_ endpoints: [String], _ context: CommandContext) async -> [EndpointSurvey.Response<HealthPage>]
     {
         await EndpointSurvey(context: context).ask(endpoints) { client throws(HoldfastError) in
-            try HealthPage(await client.page("/health"))
+            try HealthPage(await client.page("/health?exclude=migration"))
         }
     }
 }

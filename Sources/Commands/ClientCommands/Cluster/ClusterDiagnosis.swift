@@ -64,7 +64,7 @@ struct ClusterDiagnosis: Sendable {
         let parts = [
             Self.leadership(visits, reports), Self.silence(visits), Self.alarms(alarms, visits), Self.causes(running),
             Self.progress(visits, running), Self.fullness(visits), Self.memory(reports), Self.versions(visits),
-            Self.problems(visits),
+            Self.problems(visits, running),
         ]
         findings = parts.joined().sorted { $0.severity > $1.severity }
     }
@@ -223,7 +223,7 @@ struct ClusterDiagnosis: Sendable {
     private static func memory(_ members: [MemberOverview]) -> [Finding] {
         members.compactMap { member in
             member.report.flatMap(Advice.memory).map { Finding(severity: .warning, text: "\(member.name): \($0)") }
-        }
+        } + [Advice.usage(among: members)].compactMap { $0.map { Finding(severity: .warning, text: $0) } }
     }
 
     private static func versions(_ visits: [Visit]) -> [Finding] {
@@ -236,9 +236,14 @@ struct ClusterDiagnosis: Sendable {
         ]
     }
 
-    private static func problems(_ visits: [Visit]) -> [Finding] {
-        visits.flatMap { visit in
-            (visit.status?.errors ?? []).map { Finding(severity: .warning, text: "\(visit.name) reports: \($0)") }
-        }
+    private static func problems(_ visits: [Visit], _ running: [MemberOverview]) -> [Finding] {
+        let mirror = running.compactMap(\.report).first { !$0.mirror.isEmpty }
+        let ofMirror = mirror.map { report in report.problems.filter { $0.text == Advice.mirror(report) } } ?? []
+        return ofMirror.map { Finding(severity: .warning, text: $0.text) }
+            + visits.flatMap { visit in
+                // A healthy mirror serves no clients.
+                (visit.status?.errors ?? []).filter { mirror == nil || !$0.contains("holdfast mirror takeover") }
+                    .map { Finding(severity: .warning, text: "\(visit.name) reports: \($0)") }
+            }
     }
 }

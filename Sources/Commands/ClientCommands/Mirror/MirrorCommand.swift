@@ -138,7 +138,9 @@ struct MirrorCommand: ClientCommand {
     private func show(_ done: SecondSite.Takeover, _ context: CommandContext) throws(OutputClosed) {
         let (lost, lag) = (done.knownLostRevisions, DurationText.go(.milliseconds(done.lagMilliseconds)))
         var lines = Lines(
-            "The second site serves clients, from revision \(done.revision) on. All leases have ended.",
+            done.hasAlarm
+                ? "The second site has taken over at revision \(done.revision), but an alarm rejects requests: run `holdfast check`. All leases have ended."
+                : "The second site serves clients, from revision \(done.revision) on. All leases have ended.",
             "Kept: every write up to revision \(done.keptThrough) of the first site, which includes all that are older than \(lag).",
             "Lost: every write after that revision. The first site was last seen \(lost) revisions ahead, and may have gone on."
         )
@@ -154,7 +156,7 @@ struct MirrorCommand: ClientCommand {
             json: .members([
                 "revision": .number(done.revision), "kept_through": .number(done.keptThrough),
                 "known_lost_revisions": .number(lost), "lag_milliseconds": .unsigned(done.lagMilliseconds),
-                "authenticates": .flag(done.authenticates),
+                "authenticates": .flag(done.authenticates), "has_alarm": .flag(done.hasAlarm),
             ]),
             table: TextTable(
                 ["revision", "kept through", "known lost", "lag"],

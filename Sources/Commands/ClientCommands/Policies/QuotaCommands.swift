@@ -42,10 +42,11 @@ enum QuotaCommands {
                 examples: [.init("quota delete prefix team-a/", "remove them")]
             ) { line throws(UsageError) in change(try subject(line), "deleted") },
             CommandEntry(
-                "clear", ["client-ids|request-ids|tokens|audit|waiting-calls", "[USER]"],
+                "clear",
+                ["client-ids|request-ids|tokens|audit|waiting-calls|registry-history|fences|sequences", "[USER]"],
                 "empty a table that all users share, or a user's part of it",
                 details:
-                    "Requests whose IDs are removed are not executed again: their outcome is unknown. Users whose tokens are removed log in again. Waiting calls are those of the member that responds; they end with UNAVAILABLE.",
+                    "Requests whose IDs are removed are not executed again: their outcome is unknown. Users whose tokens are removed log in again. Waiting calls are those of the member that responds; they end with UNAVAILABLE. For fences and sequences, give the beginning of their names in the place of USER: a deleted fence accepts old tokens, and a deleted sequence repeats its numbers.",
                 examples: [.init("quota clear client-ids ann", "remove the IDs that a faulty job has left")]
             ) { line throws(UsageError) in
                 var request = ClearTableRequest()

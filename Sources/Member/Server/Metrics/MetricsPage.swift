@@ -119,7 +119,7 @@ struct MetricsPage: MemberPart {
             host.metrics.internalErrors)
         text.single(
             "etcd_debugging_auth_revision", .gauge, "Revision of users and roles.", node.state.auth.revision.number)
-        write(node.state.view, node.state.store.counts, &text)
+        write(node.state.storedView, node.state.store.counts, &text)
         write(node.state.leases, &text)
         text.single(
             "etcd_server_quota_backend_bytes", .gauge,
@@ -133,6 +133,14 @@ struct MetricsPage: MemberPart {
             text.single(
                 "holdfast_mirror_lag_seconds", .gauge, "Age of the writes that this mirror may lack.",
                 mirror.lagMilliseconds(at: node.clusterTime(at: loop.now), unixNanoseconds: Clocks.realtime()) / 1_000)
+            text.single(
+                "holdfast_mirror_complete", .gauge,
+                "1 if this mirror has a complete copy and can take over, otherwise 0.",
+                copy.isComplete ? 1 : 0)
+            text.single(
+                "holdfast_mirror_silence_seconds", .gauge,
+                "Time since `holdfast mirror start` last reported to this mirror.",
+                mirror.silentMilliseconds(at: node.clusterTime(at: loop.now)) / 1_000)
         }
         text.begin("holdfast_alarms", .gauge, "Active alarms, by member and type. Always 1.")
         for raised in node.state.alarms.raised {

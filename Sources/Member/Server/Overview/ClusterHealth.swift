@@ -24,7 +24,8 @@ struct ClusterHealth {
     /// Sets the members, the findings and the summary.
     func describe(in overview: inout ClusterOverview) {
         let injected = injectedFaults.map { Finding(.warning, "\($0). To end this injected fault, run: cluster heal") }
-        let all = injected + leadership + alarms.map(finding) + links + members.flatMap(findings) + versions
+        var all = injected + leadership + alarms.map(finding) + links + members.flatMap(findings) + versions
+        if let usage = Advice.usage(among: members.map(\.overview)) { all.append(Finding(.warning, usage)) }
         overview.findings = all.filter { $0.severity == .critical } + all.filter { $0.severity != .critical }
         overview.severity = overview.findings.first?.severity ?? .ok
         overview.members = members.map(\.overview)
@@ -38,7 +39,8 @@ struct ClusterHealth {
             return "No leader: \(observer) reaches \(running) of \(count) members, and cannot write."
         }
         let state =
-            count == 1 ? "\(leader) is the only member" : "\(running) of \(count) members run, and \(leader) leads"
+            (count == 1 ? "\(leader) is the only member" : "\(running) of \(count) members run, and \(leader) leads")
+            + Advice.mirrorState(among: members.map(\.overview))
         return switch severity {
         case .ok: "Healthy: \(state)."
         case .warning: "Working, but needs care: \(state)."

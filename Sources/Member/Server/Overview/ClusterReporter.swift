@@ -143,14 +143,14 @@ final class ClusterReporter: MemberPart {
         (report.term, report.leader) = (node.raft.term.number, node.raft.leader?.rawValue ?? 0)
         report.campaigning = node.raft.role == .candidate || node.raft.role == .preCandidate
         report.applied = node.appliedIndex.position
-        report.storeBytes = UInt64(host.quota.bytes(of: node.state.view))
+        report.storeBytes = UInt64(host.quota.bytes(of: node.state.storedView))
         report.quotaBytes = UInt64(host.quota.bytesMax ?? 0)
         report.diskFreeBytes = UInt64(clamping: diskFreeBytes ?? 0)
         let memory = host.memory
         report.residentBytes = UInt64(clamping: memory.resident)
         report.memoryLimitBytes = settings.memoryLimit == .unlimited ? 0 : UInt64(memory.limit)
         report.storeMemoryPercent = UInt64(clamping: memory.storeBytes / (memory.storeBytesMax / 100))
-        report.outOfMemory = host.isOutOfMemory
+        (report.outOfMemory, report.usage) = (host.isOutOfMemory, host.usageText)
         if let advice = Advice.memory(report) { report.problems.append(Finding(.warning, advice)) }
         report.watchers = UInt64(host.watchers.watcherCount)
         // Until the first reports can have arrived, nobody is missed.
@@ -176,10 +176,8 @@ final class ClusterReporter: MemberPart {
         if case .copying(let copy) = node.state.migration, let mirror = copy.mirror {
             let seconds =
                 mirror.lagMilliseconds(at: node.clusterTime(at: loop.now), unixNanoseconds: Clocks.realtime()) / 1_000
-            if seconds >= 60 {
-                report.problems.append(
-                    Finding(.warning, "this mirror is \(seconds) s behind. Check that `holdfast mirror start` runs."))
-            }
+            report.mirror = copy.isComplete ? "\(seconds) s behind" : "without a complete copy"
+            if seconds >= 60 || !copy.isComplete { report.problems.append(Finding(.warning, Advice.mirror(report))) }
         } else if node.state.isMigrating {
             report.problems.append(Finding(.warning, "no clients are served until `holdfast migrate` has finished."))
         }

@@ -36,6 +36,7 @@ extension ServiceHost {
             return false
         }
         if isAuthEnabled { try checkAccess(method.access, call) }
+        if method.effect == .read, let message { try holdMemory(message.count) }
         if call.hasConditions, try !admitConditions(index, message, call, hasRead: hasRead) { return false }
         if !hasRead, method.needs.contains(.currentState) {
             try deferUntilRead(index, message, call)

@@ -40,6 +40,8 @@ extension AuthService {
         switch claim {
         case .signed(let token):
             guard token.expiry > Clocks.realtime() / 1_000_000_000 else { return nil }
+            // A call with a token from ahead has waited for a read, so this one is from another history.
+            guard AuthRevision(token.revision) <= member.node.state.auth.revision else { return nil }
             return Principal(UserName(token.username), at: AuthRevision(token.revision))
         case .simple(let token):
             let member = member

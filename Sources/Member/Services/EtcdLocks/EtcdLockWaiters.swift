@@ -41,6 +41,8 @@ struct EtcdLockWaiters {
     private var postponed: [BackgroundRequest] = []
     /// Counts the calls, and the entries that are being released.
     private(set) var share = FairShare(limit: callsMax)
+    /// Only counts: its limit depends on the memory.
+    private(set) var bytes = FairShare(limit: .max)
 
     var isEmpty: Bool { calls.isEmpty }
 
@@ -60,10 +62,14 @@ struct EtcdLockWaiters {
     mutating func enter(_ call: QueueCall) {
         calls[call.id] = call
         share.add(1, of: call.user)
+        bytes.add(call.bytes, of: call.user)
     }
 
     mutating func remove(_ call: QueueCall) {
-        if calls.removeValue(forKey: call.id) != nil { share.add(-1, of: call.user) }
+        if calls.removeValue(forKey: call.id) != nil {
+            share.add(-1, of: call.user)
+            bytes.add(-call.bytes, of: call.user)
+        }
         if calls.isEmpty { searches = QueueSearches() }
         if let stream = call.stream {
             watchStreams?.close(stream)

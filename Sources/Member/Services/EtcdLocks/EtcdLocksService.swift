@@ -39,10 +39,10 @@ final class EtcdLocksService: Service {
                 try write(try leader(request.leader).place.release, call)
             },
             Route(.electionLeader) { [self] request, call throws(RequestError) in
-                try look(.leader(EtcdLockQueue(request.name)), call)
+                try look(.leader(EtcdLockQueue(request.name)), name: request.name, call)
             },
             Route(.electionObserve) { [self] request, call throws(RequestError) in
-                try look(.observe(EtcdLockQueue(request.name)), call)
+                try look(.observe(EtcdLockQueue(request.name)), name: request.name, call)
             },
         ]
     }
@@ -85,8 +85,9 @@ final class EtcdLocksService: Service {
         try member.checked { () throws(StoreError) in try transaction.validate(.standard, by: .client) }
         try member.checkRoom(for: StoreQuota.cost(of: transaction) + (needsLease ? StoreQuota.leaseBytes : 0))
         let entry = try encoded(.transaction(transaction), call)
+        _ = try member.checkMemory(for: .transaction(transaction), bytes: entry.count, call)
         let phase = needsLease ? QueueCall.Phase.granting : .entering
-        let waiting = try enter(.acquire(acquisition), phase, call)
+        let waiting = try enter(.acquire(acquisition), bytes: 2 * entry.count, phase, call)
         if needsLease {
             waiting.command = try encoded(.grantLease(acquisition.lease, Self.leaseOfCall), call)
         } else {
@@ -95,8 +96,8 @@ final class EtcdLocksService: Service {
         send(needsLease ? .grant(waiting) : .entry(waiting))
     }
 
-    private func look(_ task: QueueCall.Task, _ call: Call) throws(RequestError) {
-        let waiting = try enter(task, .reading, call)
+    private func look(_ task: QueueCall.Task, name: [UInt8], _ call: Call) throws(RequestError) {
+        let waiting = try enter(task, bytes: 4 * name.count, .reading, call)
         if case .observe = task { call.beginResponse() }
         send(.read(waiting))
     }
@@ -108,8 +109,10 @@ final class EtcdLocksService: Service {
         return bytes
     }
 
+    private static let smallRequestBytes = 1 << 10
+
     private func enter(
-        _ task: QueueCall.Task, _ phase: QueueCall.Phase, _ call: Call
+        _ task: QueueCall.Task, bytes: Int, _ phase: QueueCall.Phase, _ call: Call
     ) throws(RequestError) -> QueueCall {
         try member.checkReliable()
         let user = try member.user(of: call)
@@ -118,7 +121,21 @@ final class EtcdLocksService: Service {
                 "holdfast: this member has its maximum of \(EtcdLockWaiters.callsMax) calls that wait for locks and elections, or this user its share of them; use another member"
             throw RequestError(.resourceExhausted, text)
         }
+        // The call itself is counted with a small request.
+        let extra = bytes > Self.smallRequestBytes ? bytes : 0
+        let bytesMax = max(member.memory.limit / 32, 4 * member.settings.requestBytesMax)
+        guard
+            extra == 0
+                || FairShare.admits(
+                    extra, own: user.map(waiters.bytes.own), total: waiters.bytes.total, limit: bytesMax)
+        else {
+            throw RequestError(
+                .resourceExhausted,
+                "holdfast: the calls that wait with long names or values have their share of this member's memory; retry later"
+            )
+        }
         let waiting = QueueCall(task, call, user: user, phase: phase)
+        waiting.bytes = extra
         if let deadline = call.deadline {
             waiting.deadline = member.loop.schedule(at: deadline) { [unowned self, unowned waiting] in
                 end(waiting, RequestError(.deadlineExceeded, "context deadline exceeded"))

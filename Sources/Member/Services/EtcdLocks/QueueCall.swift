@@ -56,6 +56,8 @@ final class QueueCall {
     var stream: WatchStreamID?
     /// How many watchers the call has had. Each gets its own number.
     var watchers: Int64 = 0
+    /// The memory of a long name or value.
+    var bytes = 0
 
     /// The call's queue entry; nil before it exists.
     var place: EtcdLockEntry?

@@ -14,12 +14,19 @@ extension ServiceHost {
     /// Rejects a write for which the store has no room, and raises the alarm.
     func checkRoom(for bytes: Int, of call: Call? = nil, usesReserve: Bool = false) throws(RequestError) {
         let view = node.state.view
+        if quota.isTight(view) { reclaimForQuota(view) }
         guard !quota.hasRoom(for: bytes, in: view), !isRetry(call) else { return }
+        // No client can compact this history, and it is about to go.
+        if quota.isWorthCompacting(view.registryHistoryBytes), isCompacting || !view.isSwept,
+            quota.hasRoom(for: bytes - view.registryHistoryBytes, in: view)
+        {
+            throw RequestError(EtcdError.tooManyRequests)
+        }
         if usesReserve, quota.hasRoom(for: bytes - quota.reserveBytes - settings.requestBytesMax, in: view) { return }
         if raiseNoSpace() {
             log.error(
                 "NOSPACE alarm: store quota reached; writes fail, reads still work. Delete keys and compact, or raise --quota-backend-bytes.",
-                ["quota": .count(quota.bytesMax ?? 0)])
+                ["quota": .count(quota.bytesMax ?? 0), "largest": .text(StoreUsage(node.state).text)])
         }
         throw RequestError(EtcdError.noSpace)
     }
@@ -54,6 +61,9 @@ extension ServiceHost {
                 ["bytes": .count(quota.bytes(of: view)), "quota": .count(quota.bytesMax ?? 0)])
         }
         quotaLevel = level
+        let isNearlyFull =
+            quota.isTight(node.state.storedView) || memory.level >= .tight || node.state.alarms.isRaised(.noSpace)
+        usageText = isNearlyFull ? StoreUsage(node.state).text : ""
         if metrics.compactionsForMemory != compactionsLogged {
             compactionsLogged = metrics.compactionsForMemory
             log.warn(
@@ -68,6 +78,10 @@ extension ServiceHost {
             log.info("automatic compaction: deleting old revisions", ["revision": .unsigned(UInt64(wanted.number))])
             propose(.compactByItself(Compaction(revision: wanted)))
         }
+        if level >= .tight {
+            reclaimForQuota(view)
+            if quota.isWorthCompacting(view.historyBytes) { compactLastRevision(view) }
+        }
         if level <= .tight, !isOutOfMemory, !isPeerOutOfMemory {
             for raised in node.state.alarms.raised where raised.isOwn && raised.alarm.kind == .noSpace {
                 log.info(
@@ -76,6 +90,32 @@ extension ServiceHost {
                 propose(.alarm(AlarmChange(raised.alarm, isRaised: false, isOwn: true)))
             }
         }
+    }
+
+    /// The registries compact their history by themselves, but may keep more than a small quota. So this ignores `--quota-compaction`.
+    private func reclaimForQuota(_ view: StoreView) {
+        let floor = view.changesFloor(ofKeysLike: SystemKeyspace.prefix)
+        guard quota.isWorthCompacting(view.registryHistoryBytes), floor < view.revision, view.isSwept, mayReclaim
+        else { return }
+        let half = Revision((floor.number + view.revision.number + 1) / 2)
+        compact(with: .policy(.reclaim(.registryHistory(before: quota.level(view) > .tight ? view.revision : half))))
+    }
+
+    /// A compaction keeps the tombstones of its own revision. If that deleted many keys, a full store has no other way to a further one.
+    func compactLastRevision(_ view: StoreView) {
+        let registryFloor = view.changesFloor(ofKeysLike: SystemKeyspace.prefix)
+        let isStuck =
+            view.registryHistoryBytes > view.historyBytes / 2
+            ? registryFloor == view.revision : view.compacted == view.revision
+        guard isStuck, view.isSwept, node.state.allows(.revisionForCompaction) else { return }
+        compact(with: .policy(.reclaim(.registryHistory(before: view.revision.next))))
+    }
+
+    /// Does nothing while an earlier command has no result.
+    func compact(with command: Command) {
+        guard !isCompacting else { return }
+        isCompacting = true
+        submit(.write(command: command.encode()), usesReserve: true) { [unowned self] _ in isCompacting = false }
     }
 
     /// The revision up to which old revisions are deleted when the store is near its quota.

@@ -52,6 +52,8 @@ public final class ServiceHost {
     var quotaLevel = StoreQuota.Level.comfortable
     /// The alarm has been requested recently.
     var isAlarmRequested = false
+    /// What takes most of a store that is nearly full, as of the last second; otherwise empty.
+    public internal(set) var usageText = ""
     var autoCompaction: AutoCompaction
 
     public var memory: MemoryBudget

@@ -35,6 +35,10 @@ public struct StoreQuota: Hashable {
 
     func level(_ view: StoreView) -> Level { bytesMax.map { Level(bytes(of: view), of: $0) } ?? .comfortable }
 
+    func isTight(_ view: StoreView) -> Bool { bytes(of: view) >= (bytesMax ?? .max) / 5 * 4 }
+
+    func isWorthCompacting(_ historyBytes: Int) -> Bool { historyBytes > (bytesMax ?? .max) / 32 }
+
     /// By how much the workers of queues may exceed the quota.
     var reserveBytes: Int { (bytesMax ?? 0) / 16 }
 

@@ -40,25 +40,32 @@ extension LeaseService {
         stream.ask()
     }
 
-    /// Tokens and permissions are checked for each renewal, because locks, users, roles and a lease's keys change while a stream is open.
+    /// Fencing tokens and permissions are checked for each renewal, because locks, users, roles and a lease's keys change while a stream is open.
     private func renewalError(_ lease: LeaseID, on stream: LeaseStream) -> RequestError? {
         do throws(RequestError) {
             try member.check(stream.fences, of: stream.call)
             guard member.isAuthEnabled else { return nil }
-            let attached = member.node.state.leases.attached
+            let (auth, attached) = (member.node.state.auth, member.node.state.leases.attached)
+            var principal = stream.user.map { Principal($0, at: auth.revision) }
             #if Mutations
-                if member.node.state.auth.renewalError(lease, attached, try member.principal(of: stream.call)) != nil,
-                    hasMutation(.keepAliveIgnoresRevocation)
-                {
-                    return nil
-                }
+                if principal != nil, hasMutation(.newPasswordEndsKeepAlive) { principal = nil }
             #endif
-            try member.requirePermission(stream.call) { $0.renewalError(lease, attached, $1) }
-            return nil
+            if principal == nil {
+                principal = try member.principal(of: stream.call)
+                if principal?.revision == auth.revision { stream.user = principal?.user }
+            }
+            guard let rejection = auth.renewalError(lease, attached, principal) else { return nil }
+            #if Mutations
+                if hasMutation(.keepAliveIgnoresRevocation) { return nil }
+            #endif
+            return RequestError(rejection)
         } catch {
             return error
         }
     }
+
+    /// A user who is added again under the same name is another one.
+    func endCallsWithoutPermission(in auth: AuthStore) { keepAlives.forgetUsers { auth[$0] == nil } }
 
     func halfClosed(_ call: Call) {
         guard let stream = keepAlives.stream(call) else { return }

@@ -14,6 +14,7 @@ internal import ServerConfiguration
 final class LeaseService: Service {
     unowned let member: ServiceHost
     var keepAlives = KeepAliveStreams()
+    private var shares = LeaseShares()
 
     init(_ member: ServiceHost) { self.member = member }
 
@@ -47,8 +48,24 @@ final class LeaseService: Service {
             for: StoreQuota.leaseBytes, of: call,
             usesReserve: member.emptiesQueue(grant, hasID: call.requestIDField != .absent)
         )
+        try checkShare(for: lease, call)
         try member.write(grant, requested: request, call)
     }
+
+    /// With authentication, leases may take half of the store's memory.
+    func checkShare(for lease: LeaseID, _ call: Call) throws(RequestError) {
+        guard let user = try member.user(of: call), !member.isRetry(call) else { return }
+        let limit = member.memory.storeBytesMax / 4 / Self.leaseBytes
+        guard !shares.admit(lease, of: user, among: member.node.state.leases, limit: limit) else { return }
+        throw RequestError(
+            .resourceExhausted,
+            "holdfast: this user has its share of the \(limit) leases that fit into memory; revoke some, or let them expire"
+        )
+    }
+
+    private static let leaseBytes = 192
+
+    func everySecond() { shares.everySecond() }
 
     /// Metadata of a grant: the TTL in milliseconds, instead of the seconds in the request. For leases shorter than a second.
     private static let timeToLiveField = Array("holdfast-lease-ttl-milliseconds".utf8)
@@ -111,6 +128,11 @@ struct KeepAliveStreams {
 
     func stream(_ call: Call) -> LeaseStream? {
         streams.isEmpty ? nil : streams[call.requestID]
+    }
+
+    /// Their streams need a valid token again.
+    func forgetUsers(where isGone: (UserName) -> Bool) {
+        for stream in streams.values where stream.user.map(isGone) == true { stream.user = nil }
     }
 
     mutating func open(_ stream: LeaseStream) { streams[stream.id] = stream }

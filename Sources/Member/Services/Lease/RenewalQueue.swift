@@ -48,6 +48,8 @@ struct RenewalQueue<Requester> {
 
     /// Maximum number of waiting keepalives. Further ones are rejected.
     static var waitingMax: Int { 1 << 20 }
+    /// Keepalives in one batch, however few leases they name.
+    static var batchedMax: Int { 1 << 15 }
     /// A batch of this size does not wait for more.
     static var fullBatchCount: Int { 64 }
     /// The longest time that a keepalive waits for others.
@@ -73,7 +75,8 @@ struct RenewalQueue<Requester> {
         guard let nextDue, nextDue <= now else { return false }
         var batch = Batch(deadline: now + timeLimit)
         var positions: [LeaseID: Int] = [:]
-        while taken < waiting.count, batch.leases.count < LeaseLimits.renewalsMax {
+        while taken < waiting.count, batch.leases.count < LeaseLimits.renewalsMax, batch.results.count < Self.batchedMax
+        {
             batch.add(waiting[taken], &positions)
             taken += 1
         }
@@ -83,6 +86,7 @@ struct RenewalQueue<Requester> {
             due = nil
         } else {
             due = now
+            if taken > waiting.count / 2 { (waiting, taken) = (Array(waiting[taken...]), 0) }
         }
         sent = now
         underway = batch

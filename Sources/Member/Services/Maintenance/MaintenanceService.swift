@@ -42,7 +42,7 @@ final class MaintenanceService: Service {
         response.version = EtcdCompatibility.version
         response.storageVersion = EtcdCompatibility.storageVersion
         let node = member.node
-        let view = node.state.view
+        let view = node.state.storedView
         response.dbSize = Int64(member.quota.bytes(of: view))
         // As in etcd, retained old revisions count as in use.
         response.dbSizeInUse = response.dbSize

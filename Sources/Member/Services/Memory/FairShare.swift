@@ -20,6 +20,8 @@ struct FairShare {
         Self.admits(amount, own: user.map { counts[$0] ?? 0 }, total: total, limit: limit)
     }
 
+    func own(_ user: UserName) -> Int { counts[user] ?? 0 }
+
     /// A negative amount gives room back.
     mutating func add(_ amount: Int, of user: UserName?) {
         total += amount

@@ -87,6 +87,9 @@ public struct MemoryBudget: Sendable {
         min(room(beside: responseBytes + reserved), hasManyResponses ? limit / 64 : .max)
     }
 
+    /// What the changes of one revision may take while they are encoded for watchers.
+    var roomForRevision: Int { max(percent(80) - used, limit / 8) / 2 }
+
     /// Whether a response of a client that may not read it leaves room for those of others.
     func hasSpare(_ bytes: Int) -> Bool {
         responseBytes &+ reserved <= 1 << 20 || responseBytes &+ reserved &+ bytes <= limit / 8
@@ -112,6 +115,9 @@ public struct MemoryBudget: Sendable {
     public var storeBytes: Int { Self.storeBytes(state.total, deletion: state.store.deletion) + written }
 
     public var storeBytesMax: Int { max(percent(80) - Self.baseBytes, limit / 4) }
+
+    /// Whether a copy of the state fits beside the two of a member that installs a snapshot of a full store.
+    public var hasRoomForThreeStores: Bool { 2 * state.total <= storeBytesMax / 2 }
 
     static func storeBytes(_ bytes: Int, deletion: Int) -> Int { bytes + max(bytes, deletion) }
 

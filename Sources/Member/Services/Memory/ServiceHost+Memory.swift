@@ -32,7 +32,7 @@ extension ServiceHost {
 
     /// Whether the history can become smaller. The changes of the last revision stay after any compaction.
     private var mayFreeHistory: Bool {
-        guard settings.compactsNearQuota else { return false }
+        guard settings.compactsNearQuota, !isMigrating else { return false }
         let view = node.state.view
         return view.compacted < view.revision || !view.isSwept
     }
@@ -80,13 +80,16 @@ extension ServiceHost {
     }
 
     /// A transaction that only reads is kept decoded while it waits, in many times the bytes of its request.
-    func holdMemory(for transaction: Transaction) throws(RequestError) {
-        let bytes = 192 * Self.size(of: transaction)
-        guard bytes > 32 << 10 else { return }
+    func holdMemory(for transaction: Transaction) throws(RequestError) { try holdMemory(Self.size(of: transaction)) }
+
+    /// For what a call keeps while it waits for a read.
+    @inline(__always)
+    func holdMemory(_ bytes: Int) throws(RequestError) {
+        guard bytes > 4 << 10 else { return }
         guard memory.mayHold(bytes) else {
             throw RequestError(
                 .resourceExhausted,
-                "holdfast: this member has no memory for a transaction with so many operations now; retry later, or split it"
+                "holdfast: this member has no memory for so large a request now; retry later, or split it"
             )
         }
         memory.add(bytes)
@@ -94,11 +97,19 @@ extension ServiceHost {
 
     private static func size(of transaction: Transaction) -> Int {
         func size(_ operations: [MVCC.Operation]) -> Int {
-            operations.reduce(operations.count) { sum, operation in
-                if case .transaction(let nested) = operation { sum + Self.size(of: nested) } else { sum }
+            operations.reduce(operations.count * 192) { sum, operation in
+                switch operation {
+                case .transaction(let nested): sum + Self.size(of: nested)
+                case .range(let query): sum + query.range.key.count + query.range.end.count
+                case .put, .deleteRange: sum
+                }
             }
         }
-        return transaction.comparisons.count + size(transaction.success) + size(transaction.failure)
+        return transaction.comparisons.reduce(size(transaction.success) + size(transaction.failure)) {
+            sum, comparison in
+            let value = if case .value(let value) = comparison.target { value.count } else { 0 }
+            return sum + 192 + comparison.range.key.count + comparison.range.end.count + value
+        }
     }
 
     private static func keysWritten(by command: Command, bytes: Int) -> Int {
@@ -116,13 +127,16 @@ extension ServiceHost {
         guard raiseNoSpace() else { return }
         log.error(
             "NOSPACE alarm: memory limit reached; writes fail, reads and deletions still work. Delete keys and compact, or give the member more memory.",
-            ["limit": .count(memory.limit), "resident": .count(memory.resident), "state": .count(memory.state.total)])
+            [
+                "limit": .count(memory.limit), "resident": .count(memory.resident), "state": .count(memory.state.total),
+                "largest": .text(StoreUsage(node.state).text),
+            ])
     }
 
     /// Deletes the older half of the history, or all of it when little room is left. Any member may: their limits can differ.
     private func compactForMemory(writeWaits: Bool) {
         let view = node.state.view
-        guard !isCompacting, settings.compactsNearQuota, view.isSwept else { return }
+        guard !isCompacting, view.isSwept else { return }
         func target(after floor: Revision) -> Revision {
             memory.level >= .critical ? view.revision : Revision((max(floor.number, 0) + view.revision.number + 1) / 2)
         }
@@ -130,7 +144,7 @@ extension ServiceHost {
         let (history, waits) = (memory.state.store, responsesWaitForMemory)
         let registryFloor = view.changesFloor(ofKeysLike: SystemKeyspace.prefix)
         if memory.wantsCompaction(of: history.history, writeWaits: writeWaits, responsesWait: waits),
-            view.compacted < view.revision
+            view.compacted < view.revision, settings.compactsNearQuota
         {
             command = .compactByItself(Compaction(revision: target(after: view.compacted)))
         } else if memory.wantsCompaction(of: history.registryHistory, writeWaits: writeWaits, responsesWait: waits),
@@ -138,11 +152,14 @@ extension ServiceHost {
         {
             command = .policy(.reclaim(.registryHistory(before: target(after: registryFloor))))
         } else {
+            let all = history.history + history.registryHistory
+            if memory.wantsCompaction(of: all, writeWaits: writeWaits, responsesWait: false) {
+                compactLastRevision(view)
+            }
             return
         }
-        isCompacting = true
         metrics.compactionsForMemory &+= 1
-        submit(.write(command: command.encode()), usesReserve: true) { [unowned self] _ in isCompacting = false }
+        compact(with: command)
     }
 
     /// Whether every member knows ``Coordination/Reclaim``.

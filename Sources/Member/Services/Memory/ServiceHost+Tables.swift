@@ -64,15 +64,17 @@ extension ServiceHost {
     func clear(_ request: ClearTableRequest, _ call: Call) throws(RequestError) {
         let user = request.user.isEmpty ? nil : UserName(request.user)
         let tables: [String: Reclaim.Table] = [
-            "client-ids": .clientIDs, "request-ids": .requestIDs, "tokens": .tokens, "audit": .audit,
+            "client-ids": .clientIDs, "request-ids": .requestIDs, "tokens": .tokens, "audit": .audit, "fences": .fences,
+            "sequences": .sequences, "registry-history": .registryHistory,
         ]
-        if let table = tables[request.table], table != .audit || user == nil {
+        if let table = tables[request.table], ![.audit, .registryHistory].contains(table) || user == nil {
             return try write(.policy(.reclaim(.clear(table, of: user))), call)
         }
         guard request.table == "waiting-calls" else {
             throw RequestError(
                 .invalidArgument,
-                "holdfast: table must be client-ids, request-ids, tokens or waiting-calls, or audit without a user")
+                "holdfast: table must be client-ids, request-ids, tokens, waiting-calls, fences or sequences, or audit or registry-history without a user"
+            )
         }
         let error = RequestError(.unavailable, "holdfast: an operator ended the calls that wait at this member")
         for service in services.all { service.endWaitingCalls(of: user, error) }
@@ -105,6 +107,7 @@ extension ServiceHost {
             TableUsage(name: "watchers", entries: watchers.watcherCount),
             TableUsage(name: "response-bytes", entries: memory.responseBytes),
             TableUsage(name: "bytes-of-deferred-calls", entries: deferred.share.total),
+            TableUsage(name: "bytes-of-etcd-lock-waits", entries: services.etcdLocks.waiters.bytes.total),
             TableUsage(name: "batches", entries: services.batches.count),
             TableUsage(name: "reserved-bytes", entries: memory.reserved),
             TableUsage(name: "bytes-of-writes", entries: memory.writesInFlight),

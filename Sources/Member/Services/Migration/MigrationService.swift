@@ -53,19 +53,7 @@ final class MigrationService: Service {
                 "holdfast: this step of a mirror needs feature level \(Feature.fullMirrors.level): run `holdfast upgrade finish`"
             )
         }
-        if command.addsVersions, let copy, !member.quota.hasRoom(for: request.command.count, in: copy) {
-            throw RequestError(
-                .resourceExhausted,
-                "holdfast: the keys and their history exceed --quota-backend-bytes; raise it, or compact the source")
-        }
-        if command.addsVersions,
-            member.memory.admission(ofGrowth: 2 * request.command.count, compacts: false) == .noSpace
-        {
-            throw RequestError(
-                .resourceExhausted,
-                "holdfast: the keys and their history exceed the member's memory limit; raise it, or compact the source"
-            )
-        }
+        try checkRoom(for: command, bytes: request.command.count)
         let encoded = try member.authorised(.migration(addingDetails(of: request, to: command)), call).encode()
         advanceClusterTime(toMilliseconds: request.sourceMilliseconds)
         member.submit(
@@ -74,6 +62,36 @@ final class MigrationService: Service {
                 guard case .migration(let status) = try outcome.success() else { return }
                 respond(status, at: outcome.revision, call)
             })
+    }
+
+    private func checkRoom(for command: MigrationCommand, bytes: Int) throws(RequestError) {
+        guard case .step(_, _, let step) = command, let copy else { return }
+        // A mirror keeps no history, and must copy everything again after a compaction of the first site.
+        let (data, remedy) =
+            mirror == nil
+            ? ("keys and their history", "raise it, or compact the source") : ("keys", "raise it at the second site")
+        if command.addsVersions, !member.quota.hasRoom(for: bytes, in: copy) {
+            throw RequestError(.resourceExhausted, "holdfast: the \(data) exceed --quota-backend-bytes; \(remedy)")
+        }
+        if command.addsVersions,
+            member.isPeerOutOfMemory || member.memory.admission(ofGrowth: 2 * bytes, compacts: false) == .noSpace
+        {
+            throw RequestError(.resourceExhausted, "holdfast: the \(data) exceed the member's memory limit; \(remedy)")
+        }
+        if case .restart = step, case .copying(let whole) = member.node.state.migration, whole.mirror != nil,
+            whole.isComplete,
+            member.quota.level(copy) >= .critical || member.memory.level >= .critical || member.isPeerOutOfMemory
+        {
+            throw RequestError(
+                .resourceExhausted,
+                "holdfast: the mirror must copy everything again, and is so full that the new copy may not fit; it keeps the old one. Raise --quota-backend-bytes or the memory limit at the second site"
+            )
+        }
+        if case .finish = step, !member.node.state.alarms.raised.isEmpty {
+            throw RequestError(
+                .failedPrecondition,
+                "holdfast: the new cluster has an alarm, and would reject writes; see `holdfast check`")
+        }
     }
 
     private func addingDetails(of request: MigrationApplyRequest, to command: MigrationCommand) -> MigrationCommand {

@@ -33,6 +33,8 @@ final class LoadTracker {
     private unowned let member: ServiceHost
     private var groups: [[UInt8]: Group] = [:]
     private var second = 0
+    /// The memory of all loads: as of the last second, and what may have been added since.
+    private var heldBytes = 0
     private var thread: WorkerThread?
 
     init(_ member: ServiceHost) { self.member = member }
@@ -64,7 +66,7 @@ final class LoadTracker {
             )
         }
         let name = Array(request.group.utf8)
-        guard groups[name]?.bytes ?? 0 < Self.bytesPerSecondMax, !member.memory.isShort else {
+        guard groups[name]?.bytes ?? 0 < Self.bytesPerSecondMax, hasRoom(for: name) else {
             throw RequestError(
                 .resourceExhausted, "holdfast: too many reports of load for this group, or memory is short; retry later"
             )
@@ -78,23 +80,34 @@ final class LoadTracker {
     /// Returns false if the group does not exist.
     @discardableResult
     func take(_ request: ReportLoadsRequest) -> Bool {
-        guard !member.memory.isShort else { return false }
         let store = member.node.state.view
         let name = Array(request.group.utf8)
+        guard hasRoom(for: name) else { return false }
+        // Without its keys, a partition is still balanced, and split in the middle.
+        let keysMax = heldBytes < member.memory.limit / 32 ? Int.max : 0
         var group = groups.removeValue(forKey: name) ?? Group()
         guard group.loads.refresh(name, in: store) else { return false }
         let reports = request.loads.map { load in
             GroupLoads.Report(
                 PartitionGrant(Int(load.partition), epoch: Revision(load.epoch)), load: Double(load.loadMilli) / 1_000,
-                keys: zip(load.keys, load.keyLoadsMilli).map { ($0, Double($1) / 1_000) })
+                keys: zip(load.keys, load.keyLoadsMilli).prefix(keysMax).map { ($0, Double($1) / 1_000) })
+        }
+        heldBytes += request.loads.reduce(0) { sum, load in
+            load.keys.prefix(keysMax).reduce(sum + GroupLoads.entryBytes) { $0 + GroupLoads.keyBytes + $1.count }
         }
         group.loads.take(reports, from: Revision(request.member), of: name, in: store, at: second)
         groups[name] = group
         return true
     }
 
+    /// Groups that have loads keep getting them for longer than others.
+    private func hasRoom(for name: [UInt8]) -> Bool {
+        !member.memory.isShort && heldBytes < member.memory.limit / (groups[name] == nil ? 16 : 8)
+    }
+
     func everySecond() {
         second += 1
+        heldBytes = groups.values.reduce(0) { $0 + $1.loads.memoryBytes }
         guard !groups.isEmpty else { return }
         let node = member.node
         let leads = node.raft.isLeader && node.raft.mayServeReads && !member.isMigrating

@@ -152,6 +152,8 @@ final class WatchResponseWriter: WatchEventSink {
         return send(joined(events, for: watcher), count: events.count, at: revision, to: watcher)
     }
 
+    func noteLackOfMemory(for stream: WatchStreamID) { places[stream.place]?.lacksMemory = true }
+
     func takeCompacted(_ floor: Revision, for watcher: WatchAddress) {
         metrics.cancelled(.compacted)
         let response = WatchResponse(

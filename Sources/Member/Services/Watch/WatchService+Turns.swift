@@ -12,6 +12,7 @@ extension WatchService {
     func endTurn() {
         let view = member.node.state.view
         writer.beginTurn(member.header())
+        if watchers.watcherCount > 0 { watchers.revisionBytesMax = member.memory.roomForRevision }
         let turn = watchers.advance(on: view, to: writer)
         for (id, revision) in turn.overwhelmed {
             // Several watchers of one stream may have too large events in the same turn.
