@@ -8,10 +8,14 @@ extension ArchiveFolder {
 
     /// Writes a backup, reads it from the disk into a second state, compares both, and only then gives the file its name.
     ///
+    /// If `copy` is given up, the file is compared with what a second pass writes instead.
+    ///
     /// - Parameter isCancelled: asked between the pieces.
     public func save(
-        _ state: CoordinationState, clusterID: UInt64, as backup: Backup, _ space: SpaceGuard, isCancelled: () -> Bool
+        _ state: CoordinationState, clusterID: UInt64, as backup: Backup, _ space: SpaceGuard,
+        copy: SecondCopy = SecondCopy(), isCancelled: () -> Bool
     ) throws(ArchiveError) {
+        defer { copy.end() }
         func checkCancelled() throws { if isCancelled() { throw ArchiveError("the member is stopping") } }
         try ArchiveError.translating {
             let directory = try Directory.create(path)
@@ -29,11 +33,13 @@ extension ArchiveFolder {
                     if offset % (8 * Self.pieceBytes) == 0 { try file.flushData() }
                 }
                 try file.flush()
-                let copy = try Self.read(file, between: checkCancelled).state
-                guard
-                    try Self.digest(of: copy, between: checkCancelled)
-                        == Self.digest(of: state, between: checkCancelled)
-                else { throw ArchiveError("the state that was read back differs from the member's") }
+                let loaded = try Self.digest(ofLoading: file, into: copy, between: checkCancelled)
+                copy.end()
+                let isEqual =
+                    if let loaded { try loaded == Self.digest(of: state, between: checkCancelled) } else {
+                        try Self.has(file, BackupWriter(state, clusterID: clusterID), between: checkCancelled)
+                    }
+                guard isEqual else { throw ArchiveError("the state that was read back differs from the member's") }
                 try directory.rename(Self.temporaryName, to: backup.name)
                 try directory.flush()
             } catch {
@@ -41,6 +47,35 @@ extension ArchiveFolder {
                 throw error
             }
         }
+    }
+
+    /// Nil if the copy was given up.
+    private static func digest(ofLoading file: borrowing File, into copy: SecondCopy, between check: () throws -> Void)
+        throws -> SHA256Digest?
+    {
+        struct GivenUp: Error {}
+        func checkBoth() throws {
+            try check()
+            if copy.isGivenUp { throw GivenUp() }
+        }
+        do {
+            return try digest(of: read(file, between: checkBoth).state, between: checkBoth)
+        } catch is GivenUp {
+            return nil
+        }
+    }
+
+    private static func has(_ file: borrowing File, _ expected: BackupWriter, between check: () throws -> Void) throws
+        -> Bool
+    {
+        var (writer, offset) = (expected, 0)
+        while case let step = writer.next(bytesMax: pieceBytes), step != .ended {
+            try check()
+            guard case .piece(let bytes, _) = step else { continue }
+            guard try file.reread(bytes.count, at: offset) == bytes else { return false }
+            offset += bytes.count
+        }
+        return try file.size() == offset
     }
 
     static func read(_ file: borrowing File, between check: () throws -> Void = {}) throws -> Coordination.Backup {
@@ -54,6 +89,16 @@ extension ArchiveFolder {
         } catch {
             throw ArchiveError("\(file.path): \(error.message)")
         }
+    }
+
+    /// Reads only what precedes the keys. Nil if the file is damaged.
+    static func historyID(in file: borrowing File) throws -> UInt64? {
+        var reader = BackupReader()
+        for offset in stride(from: 0, to: try file.size(), by: pieceBytes) where !reader.hasFailed {
+            reader.add(try file.read(pieceBytes, at: offset))
+            if let id = reader.historyID { return id }
+        }
+        return nil
     }
 
     /// Covers everything in the state: keys with their history, leases, users and the rolling hash.

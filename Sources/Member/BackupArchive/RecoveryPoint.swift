@@ -5,6 +5,7 @@
 public import Bytes
 public import Coordination
 internal import LinuxSystem
+internal import Observability
 internal import MVCC
 internal import Observability
 internal import Raft
@@ -40,8 +41,15 @@ public struct RecoveryPoint: Sendable {
         guard Set(all.compactMap(\.clusterID)).count <= 1 else {
             throw ArchiveError("\(path) has backups of several clusters: name the folder of one member instead")
         }
+        let covering = all.filter { $0.begins(before: target) && $0.reaches(target, among: all) }
+        // A time belongs to the history that ran then, but each history has its own revision with this number.
+        if case .time = target {
+            try requireOneHistory(in: covering, of: all)
+        } else {
+            try requireOneHistory(in: all, of: all)
+        }
         var failure: ArchiveError?
-        for range in all.reversed() where range.begins(before: target) && range.reaches(target, among: all) {
+        for range in covering.reversed() {
             do throws(ArchiveError) {
                 return try RecoveryPoint(target, from: range)
             } catch {
@@ -54,13 +62,46 @@ public struct RecoveryPoint: Sendable {
             )
     }
 
-    /// Whether authentication is enabled in the latest state that the files give.
-    public static func isAuthenticatingAtEnd(of path: String) -> Bool {
+    /// A cluster that lost its data and was started with its usual flags has the same ID, and uses the same directory.
+    private static func requireOneHistory(in ranges: [RestorableRange], of all: [RestorableRange]) throws(ArchiveError)
+    {
+        let folders = Set(ranges.map(\.folder)).sorted { $0.path < $1.path }
+        guard folders.count > 1 else { return }
+        let histories = folders.map { historyID(of: $0, among: all) }
+        guard Set(histories).subtracting([0]).count > 1 else { return }
+        let lines = folders.map { folder in
+            let own = all.filter { $0.folder == folder }
+            let times = [own[0].backup.unixSeconds * 1_000, own[own.count - 1].lastUnixMilliseconds]
+            return "\(folder.path) from "
+                + times.map { Timestamp(millisecondsSince1970: $0).text }.joined(separator: " to ")
+        }
+        throw ArchiveError(
+            "these folders have different histories, because the cluster was started again without its data or restored twice. Name the one to restore: "
+                + lines.joined(separator: ", "))
+    }
+
+    /// 0 if the files do not tell, as below feature level 5.
+    private static func historyID(of folder: ArchiveFolder, among all: [RestorableRange]) -> UInt64 {
+        for range in all.reversed() where range.folder == folder {
+            guard let id = try? ArchiveFolder.historyID(in: File.open(range.path, .read)) else { continue }
+            // A new cluster makes its first backup before it has named its history.
+            return id != 0 ? id : endState(of: range)?.history.id ?? 0
+        }
+        return 0
+    }
+
+    private static func endState(of range: RestorableRange) -> CoordinationState? {
+        guard let start = try? ArchiveFolder.read(File.open(range.path, .read)) else { return nil }
+        var replay = Replay(state: start.state, target: .revision(.max))
+        try? replay.applyLog(of: range.folder)
+        return replay.state
+    }
+
+    /// Whether authentication is enabled in the latest state of this history that the files give.
+    public func isAuthenticatingAtEnd(of path: String) -> Bool {
         for range in ((try? RestorableRange.all(at: path)) ?? []).reversed() {
-            guard let start = try? ArchiveFolder.read(File.open(range.path, .read)) else { continue }
-            var replay = Replay(state: start.state, target: .revision(.max))
-            try? replay.applyLog(of: range.folder)
-            return replay.state.auth.isEnabled
+            guard let end = Self.endState(of: range), [0, end.history.id].contains(state.history.id) else { continue }
+            return end.auth.isEnabled
         }
         return false
     }

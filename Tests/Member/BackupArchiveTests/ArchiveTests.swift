@@ -78,7 +78,10 @@ private final class Archiver {
         let state = states[states.count - 1]
         let backup = ArchiveFolder.Backup(
             unixSeconds: Self.start + Int64(state.appliedIndex), index: state.appliedIndex)
-        try (other ?? folder).save(state, clusterID: clusterID, as: backup, space) { false }
+        let copy = SecondCopy()
+        if state.appliedIndex.isMultiple(of: 4) { copy.giveUp() }
+        try (other ?? folder).save(state, clusterID: clusterID, as: backup, space, copy: copy) { false }
+        #expect(!copy.mayExist)
         beginsFile = true
         return "\(folder.path)/\(backup.name)"
     }

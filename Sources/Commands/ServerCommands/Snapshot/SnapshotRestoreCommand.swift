@@ -151,7 +151,7 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
             hash: checksHash ? .required : .ignored, keepsOutdatedRegistries: keepsRegistries)
         let stored = if let target { try StoredBackup(file, at: target) } else { try StoredBackup(file, reading) }
         if target != nil, !allowsNoAuthentication, !stored.contents.state.auth.isEnabled,
-            RecoveryPoint.isAuthenticatingAtEnd(of: file)
+            stored.point?.isAuthenticatingAtEnd(of: file) == true
         {
             throw SnapshotError(
                 "authentication was enabled after this moment, so everybody could use the restored cluster. Add --allow-no-auth, and enable it again before clients come; nothing was changed"

@@ -183,6 +183,11 @@ extension MemberServer: PeerLinksHandler {
                 ["peer": .identifier(sender.member.rawValue)])
             return
         }
+        if let backups, case .raft(let raft) = message, case .installSnapshot(let chunk, _) = raft.body,
+            !backups.admitsSnapshotChunk(isLast: chunk.isLast)
+        {
+            return
+        }
         host.enqueue(message, from: Sender(sender))
     }
 

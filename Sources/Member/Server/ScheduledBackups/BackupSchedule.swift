@@ -13,6 +13,8 @@ struct BackupSchedule {
     var hasGap = true
     /// When the last attempt began.
     var lastAttempt: Int64?
+    /// When the cluster last had no data of its own, as a mirror.
+    var lastPaused: Int64?
 
     init(interval: Int, started: Int64) { (self.interval, self.started) = (Int64(interval), started) }
 
@@ -30,5 +32,5 @@ struct BackupSchedule {
     }
 
     /// Whether two backups in a row are missing.
-    func isOverdue(at now: Int64) -> Bool { now - (lastGood ?? started) > 2 * interval + 10 }
+    func isOverdue(at now: Int64) -> Bool { now - max(lastGood ?? started, lastPaused ?? 0) > 2 * interval + 10 }
 }

@@ -24,6 +24,8 @@ final class ScheduledBackups {
     private static let chunkBytes = 4 << 20
     /// The most bytes of entries that wait for the backup disk.
     private static let backlogBytesMax = 64 << 20
+    /// A backup disk that hangs keeps a member from catching up for this long at most.
+    private static let snapshotDelayMax = Duration.seconds(30)
     /// Without entries, a chunk is written after this many seconds.
     private static let idleSeconds = 10
 
@@ -55,6 +57,9 @@ final class ScheduledBackups {
     private var idleSeconds = 0
     private var isConfirming = false
     private var beginsFile = false
+    /// Set while a backup is made.
+    private var copy: SecondCopy?
+    private var delaysSnapshotSince: Instant?
 
     @_optimize(none)
     init(_ settings: BackupSettings, storeID: UInt64, of member: MemberServer) throws(SystemError) {
@@ -80,8 +85,9 @@ final class ScheduledBackups {
         let members = node.raft.configuration.members.sorted()
         schedule.place = (members.firstIndex(of: member.id) ?? 0, max(members.count, 1))
         idleSeconds += 1
+        if node.state.isMigrating { schedule.lastPaused = Self.unixSeconds }
         if chunk?.entries.isEmpty == false { writeChunk() } else if idleSeconds >= Self.idleSeconds { confirmIdle() }
-        guard phase == .idle, node.raft.leader != nil, !node.state.isApplying,
+        guard phase == .idle, node.raft.leader != nil, !node.state.isApplying, !node.isInstallingSnapshot,
             member.host.condition.unmet.isDisjoint(with: .read.subtracting(.voter)),
             schedule.isDue(at: Self.unixSeconds)
         else { return }
@@ -90,6 +96,8 @@ final class ScheduledBackups {
 
     /// Call this at the end of each turn: applied entries stay in memory only for a short time.
     func collect() {
+        if copy != nil, member.host.memory.isCritical { copy?.giveUp() }
+        guard !member.host.node.state.isMigrating else { return pause() }
         let applied = member.host.node.appliedIndex
         guard let collected = chunk?.lastIndex, applied.position > collected else { return }
         guard let entries = member.host.node.raft.appliedEntries(after: LogIndex(collected), through: applied) else {
@@ -102,6 +110,17 @@ final class ScheduledBackups {
         chunk?.revision = member.host.node.state.appliedRevision.number
         chunkBytes += entries.reduce(0) { $0 + $1.payload.count + 64 }
         if chunkBytes >= Self.chunkBytes { writeChunk() }
+    }
+
+    /// Call this for each chunk of a snapshot that arrives. Returns false if it must be dropped; the leader sends it again.
+    ///
+    /// The last chunk makes the member build a second state. The copy of a backup would be a third one, so it must be gone before.
+    func admitsSnapshotChunk(isLast: Bool) -> Bool {
+        guard let copy, copy.mayExist, !member.host.memory.hasRoomForThreeStores else { return true }
+        copy.giveUp()
+        let since = delaysSnapshotSince ?? member.loop.now
+        if isLast { delaysSnapshotSince = since }
+        return !isLast || since + Self.snapshotDelayMax <= member.loop.now
     }
 
     /// Writes the last entries. A disk that hangs delays the end of the process by at most three seconds.
@@ -177,6 +196,9 @@ final class ScheduledBackups {
         }
     }
 
+    /// A mirror and the target of a migration make no backups, and nothing would ever delete their log.
+    private func pause() { (chunk, schedule.hasGap) = (nil, true) }
+
     private func noteGap(_ reason: String) {
         guard chunk != nil else { return }
         (chunk, schedule.hasGap) = (nil, true)
@@ -198,13 +220,16 @@ final class ScheduledBackups {
         if chunk == nil { beginCollecting(after: state.appliedIndex) }
         let (hadGap, gaps) = (schedule.hasGap, metrics.logGaps)
         (phase, beginsFile, schedule.lastAttempt) = (.saving, true, now)
+        let copy = SecondCopy()
+        (self.copy, delaysSnapshotSince) = (copy, nil)
         submit(to: backupThread) { [shared, folder, clusterID = member.clusterID, space = space(for: state)] in
             Result { () throws(ArchiveError) in
-                try folder.save(state, clusterID: clusterID, as: backup, space) {
+                try folder.save(state, clusterID: clusterID, as: backup, space, copy: copy) {
                     shared.isStopping.load(ordering: .relaxed)
                 }
             }
         } then: { [unowned self] result in
+            self.copy = nil
             guard case .failure(let error) = result else {
                 (schedule.lastGood, schedule.hasGap) = (now, metrics.logGaps > gaps)
                 return saved(backup, after: Clocks.monotonic() - began)
