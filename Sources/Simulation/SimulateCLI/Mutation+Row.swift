@@ -288,6 +288,14 @@
             case .exitCodeDependsOnFormat:
                 Row("`cas -w json` exits with 0 for a key that differs", whole: "commands", seeds: 40)
             case .exportOmitsBlocks: Row("`unique export` leaves out the blocks", whole: "commands", seeds: 60)
+            case .marksOutgrowQuota: Row("marks of replaced items fill a tenant's prefix", whole: "tenant", seeds: 40)
+            case .restoreKeepsAuthRevision:
+                Row("a restored cluster accepts old tokens", whole: "register,backup", seeds: 40)
+            case .newPasswordEndsKeepAlive: Row("a new password ends a session", whole: "revocation", seeds: 100)
+            case .lastTombstonesStay:
+                Row("the tombstones of the last revision are never freed", whole: "register", seeds: 40)
+            case .largeRevisionSkipsChange:
+                Row("a watcher misses a change of a large revision", whole: "table", seeds: 60)
             case .deleteOmitsRequestID: Row("`del` does not send its request ID", whole: "commands", seeds: 40)
             case .lostSessionIsNotRevoked:
                 Row(

@@ -88,6 +88,9 @@ package final class WholeRun: WorkloadSite {
             }
         }
         try await world.checkMemoryReturns()
+        if let left = world.history(at: try world.configuration().endpoints)?.remainderAfterDeletion() {
+            violate(.withinLimits, "after everything was deleted and compacted, the store has \(left)")
+        }
         checker.checkNotApplied()
         if isMinorityRun { try await checkLeaders() }
     }

@@ -32,8 +32,29 @@ package final class RevocationWorkload: Workload {
             configuration.user = .init(name, password: "first")
             try await HoldfastClient.connected(with: configuration) {
                 if worker.happens(oneIn: 2) { try await resignWithoutPermission(as: name, $0, worker) }
+                if worker.happens(oneIn: 3) { return try await outlivePassword(as: name, $0, worker) }
                 try await watch(key, as: name, $0, worker)
             }
+        }
+    }
+
+    /// The user cannot log in again, so its session lasts only through the keepalive stream that it has open.
+    private func outlivePassword(as name: String, _ user: HoldfastClient, _ worker: Worker) async throws {
+        let (began, pauses, key) = (host.now, host.pausesOfCaller, Key("private/\(name)"))
+        let hasChanged = Guarded(false)
+        do {
+            try await user.withSession(timeToLive: .seconds(3)) { session in
+                try await user.put(key, "held", lease: session.lease)
+                try await user.clock.sleep(for: .seconds(2))
+                try await worker.client.users.changePassword(of: name, to: "second")
+                hasChanged.change { $0 = true }
+                try await user.clock.sleep(for: .seconds(4))
+                hasChanged.change { $0 = false }
+            }
+        } catch {
+            let isCalm = host.calmSince.map { $0 + .seconds(2) < began } == true && host.pausesOfCaller == pauses
+            guard hasChanged.value, isCalm, !Task.isCancelled, !host.isCallerDead else { throw error }
+            host.violate(.leaseLasts, "the session of \(name) has ended with its password: \(error)")
         }
     }
 

@@ -31,6 +31,7 @@ package struct WorkloadKind: Sendable {
         WorkloadKind("load", LoadWorkload.self, percent: 13, isSimulatedOnly: true),
         WorkloadKind("listing", ListingWorkload.self, percent: 11, isSimulatedOnly: true),
         WorkloadKind("fenced-change", FencedChangeWorkload.self, percent: 8, isSimulatedOnly: true),
+        WorkloadKind("tenant", TenantWorkload.self, percent: 8, isSimulatedOnly: true),
         .lease, .journal, .sequence, .availability, .unequalLimits,
     ]
 

@@ -19,7 +19,7 @@ struct ReferenceState {
     /// Continues from the state of a member.
     init(_ start: CoordinationState) {
         state = start
-        (state.reportsSimpleChanges, state.keyBytesKept) = (true, .max)
+        (state.reportsAllChanges, state.keyBytesKept) = (true, .max)
     }
 
     /// Length of the request header, which precedes the command in an entry's payload.

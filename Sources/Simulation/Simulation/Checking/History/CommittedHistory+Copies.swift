@@ -32,7 +32,14 @@ extension CommittedHistory {
         let (found, source) = (first.compactMap(Self.lasting), expected.compactMap(Self.lasting))
         let rules = other.permissions.last { $0.moment <= other.firstMoment }?.model
         return Self.difference(found, source) ?? rules.flatMap { difference(ofRules: $0, from: nil) }
-            ?? difference(ofQuotas: other.quotas.versions[0])
+            ?? difference(ofQuotas: other.quotas.versions[0]) ?? repeatedAuthRevision(in: other)
+    }
+
+    /// A JSON web token says only the revision of users at its login.
+    private func repeatedAuthRevision(in other: CommittedHistory) -> String? {
+        let (old, new) = (reference.state, other.reference.state)
+        let isNewHistory = new.revision.number > old.revision.number + 100_000 && new.allows(.raisedAuthRevision)
+        return isNewHistory && new.auth.revision <= old.auth.revision ? "accepts the tokens of its source" : nil
     }
 
     private func difference(ofQuotas found: Set<Quota>) -> String? {
