@@ -59,6 +59,7 @@ PARTS = [
          minutes=30),
     Part("corrupt", tests("faults/corrupt.py"), after=["mutations-holdfast"], needs=["etcdctl"]),
     Part("memory", tests("faults/memory.py"), load=ALONE, after=RELEASE, minutes=60),
+    Part("growth", tests("faults/growth.py"), after=RELEASE),
     Part("attack", tests("faults/attack/suite.py"), load=ALONE, after=RELEASE),
     # It gets only the processor time that the other parts leave.
     Part("simulation", tests("faults/simulation.py"), load=COMPUTES, after=RELEASE, minutes=150),
@@ -96,7 +97,8 @@ PARTS = [
     Part("monitoring", tests("operations/monitoring.py"), after=RELEASE, needs=["prometheus", "strace"]),
     Part("upgrade", tests("operations/upgrade.py"), after=[*RELEASE, "released-build"]),
     Part("tls", tests("operations/tls.py"), GATE, after=RELEASE, needs=["etcdctl", "etcd-3.5", "openssl", "curl"]),
-    Part("scheduled-backups", tests("operations/backups.py"), GATE, after=RELEASE),
+    Part("scheduled-backups", tests("operations/backups.py"), GATE, after=RELEASE,
+         short=["moments", "schedule", "full_disk"]),
     Part("backup", tests("operations/backup.py"), GATE, after=RELEASE, needs=["etcdctl"]),
     Part("runbooks", tests("operations/runbooks.py"), GATE, after=RELEASE, needs=[*ETCD, "strace"],
          short=["restore_w", "killed_restore", "import_beside", "swapped", "etcd_does", "import_from", "moment",

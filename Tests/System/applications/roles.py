@@ -5,7 +5,8 @@ import re
 import shlex
 import subprocess
 
-from harness import Lab, attempt, encode, expect, rejection, run
+from harness import Lab, attempt, encode, expect, http2, rejection, run
+from harness.checks import DEADLINE_SECONDS
 
 ACCESSES = ["read", "write", "readwrite"]
 USES = {
@@ -208,3 +209,31 @@ def test_denial_comes_early(lab: Lab) -> None:
     lab.start("leader", *users.holdfast, "root:secret", "elect", "boss", "one").wait_for_output("[0-9]")
     standby = users.app("elect boss two --lock-delay 1s -- true").stderr
     expect("a standby learns what it lacks before the failover", "--lock holdfast/elections/boss" in standby)
+
+
+def test_keepalive_outlasts_a_new_password(lab: Lab) -> None:
+    member = lab.member("--bcrypt-cost", "4").start()
+    member.enable_authentication("ann", "secret")
+    member.call("lease/grant", ID=7, TTL=3600)
+    wire = http2.Wire(member.endpoint, timeout=DEADLINE_SECONDS)
+    block = http2.request_block("/etcdserverpb.Lease/LeaseKeepAlive", [("token", member.token)])
+    wire.send(http2.frame(http2.HEADERS, http2.END_HEADERS, 1, block))
+
+    def renews() -> bool:
+        wire.send(http2.frame(http2.DATA, 0, 1, http2.message(b"\x08\x07")))
+        for kind, flags, stream, payload in wire.frames(DEADLINE_SECONDS):
+            if stream == 1 and (kind in (http2.DATA, http2.RESET) or flags & http2.END_STREAM):
+                # The response ends with the ID and the TTL.
+                return bool(payload.endswith(b"\x10\x07\x18\x90\x1c"))
+        return False
+
+    def root(words: str) -> None:
+        run(lab.holdfast, *words.split(), "--endpoints", member.endpoint, "--timeout", "60s", "--user", "root:secret")
+
+    expect("the stream renews the lease", renews())
+    root("user passwd ann --new-user-password changed")
+    expect("a new password ends the token", "invalid auth token" in rejection(member.put, "key"))
+    expect("the stream still renews the lease", [renews(), renews()], [True, True])
+    root("user delete ann")
+    expect("it ends when its user is deleted", renews(), False)
+    wire.close()

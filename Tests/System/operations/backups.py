@@ -5,12 +5,13 @@ import datetime
 import glob
 import json
 import os
+import re
 import shutil
 import stat
 import subprocess
 import time
 
-from harness import expect, run, skip, wait_until
+from harness import Lab, expect, run, skip, wait_until
 
 
 def listed(lab, directory):
@@ -113,3 +114,26 @@ def test_full_disk(lab):
         wait_until("the backup fails", lambda: member.metrics()["holdfast_backup_failures_total"])
         expect("backups leave the last space of the data directory's disk alone", listed(lab, "shared/backups"), [])
         member.kill()
+
+
+def test_rebuilt_cluster(lab: Lab) -> None:
+    """A cluster that starts again without its data has the same ID, backup directory and revisions."""
+    member = lab.member("--backup-directory", "backups", "--backup-interval", "8760h")
+    folders: dict[str, str] = {}
+
+    def new_folders() -> set[str]:
+        return {os.path.dirname(backup["path"]) for backup in listed(lab, "backups")} - set(folders.values())
+
+    for value in ["before the loss", "after the loss"]:
+        member.start()
+        (folders[value],) = wait_until("there is a backup in a new folder", new_folders)
+        revision = [member.put("key", value) for _ in range(3)][1]
+        member.stop()
+        shutil.rmtree(member.directory)
+    error = rejected(lab, "backups", "--to-revision", f"{revision}")
+    expect("rejected: a revision that two histories have", "different histories" in error)
+    expect("the error names both folders", set(re.findall(r"(backups/\S+) from ", error)), set(folders.values()))
+    for value, folder in folders.items():
+        restored = lab.member()
+        restored.restore(folder, "--to-revision", revision)
+        expect(f"the folder from {value} has its own history", restored.start().get("key"), value)

@@ -12,7 +12,9 @@ import time
 import urllib.parse
 import urllib.request
 
-from harness import ROOT, Failure, Member, Rejected, expect, free_port, run, skip, wait_until
+from harness import ROOT, Failure, Lab, Member, Rejected, expect, free_port, run, skip, wait_until
+
+MIRROR_ALERTS = {"MirrorBehind", "MirrorEnded", "MirrorIncomplete"}
 
 
 class Prometheus:
@@ -181,4 +183,42 @@ def test_alerts_and_dashboard(lab):
     prometheus = Prometheus(lab, rules, [*cluster, *singles])
     of_cluster(lab, prometheus, f"{ROOT}/cluster/monitoring/dashboard.json", cluster)
     of_single_members(lab, prometheus, *singles)
-    expect("every alert was provoked", prometheus.left, set())
+    expect("every alert was provoked, except those of mirrors", prometheus.left, MIRROR_ALERTS)
+
+
+def test_mirror_alerts(lab: Lab) -> None:
+    first = lab.member().start()
+    healthy, ended, behind, small = sites = [lab.member(name=name) for name in ["healthy", "ended", "behind", "small"]]
+    small.cluster.flags += ["--quota-backend-bytes", 1_000_000]
+    prometheus = Prometheus(lab, f"{ROOT}/cluster/monitoring/alerts.yml", sites)
+    for number in range(8):
+        first.put(f"key/{number}", "x" * 500_000)
+    mirrors = {site: lab.start(f"mirror-{site.cluster.name}", lab.holdfast, "mirror", "start", "--from", first.url,
+                               "--to", site.start().url, "--timeout", "60s") for site in sites}
+
+    def alerts(site: Member) -> set[str]:
+        firing = prometheus.query(f'ALERTS{{alertname=~"HoldfastMirror.*", instance="{site.endpoint}"}}')
+        return {alert["metric"]["alertname"].removeprefix("Holdfast") for alert in firing}
+
+    def expect_alerts(what: str, site: Member, *names: str) -> None:
+        prometheus.sees(site)
+        wait_until(f"{what}: {names}", lambda: alerts(site) == set(names))
+        print(f"  ok  {what}: {', '.join(names) or 'no alert'}", flush=True)
+
+    for site in [healthy, ended, behind]:
+        mirrors[site].wait_for_output("and following")
+        expect_alerts("a mirror that follows", site)
+    wait_until("a copy that does not fit is incomplete", lambda: "MirrorIncomplete" in alerts(small))
+
+    # The time for which a second site is down counts for its lag, but not for the silence of `mirror start`.
+    mirrors[behind].stop()
+    behind.stop()
+    stopped = time.monotonic()
+    mirrors[ended].stop()
+    expect_alerts("`mirror start` has ended", ended, "MirrorEnded")
+    wait_until("the second site was down for a minute", lambda: time.monotonic() > stopped + 62)
+    expect_alerts("a second site that was down", behind.launch(), "MirrorBehind")
+    expect_alerts("the mirror that still follows", healthy)
+    for site in [ended, behind]:
+        lab.start(f"mirror-{site.cluster.name}", *mirrors[site].args)
+        expect_alerts("a mirror that follows again", site)

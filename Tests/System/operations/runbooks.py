@@ -8,7 +8,7 @@ import signal
 from collections.abc import Callable
 from pathlib import Path
 
-from harness import Cluster, Lab, Member, Server, attempt, expect, programs, run, skip, wait_until
+from harness import Cluster, Lab, Member, Server, attempt, expect, programs, rejection, run, skip, wait_until
 
 ETCDS = [programs.etcd_3_4(), programs.etcd_3_5()]
 
@@ -140,6 +140,23 @@ def test_import_killed_at_each_step(lab: Lab) -> None:
     kill_at_each_step(check)
 
 
+def test_import_above_the_memory_limit(lab: Lab) -> None:
+    member = lab.member(server=programs.etcd_3_5()).start()
+    value = "x" * 1_000_000
+    for number in range(130):
+        member.put(f"key/{number}", value)
+    member.stop()
+    member.server = programs.holdfast()
+    last_line = refusal(member, "--memory-limit", "128MiB").splitlines()[-1]
+    expect(last_line, (member.process.returncode, "do not fit into the memory limit" in last_line), (1, True))
+    member.server = programs.etcd_3_5()
+    expect("etcd starts again with its keys", member.start().get("key/129"), value)
+    member.put("later")
+    member.stop()
+    member.server = programs.holdfast()
+    expect("with more memory the import succeeds", member.start("--memory-limit", "1GiB").get("later"), "value")
+
+
 def test_import_beside_mounted_log(lab: Lab) -> None:
     member = lab.member(server=programs.etcd_3_5()).start()
     member.put("key")
@@ -236,6 +253,33 @@ def test_moment_before_authentication(lab: Lab) -> None:
     restore = [lab.holdfast, "snapshot", "restore", "backups", "--to-revision", str(revision), *lab.member().identity()]
     expect("it needs a flag", "--allow-no-auth" in attempt(*restore).stderr)
     expect("the result says so", "authentication is not enabled" in run(*restore, "--allow-no-auth"))
+
+
+def test_restore_ends_json_web_tokens(lab: Lab) -> None:
+    secret = Path("secret")
+    secret.touch(0o600)
+    secret.write_text("s" * 64)
+    flags = ["--bcrypt-cost", "4", "--auth-token", f"jwt,sign-method=HS256,priv-key={secret},ttl=1h"]
+    old, new = lab.member(*flags).start(), lab.member(*flags)
+    old.enable_authentication("ann", "secret")
+
+    def as_root(member: Member, words: str) -> None:
+        run(lab.holdfast, *words.split(), "--user", "root:secret", "--endpoints", member.url, "--timeout", "60s")
+
+    as_root(old, "snapshot save backup")
+    # The token gets a higher revision of users and roles than the backup has.
+    for number in range(3):
+        as_root(old, f"role add role{number}")
+    old.log_in("ann", "secret")
+    old.put("key")
+    old.stop()
+    new.restore("backup")
+    new.start().token = old.token
+    expect("the token is too old after the restore", "revision of auth store is old" in rejection(new.put, "key"))
+    as_root(new, "user passwd ann --new-user-password changed")
+    expect("and after a new password", "revision of auth store is old" in rejection(new.put, "key"))
+    new.log_in("ann", "changed")
+    expect("a new token writes", rejection(new.put, "key"), "accepted")
 
 
 def test_scripts(lab: Lab) -> None:

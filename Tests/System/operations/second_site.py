@@ -1,11 +1,13 @@
-"""What a mirror copies beside keys, when a takeover is refused, and a first copy beside busy registries."""
+"""What a mirror copies beside keys, when a takeover is refused, first copies, and the operation of a second site."""
 
 import json
 import signal
 import subprocess
 import threading
+import time
+from pathlib import Path
 
-from harness import Lab, Member, Process, attempt, encode, expect, programs, rejection, run, wait_until
+from harness import ALL_KEYS, Lab, Member, Process, attempt, encode, expect, programs, rejection, run, wait_until
 from harness.certificates import Authority
 
 TIMEOUT = ["--timeout", "60s"]
@@ -131,3 +133,73 @@ def test_first_copy_beside_changes(lab: Lab) -> None:
     restored = lab.member(server=programs.etcd_3_5())
     restored.restore(second.cluster.save_backup())
     expect("of which etcd can restore a backup", restored.start().keys(), first.keys())
+
+
+def test_first_copy_of_large_values_after_small_ones(lab: Lab) -> None:
+    """A page that has grown with the small keys would have more large values than the first site may send at once."""
+    first, second = lab.member("--memory-limit", "128MiB", "--max-txn-ops", 2000).start(), lab.member().start()
+    for start in range(0, 40_000, 2000):
+        first.put_all((f"a/{number:05}", "v" * 64) for number in range(start, start + 2000))
+    for number in range(240):
+        first.put(f"b/{number:03}", "v" * 100_000)
+    mirror(lab, first, second).wait_for_output("and following")
+    wait_for_revision(second, first.revision())
+    expect("it takes over", at_second(second, "takeover", "--force", *TIMEOUT).returncode, 0)
+    expect("with all keys", second.call("kv/range", count_only=True, **ALL_KEYS)["count"], "40240")
+    expect("and the last value", second.get("b/239"), "v" * 100_000)
+
+
+def test_backups_begin_at_the_takeover(lab: Lab) -> None:
+    first = lab.member().start()
+    second = lab.member("--backup-directory", "backups", "--backup-interval", "1s", "--backup-keep", 2).start()
+
+    def backups() -> list[dict[str, str]]:
+        return list(json.loads(attempt(lab.holdfast, "snapshot", "list", "backups", "-w", "json").stdout or "[]"))
+
+    wait_until("the empty second site has a backup", backups)
+    following = mirror(lab, first, second)
+    wait_for_revision(second, first.put("key"))
+    # A backup is overdue after two intervals and 10 s.
+    overdue_at = time.monotonic() + 15
+    for _ in range(20):
+        wait_for_revision(second, first.put("large", "x" * 500_000))
+    wait_until("a backup would be overdue", lambda: time.monotonic() > overdue_at)
+    wait_until("no backup is overdue", lambda: second.metrics()["holdfast_backup_overdue"] == 0)
+    size = sum(file.stat().st_size for file in Path("backups").rglob("*"))
+    expect(f"the backup directory has none of the mirrored values: {size} bytes", size < 500_000)
+    following.stop()
+    expect("it takes over", at_second(second, "takeover", "--force", *TIMEOUT).returncode, 0)
+    revision = second.put("later")
+    wait_until("backups begin", lambda: any(int(backup["last_revision"]) >= revision for backup in backups()))
+    second.stop()
+    restored = lab.member()
+    restored.restore("backups", "--to-revision", revision)
+    expect("they have the keys of both sites", [restored.start().get("key"), restored.get("later")], ["value"] * 2)
+
+
+def test_migrate_rejects_a_mirror(lab: Lab) -> None:
+    first, second = lab.member(server=programs.etcd_3_5()).start(), lab.member().start()
+    following = mirror(lab, first, second)
+    wait_for_revision(second, first.put("key"))
+    following.stop()
+    for flags in [[], ["--abort"]]:
+        done = attempt(lab.holdfast, "migrate", "--from", first.url, "--to", second.url, *flags, *TIMEOUT)
+        expect(f"it is rejected with the flags {flags}", (done.returncode, "is a mirror" in done.stderr), (1, True))
+        expect("it did not stop the writes of etcd", "stopping the writes" in done.stdout + done.stderr, False)
+        expect("etcd accepts writes", rejection(first.put, "later"), "accepted")
+    first.stop()
+    expect("the mirror can take over", at_second(second, "takeover", "--force", *TIMEOUT).returncode, 0)
+    expect("with its copy", second.get("key"), "value")
+
+
+def test_check_of_a_healthy_mirror(lab: Lab) -> None:
+    first, second = lab.member().start(), lab.member().start()
+    mirror(lab, first, second)
+    wait_for_revision(second, first.put("key", "x" * 100_000))
+    check = [lab.holdfast, "check", "--endpoints", second.url, *TIMEOUT]
+    wait_until("`check` exits with 0, and says that it is a mirror",
+               lambda: (done := attempt(*check)).returncode == 0 and "a mirror that serves no clients" in done.stdout)
+    status = json.loads(holdfast(second, "endpoint status -w json"))[0]["Status"]
+    sizes = {**second.metrics(), **status}
+    for name in ["dbSize", "dbSizeInUse", "etcd_mvcc_db_total_size_in_bytes", "holdfast_store_live_bytes"]:
+        expect(f"{name} counts the copy", sizes[name] >= 100_000)
