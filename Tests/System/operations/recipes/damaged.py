@@ -152,6 +152,33 @@ def test_lost_entries(lab: Lab, readyz: Message, *logged: Message) -> None:
     expect_works(cluster)
 
 
+def lose_entry(member: Member, message: Message) -> None:
+    """Damages an entry in the middle of the log of a cluster's only member."""
+    for key in ["lost", "following"]:
+        write(member.cluster, key, f"the {key} value")
+    stop(member)
+    flip(last_segment(member), last_segment(member).read_bytes().index(b"the lost value"))
+    message.wait_for(member.launch().process.output)
+    stop(member)
+
+
+@follows("this member has no peer to recover from")
+def test_no_peer_new_cluster(lab: Lab, message: Message) -> None:
+    member = started(lab, 1)[0]
+    lose_entry(member, message)
+    stop(member.start(message.advised("--force-new-cluster")))
+    expect_works(member.launch().cluster)
+
+
+@follows("this member has no peer to recover from")
+def test_no_peer_restore(lab: Lab, message: Message) -> None:
+    cluster = started(lab, 1)
+    backup = cluster.save_backup()
+    lose_entry(cluster[0], message)
+    restore_in_place(cluster, backup)
+    expect_works(cluster)
+
+
 @follows("log damaged: this member")
 def test_snapshot_without_log(lab: Lab, message: Message) -> None:
     cluster = write(lab.cluster().restore(started(lab, 1).save_backup()).start(), "following", "value")

@@ -16,15 +16,18 @@ from steps import (
     change_members,
     copy,
     expect_works,
+    holdfast,
     others,
+    probe,
     replace,
     start,
     started,
     stop,
+    value_at,
     write,
 )
 
-from harness import Lab, Member, attempt, expect, free_port, programs, run
+from harness import Lab, Member, attempt, expect, free_port, programs, run, wait_until
 from harness.certificates import Authority
 
 # The wrong flags, and those after the correction. Both follow the member's usual flags.
@@ -263,6 +266,26 @@ def test_clone(lab: Lab, message: Message) -> None:
     message.expect_exit(clone.launch())
     shutil.rmtree(clone.directory)
     expect_works(cluster)
+
+
+@follows("belong to another cluster with the same ID")
+def test_member_of_an_earlier_restore(lab: Lab, message: Message) -> None:
+    backup, cluster = started(lab, 1).save_backup(), lab.cluster()
+    expect_works(cluster.restore(backup).start())
+    stop(*cluster)
+    for member in cluster:
+        member.directory.rename(f"earlier-{member.name}")
+    expect_works(write(cluster.restore(backup).start(), "second", "restore"))
+    stop(*cluster)
+    *live, last = cluster
+    last.launch("--data-dir", f"earlier-{last.name}")
+    wait_until("the leftover member responds", lambda: probe(last))
+    start(*live)
+    expect("it advises keeping the directory", "do not delete it" in message.expect_exit(last))
+    holdfast(live, "put meanwhile value")
+    expect("the live members go on", [member.is_running() for member in live], [True, True])
+    expect_works(last.launch().cluster)
+    expect("with the data of the second restore", value_at(last, "second"), "restore")
 
 
 @follows("was removed from the cluster permanently")
