@@ -23,7 +23,7 @@ enum MangledValue {
     ///
     /// - Parameter hasEscapes: whether it comes from a format that may have backslash escapes.
     static func reason(_ text: String, isOwner: Bool, isQuoted: Bool = false, hasEscapes: Bool = false) -> String? {
-        if !isQuoted, missing.contains(text) || isMarker(text) {
+        if !isQuoted, isMissing(text) {
             return "stands for a missing value; put it in quotes if it is none"
         }
         if !isQuoted, truthValues.contains(text) {
@@ -56,6 +56,8 @@ enum MangledValue {
         text.utf8.count == digitsKept + 1 && text.hasSuffix("0") && isDigits(text[...])
     }
 
+    static func isMissing(_ text: String) -> Bool { missing.contains(text) || isMarker(text) }
+
     /// Such as `(NULL)` or `<blank>`.
     private static func isMarker(_ text: String) -> Bool {
         text.utf8.first.map("([<".utf8.contains) == true
@@ -75,7 +77,8 @@ enum MangledValue {
         guard text.utf8.first.map(isDigit) == true else { return nil }
         let parts = text.split(omittingEmptySubsequences: false) { ".,'’ \u{A0}\u{202F}".contains($0) }
         let isRounded =
-            (text.lowercased().contains("e+") || text.contains("E-")) && Double(text.replacing(",", with: ".")) != nil
+            (text.lowercased().contains("e+") || text.contains(".") && text.lowercased().contains("e"))
+            && Double(text.replacing(",", with: ".")) != nil
             || isDigits(text[...]) && text.count > digitsKept + 1 && text.dropFirst(digitsKept).allSatisfy { $0 == "0" }
         if isRounded { return "is a number that has been rounded or rewritten; \(asText)" }
         // A short name such as 2.0 may be a version.
@@ -115,7 +118,9 @@ enum MangledValue {
         let scalars = Array(text.unicodeScalars)
         // A question mark stands for a character that the encoding lacks, except in a URL.
         let hasLost = scalars.contains("\u{FFFD}") || scalars.contains("?") && !scalars.contains("=")
-        if hasLost || text.contains("<U+") { return "has lost characters; export the table as UTF-8" }
+        if hasLost || text.contains("<U+") || text.contains("_x000") || hasByteOfR(text) {
+            return "has lost characters; export the table as UTF-8"
+        }
         // UTF-8 that was read as Windows-1252, and encoded again.
         let bytes = scalars.compactMap(CSVReader.windows1252Byte)
         if bytes.count == scalars.count, bytes.contains(where: { $0 >= 0x80 }),
@@ -123,8 +128,19 @@ enum MangledValue {
         {
             return "is \(meant) in a wrong encoding; export the table as UTF-8"
         }
-        return zip(scalars, scalars.dropFirst()).contains(where: showsWrongCodePage)
+        // In Windows-1251 each Cyrillic letter of UTF-8 begins with one of two capitals.
+        let isCyrillic =
+            scalars.count >= 6
+            && stride(from: 0, to: scalars.count, by: 2).allSatisfy { "РС".unicodeScalars.contains(scalars[$0]) }
+        return isCyrillic || zip(scalars, scalars.dropFirst()).contains(where: showsWrongCodePage)
             ? "seems to be in a wrong encoding; export the table as UTF-8" : nil
+    }
+
+    /// R writes a byte that its locale lacks as `<e9>`.
+    private static func hasByteOfR(_ text: String) -> Bool {
+        text.split(separator: "<", omittingEmptySubsequences: false).dropFirst().contains {
+            $0.dropFirst(2).hasPrefix(">") && UInt8($0.prefix(2), radix: 16) ?? 0 >= 0x80
+        }
     }
 
     /// The code pages of DOS, Windows and the Mac have symbols and capitals where the others have small letters.
@@ -139,6 +155,7 @@ enum MangledValue {
             }
         }
         if isLetter(first), isMisplaced(second) || second == "”" { return true }
+        if "ĂÃÄĹ".unicodeScalars.contains(first), (0xA0...0xBF).contains(second.value) { return true }
         if isMisplaced(first), isLetter(second) || isMisplaced(second) { return true }
         return (0x61...0x7A).contains(first.value) && (0xC0...0xDE).contains(second.value) && second != "×"
     }

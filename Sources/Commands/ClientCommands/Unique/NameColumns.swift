@@ -24,7 +24,8 @@ struct NameColumns {
     static let advice = "Name the columns with --columns NAME,OWNER, or give their numbers"
     private static let nameTitles = ["username", "login", "handle", "name", "email", "value"]
     private static let ownerTitles = ["owner", "ownerid", "accountid", "account", "userid", "id"]
-    private static let generalTitles = ["name", "email", "value", "id"]
+    private static let exactTitles = ["username", "ownerid", "accountid", "userid"]
+    private static let generalTitles = ["name", "email", "value"]
     /// With `name` after them, these are no user names.
     private static let personalNames = ["first", "middle", "last", "given", "family", "sur", "full", "real", "display"]
     /// With a number after them, these are owners rather than names.
@@ -94,31 +95,34 @@ struct NameColumns {
         (self.name, self.owner, width, header) = (name, owner, row.width, row)
     }
 
-    /// A general title such as `name` or `id` selects its column only if the titles or values of all others rule them out.
+    /// A title such as `name` or `account` selects its column only if the titles or values of all others rule them out.
     private static func withRivals(_ found: [[Int]], in header: Row, above rows: [Row]) -> [[Int]] {
+        // Later rows may have values in a column that is empty in these.
+        let isCutOff = rows.count >= headRows / 2
         func values(_ column: Int) -> [String] {
             rows.filter { $0.width == header.width && $0.fields != header.fields }.map { $0.field(column) }
-                .filter { !$0.isEmpty && MangledValue.reason($0, isOwner: false) == nil && !isTime($0) }
+                .filter { !$0.isEmpty && !MangledValue.isMissing($0) }
         }
         func mayHaveNames(_ column: Int) -> Bool {
             let word = title(header.fields[column])
             guard !personalNames.contains(where: { word == $0 + "name" }) else { return false }
-            return word.hasSuffix("name")
+            return word.hasSuffix("name") || values(column).isEmpty && !word.isEmpty && isCutOff
                 || values(column).contains { value in
-                    value.contains(where: \.isLetter) && !["true", "false", "t", "f"].contains(value.lowercased())
+                    value.contains(where: \.isLetter) && !isTime(value)
+                        && !["true", "false", "t", "f"].contains(value.lowercased())
                 }
         }
         func mayHaveIDs(_ column: Int) -> Bool {
             let (text, all) = (header.fields[column], values(column))
             return ["_id", " id", "-id", ".id", "Id", "ID"].contains(where: text.hasSuffix)
                 || title(text).hasSuffix("uid")
-                || !all.isEmpty && Set(all).count == all.count
-                    && all.allSatisfy { Likeness($0) > .text && !$0.contains { " @".contains($0) } }
+                || !text.isEmpty && all.contains { $0 != "0" && $0 != "1" }
+                    && all.allSatisfy { Likeness($0) > .text && !isTime($0) && !$0.contains { " @".contains($0) } }
         }
         return zip(found, [mayHaveNames, mayHaveIDs]).map { columns, isRival in
-            guard generalTitles.contains(title(header.fields[columns[0]])) else { return columns }
+            guard !exactTitles.contains(title(header.fields[columns[0]])) else { return columns }
             return header.fields.indices.filter {
-                columns.contains($0) || !header.fields[$0].isEmpty && !found.joined().contains($0) && isRival($0)
+                columns.contains($0) || !found.joined().contains($0) && isRival($0)
             }
         }
     }
@@ -162,11 +166,12 @@ struct NameColumns {
         }
         let owners = head.map { Likeness($0.field(owner)) }
         guard owners.count > 1, owners[0] == .text, !first.field(owner).isEmpty,
-            owners.dropFirst().allSatisfy({ $0 == .id }),
+            head.dropFirst().allSatisfy({ Likeness($0.field(owner)) > .text || $0.field(owner).contains("@") }),
+            !first.field(owner).contains("@"),
             MangledValue.reason(first.field(owner), isOwner: true) == nil
         else { return }
         throw CommandError(
-            "line \(first.line) may be a header, since its owner is no number. If so, give --columns its titles; otherwise add a header"
+            "line \(first.line) may be a header, since its owner is no ID. If so, give --columns its titles; otherwise add a header"
         )
     }
 

@@ -155,7 +155,8 @@ struct NameTable {
         if first.hasPrefix("#") { return row.width == 1 || first.hasPrefix("# ") && (isAtTop || row.fields.count == 1) }
         guard row.fields.count == 1 else { return false }
         let words = first.split { " ()".contains($0) }
-        guard words.count > 1 else { return false }
+        guard words.count > 1 else { return ["COMMIT", "\u{1A}"].contains(first) }
+        if first.hasPrefix("Completion time:") { return true }
         return Int(words[0]) != nil && words[1].hasPrefix("row") || words[0] == "Time:" && words.contains("ms")
     }
 
@@ -203,15 +204,22 @@ struct NameTable {
         let hasEscapes = reader.separator == UInt8(ascii: "\t")
         if hasEscapes, previous?.fields.last?.hasSuffix("\\") == true { return "it continues the line before it" }
         if row.quoted.first != 0, row.fields[0].hasPrefix("# ") { return "the row may be a comment" }
-        if !isExport, count > 1, Self.totals.contains(row.fields[0]),
+        if !isExport, count > 1,
+            [row.fields[0], entry.name].contains(where: {
+                Self.totals.contains($0.hasSuffix(":") ? String($0.dropLast()) : $0)
+            }),
             row.line == lastLine || nextRow.map({ columns.titles(in: $0).count > 1 }) == true
         {
             return "the row may be a total"
         }
-        if NameColumns.isNumbered([entry.name, entry.owner])
-            || sample == nil && columns.header == nil && row.fields == ["0", "1"]
-        {
+        let isFirst = sample == nil && columns.header == nil
+        if !isExport, NameColumns.isNumbered([entry.name, entry.owner]) || isFirst && row.fields == ["0", "1"] {
             return "the row may be a header"
+        }
+        if !isExport,
+            entry.owner.utf8.contains(where: { $0 < 0x20 }) || [entry.owner.first, entry.owner.last].contains(" ")
+        {
+            return "the owner has a control character, or spaces around it"
         }
         if hasRoundedOwners, MangledValue.mayBeRounded(entry.owner) {
             return
@@ -258,7 +266,8 @@ struct NameTable {
 
     private var nextRow: CSVReader.Row? {
         var ahead = reader
-        return try? ahead.next()
+        while let row = try? ahead.next() { if row.fields.count > 1 || !row.fields[0].hasPrefix("#") { return row } }
+        return nil
     }
 
     private static func defect(of entry: Entry) -> String? {
