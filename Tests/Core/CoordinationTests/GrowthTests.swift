@@ -40,6 +40,18 @@ import Testing
         #expect((3...6).contains(log.state.view.keyCount))
     }
 
+    @Test("above its quota a tenant cannot exchange a mark for a key, but can finish an item and add the next")
+    func exchanges() throws {
+        var log = try log(keys: 1)
+        let (id, next) = ("1000000000000000", "1000000000000001")
+        try isApplied(Transaction(success: [put("t/q/\(id)")]), &log)
+        #expect(try isApplied(Transaction(success: [put("t/q.taken/\(id)"), put("t/q.attempts/\(id)")]), &log))
+        #expect(try !isApplied(Transaction(success: [delete("t/q.taken/"), put("t/other")]), &log))
+        var failing = log
+        #expect(try isApplied(Transaction(success: [delete("t/q/"), put("t/q.failed/\(id)")]), &failing))
+        #expect(try isApplied(Transaction(success: [delete("t/q"), put("t/r/\(next)")]), &log))
+    }
+
     @Test("a quota counts the branch that is taken, and the keys of a deleted range", arguments: [5, 6] as [UInt32])
     func branches(level: UInt32) throws {
         var log = try log(level: level, keys: 2)

@@ -50,7 +50,7 @@ public enum Feature: CaseIterable, Sendable {
     case nameRules
     /// In a group that follows load, a member without partitions takes over those of a member that is drained.
     case replacementByLoad
-    /// A quota counts the branch that a transaction takes, and a tenant above its quota creates no item of a queue.
+    /// A quota counts the branch that a transaction takes, and a tenant above its quota cannot exchange the marks of queues for other keys.
     case exactQuotas
     /// A ``Reclaim`` can make a revision, so that the tombstones of the last one can be compacted.
     case revisionForCompaction

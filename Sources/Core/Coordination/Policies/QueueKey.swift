@@ -32,9 +32,13 @@ struct QueueKey {
         (self.part, itemBytes) = (found, item.value.count)
     }
 
-    /// Whether a key with this name can get marks.
-    static func mayBeItem(_ key: [UInt8]) -> Bool {
-        slashBeforeID(in: key).map { part(of: key[..<$0]) == nil } ?? false
+    /// Whether the key has the name of one, also if its item is gone.
+    static func isOfWorker(_ key: [UInt8]) -> Bool { slashBeforeID(in: key).flatMap { part(of: key[..<$0]) } != nil }
+
+    /// Nil if a key with that name is no item.
+    static func key(_ part: Part, ofItem item: [UInt8]) -> [UInt8]? {
+        guard let slash = slashBeforeID(in: item), !isOfWorker(item) else { return nil }
+        return Array(item[..<slash]) + part.rawValue.utf8 + item[slash...]
     }
 
     private static func slashBeforeID(in key: [UInt8]) -> Int? {

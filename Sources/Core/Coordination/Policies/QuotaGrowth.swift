@@ -11,18 +11,29 @@ struct QuotaGrowth {
     private static let deletedKeysMax = 4_096
 
     private(set) var byQuota = QuotaTable.Growth()
-    /// The quotas that get a key which can be the item of a queue.
-    private(set) var addsItem: Set<Int> = []
     private let view: StoreView
     private let index: PrefixIndex
     private let passesMarks: Bool
+    private let isStrict: Bool
+    /// The keys that any branch puts, if it is strict.
+    private var putKeys: Set<[UInt8]> = []
     /// The keys whose deletion has been counted, and how many more may be visited.
     private var freed: Set<[UInt8]> = []
     private var visitsLeft = Self.deletedKeysMax
 
-    init(of operations: [MVCC.Operation], in view: StoreView, _ index: PrefixIndex, passesMarks: Bool) {
-        (self.view, self.index, self.passesMarks) = (view, index, passesMarks)
+    /// - Parameter isStrict: for a tenant above its quota. Marks pass a quota, so their deletion frees no room for other keys then,
+    ///   and neither does that of an item whose marks stay.
+    init(of operations: [MVCC.Operation], in view: StoreView, _ index: PrefixIndex, passesMarks: Bool, isStrict: Bool) {
+        (self.view, self.index, self.passesMarks, self.isStrict) = (view, index, passesMarks, isStrict)
+        if isStrict { notePuts(of: operations) }
         byQuota = growth(of: operations)
+    }
+
+    private mutating func notePuts(of operations: [MVCC.Operation]) {
+        for operation in operations {
+            if case .put(let put) = operation { putKeys.insert(put.key) }
+            if case .transaction(let nested) = operation { notePuts(of: nested.success + nested.failure) }
+        }
     }
 
     private mutating func growth(of operations: [MVCC.Operation]) -> QuotaTable.Growth {
@@ -35,17 +46,14 @@ struct QuotaGrowth {
             switch operation {
             case .range: break
             case .deleteRange(let deletion):
-                for (key, bytes) in newlyFreed(by: deletion.range) { index.forEach(of: key) { add($0, -1, -bytes) } }
+                for (key, bytes) in newlyFreed(by: deletion.range) where !isStrict || freesRoom(key, in: operations) {
+                    index.forEach(of: key) { add($0, -1, -bytes) }
+                }
             case .put(let put):
                 guard !put.ignoresValue, !passesMarks || QueueKey(put.key, in: view)?.isMark(put.value) != true
                 else { continue }
                 let old = view.get(put.key)?.value.count
-                var positions: [Int] = []
-                index.forEach(of: put.key) { positions.append($0) }
-                for position in positions {
-                    add(position, old == nil ? 1 : 0, put.value.count - (old ?? -put.key.count))
-                }
-                if old == nil, Self.isItem(put.key) { addsItem.formUnion(positions) }
+                index.forEach(of: put.key) { add($0, old == nil ? 1 : 0, put.value.count - (old ?? -put.key.count)) }
             case .transaction(let nested):
                 for (position, part) in growth(of: nested) { add(position, part.keys, part.bytes) }
             }
@@ -75,10 +83,21 @@ struct QuotaGrowth {
         return found.filter { freed.insert($0.key).inserted }
     }
 
-    private static func isItem(_ key: [UInt8]) -> Bool {
+    private func freesRoom(_ key: [UInt8], in branch: [MVCC.Operation]) -> Bool {
         #if Mutations
-            if QueueKey.mayBeItem(key), hasMutation(.marksOutgrowQuota) { return false }
+            if hasMutation(.marksOutgrowQuota), QueueKey.key(.taken, ofItem: key) != nil { return true }
         #endif
-        return QueueKey.mayBeItem(key)
+        guard !QueueKey.isOfWorker(key) else { return false }
+        let staying = [QueueKey.Part.taken, .attempts, .reason].compactMap { QueueKey.key($0, ofItem: key) }.filter {
+            mark in
+            guard !putKeys.contains(mark) else { return true }
+            return view.get(mark) != nil
+                && !branch.contains {
+                    if case .deleteRange(let other) = $0 { other.range.contains(mark) } else { false }
+                }
+        }
+        // An item that fails pays for its own key among the failed ones.
+        let failed = QueueKey.key(.failed, ofItem: key)
+        return staying.isEmpty || branch.contains { if case .put(let put) = $0 { put.key == failed } else { false } }
     }
 }

@@ -115,11 +115,13 @@ public struct QuotaTable: Hashable, Sendable {
             default: []
             }
         var freed: Set<[UInt8]>? = letsQueuesDrain ? [] : nil
-        let exact = isExact ? QuotaGrowth(of: operations, in: view, index, passesMarks: letsQueuesDrain) : nil
-        let growths = exact?.byQuota ?? growth(of: operations, in: view, &freed)
+        func exact(isStrict: Bool) -> Growth {
+            QuotaGrowth(of: operations, in: view, index, passesMarks: letsQueuesDrain, isStrict: isStrict).byQuota
+        }
+        let growths = isExact ? exact(isStrict: false) : growth(of: operations, in: view, &freed)
+        // It only decides whether a command that ends above a quota counts as one that adds nothing.
+        lazy var strict = isExact ? exact(isStrict: true) : growths
         for (position, growth) in growths.sorted(by: { $0.key < $1.key }) {
-            // An item may get marks, which pass. So a tenant that is above its quota cannot exchange a key for one.
-            let addsItem = exact?.addsItem.contains(position) == true
             let quota = quotas[position]
             #if Mutations
                 if growth.keys == 1, usedKeys[position] == quota.keys, quota.keys > 0,
@@ -135,10 +137,10 @@ public struct QuotaTable: Hashable, Sendable {
                     continue
                 }
             #endif
-            if quota.keys > 0, growth.keys > 0 || addsItem, usedKeys[position] + growth.keys > quota.keys {
+            if quota.keys > 0, usedKeys[position] + growth.keys > quota.keys, strict[position]?.keys ?? 0 > 0 {
                 return RegistryError(.limit, "\(quota) allows \(quota.keys) keys", current: Int64(clamping: quota.keys))
             }
-            if quota.bytes > 0, growth.bytes > 0 || addsItem, usedBytes[position] + growth.bytes > quota.bytes {
+            if quota.bytes > 0, usedBytes[position] + growth.bytes > quota.bytes, strict[position]?.bytes ?? 0 > 0 {
                 return RegistryError(
                     .limit, "\(quota) allows \(quota.bytes) bytes", current: Int64(clamping: quota.bytes))
             }
