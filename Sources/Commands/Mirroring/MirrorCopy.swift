@@ -38,7 +38,7 @@ final class MirrorCopy {
     /// Set until the second site has all keys.
     private var scan: KeyScan?
     /// The second site has every change up to this revision.
-    private var complete = MVCC.Revision.zero
+    private(set) var complete = MVCC.Revision.zero
     private let emptyBatch: VersionBatch
     private var batch: VersionBatch
     /// The revision and the order of the last version in `batch`.
@@ -68,9 +68,11 @@ final class MirrorCopy {
     }
 
     /// Runs until it is cancelled or fails.
-    func run() async throws {
+    ///
+    /// - Parameter lost: where the watch of an earlier attempt has ended as compacted. That also happens to a revision that is too large for the first site's memory.
+    func run(after lost: MVCC.Revision?) async throws {
         try await claim()
-        if try await mayContinue() {
+        if try await mayContinue(isLost: complete <= lost ?? .zero) {
             observer.note("continuing after revision \(complete.number)")
         } else if claimed.allows(.fullMirrors) {
             try await beginScan()
@@ -196,18 +198,18 @@ final class MirrorCopy {
     }
 
     /// Whether the first site still has the changes after the copy.
-    private func mayContinue() async throws -> Bool {
+    private func mayContinue(isLost: Bool) async throws -> Bool {
         guard complete > .zero else { return false }
         do throws(HoldfastError) {
             for range in ranges {
                 _ = try await source.count(.key(Key(range.bounds.key)), at: Holdfast.Revision(complete.number))
             }
-            return true
+            if !isLost { return true }
         } catch {
             guard error.code == .compacted else { throw error }
-            observer.note("the changes after revision \(complete.number) are compacted: copying everything again")
-            return false
         }
+        observer.note("the changes after revision \(complete.number) are compacted: copying everything again")
+        return false
     }
 
     private func beginScan() async throws {

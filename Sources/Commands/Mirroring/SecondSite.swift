@@ -2,6 +2,7 @@ internal import Coordination
 internal import EtcdAPI
 package import Holdfast
 package import HoldfastAPI
+internal import MVCC
 internal import LiveMigration
 
 /// What an operator can do with the cluster that is a mirror, or is to become one.
@@ -13,16 +14,18 @@ package struct SecondSite: Sendable {
     /// Copies the first site and follows it, through outages of both, until the task is cancelled.
     package func follow(_ source: HoldfastClient, _ options: MirrorOptions, _ observer: MirrorObserver) async throws {
         let rules = RulesReader(of: source, observer)
-        var lastProblem = ""
+        var (lastProblem, lostAt) = ("", MVCC.Revision?.none)
         while true {
+            let copy = MirrorCopy(from: source, to: client, options, rules, observer)
             do {
-                try await MirrorCopy(from: source, to: client, options, rules, observer).run()
+                try await copy.run(after: lostAt)
             } catch let error as HoldfastError {
                 if error.code == .staleToken {
                     throw MirrorError("the second site has taken over, or another `holdfast mirror` has claimed it")
                 }
                 if error.code == .unsupported { throw MirrorError("--to is etcd, or an older release of Holdfast") }
                 guard error.isPassing || error.code == .compacted else { throw error }
+                if error.code == .compacted { lostAt = copy.complete }
                 if error.message != lastProblem { observer.note("trying again: \(error.message)") }
                 lastProblem = error.message
             }

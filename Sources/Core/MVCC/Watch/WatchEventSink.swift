@@ -36,8 +36,11 @@ public protocol WatchEventSink: AnyObject {
     /// Delivers complete revisions of history, read when the store was at `revision`. Returns false like the method above.
     func take(_ pieces: [WatchHub.Piece], readAt revision: Revision, for watcher: WatchAddress) -> Bool
 
-    /// The stream must be closed, because the events of a revision do not fit into memory.
-    func noteLackOfMemory(for stream: WatchStreamID)
+    /// Whether there could be memory for these events. If not, the watcher ends as if they were compacted.
+    func canEverHold(_ pieces: [WatchHub.Piece], for watcher: WatchAddress) -> Bool
+
+    /// A watcher ends because the events of this revision do not fit into memory.
+    func noteTooLarge(_ revision: Revision)
 
     /// The events that the watcher needs next were compacted. The watcher has ended.
     func takeCompacted(_ floor: Revision, for watcher: WatchAddress)
@@ -47,7 +50,9 @@ public protocol WatchEventSink: AnyObject {
 }
 
 extension WatchEventSink {
-    public func noteLackOfMemory(for stream: WatchStreamID) {}
+    public func canEverHold(_ pieces: [WatchHub.Piece], for watcher: WatchAddress) -> Bool { true }
+
+    public func noteTooLarge(_ revision: Revision) {}
 
     public func hasRoom(for changes: [Change], at places: [Int], for watcher: WatchAddress) -> Bool { true }
 }

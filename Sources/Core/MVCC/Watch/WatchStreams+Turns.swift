@@ -106,14 +106,21 @@ extension WatchStreams {
         guard let number = streams[stream.place]?.behind.popFirst(),
             let watcher = streams[stream.place]?.watchers[number], let own = watchers[watcher]
         else { return }
-        switch hub.catchUp(watcher, on: view, budget: &budget, bytesMax: limits.historyBytes) {
+        // Clients retry after other errors, and would never get past this revision. After this one they read the keys again.
+        func giveUp(at revision: Revision) {
+            remove(number, of: stream)
+            receiver.noteTooLarge(revision)
+            receiver.takeCompacted(revision.next, for: own.address)
+        }
+        let found = hub.catchUp(watcher, on: view, budget: &budget, bytesMax: limits.historyBytes)
+        switch found {
         case nil: break
         case .compacted(let floor):
             remove(number, of: stream)
             receiver.takeCompacted(floor, for: own.address)
-        case .tooLarge(let revision):
-            receiver.noteLackOfMemory(for: stream)
-            turn.overwhelmed.append((stream, revision))
+        case .tooLarge(let revision): giveUp(at: revision)
+        case .read(let pieces, _) where !pieces.isEmpty && !receiver.canEverHold(pieces, for: own.address):
+            giveUp(at: pieces[pieces.count - 1].revision)
         case .read(let pieces, _):
             if !pieces.isEmpty {
                 guard receiver.take(pieces, readAt: view.revision, for: own.address) else {

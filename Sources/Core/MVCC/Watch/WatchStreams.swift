@@ -60,7 +60,7 @@ public struct WatchStreams: Sendable {
         self.limits = limits
     }
 
-    /// The memory that the events of one large revision may take. A stream that needs more is closed.
+    /// The memory that the events of one large revision may take. A watcher that needs more ends as if they were compacted.
     public var revisionBytesMax: Int {
         get { hub.revisionBytesMax }
         set { hub.revisionBytesMax = newValue }

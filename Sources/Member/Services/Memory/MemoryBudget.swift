@@ -88,7 +88,7 @@ public struct MemoryBudget: Sendable {
     }
 
     /// What the changes of one revision may take while they are encoded for watchers.
-    var roomForRevision: Int { max(percent(80) - used, limit / 8) / 2 }
+    var roomForRevision: Int { max(percent(80) - used, limit / 16) }
 
     /// Whether a response of a client that may not read it leaves room for those of others.
     func hasSpare(_ bytes: Int) -> Bool {

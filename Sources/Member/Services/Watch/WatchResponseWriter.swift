@@ -1,6 +1,7 @@
 internal import EtcdAPI
 internal import GRPC
 internal import MVCC
+internal import Observability
 internal import Protobuf
 internal import Replica
 
@@ -24,6 +25,7 @@ final class WatchResponseWriter: WatchEventSink {
     /// More events follow in the next turns.
     var isInTheMiddle = false
     private var turnsWaited = 0
+    private var lastTooLarge = Revision.zero
     /// For how many turns responses may wait for others.
     private static let turnsWaitedMax = 8
     private let fragmentBytesMax: Int
@@ -139,8 +141,8 @@ final class WatchResponseWriter: WatchEventSink {
     /// Sends all pieces in one response, if it is not fragmented.
     func take(_ pieces: [WatchHub.Piece], readAt revision: Revision, for watcher: WatchAddress) -> Bool {
         // History is read only while there is some room, so that only a huge revision is refused.
-        let bytes = pieces.reduce(0) { $1.changes.reduce($0) { $0 + Self.bytes(of: $1, for: watcher) } }
-        if bytes > 2 * fragmentBytesMax + (1 << 20), let stream = places[watcher.stream.place],
+        let bytes = Self.bytes(of: pieces, for: watcher)
+        if isHuge(bytes), let stream = places[watcher.stream.place],
             !hasRoom(for: bytes, on: stream)
         {
             stream.lacksMemory = true
@@ -152,7 +154,25 @@ final class WatchResponseWriter: WatchEventSink {
         return send(joined(events, for: watcher), count: events.count, at: revision, to: watcher)
     }
 
-    func noteLackOfMemory(for stream: WatchStreamID) { places[stream.place]?.lacksMemory = true }
+    func canEverHold(_ pieces: [WatchHub.Piece], for watcher: WatchAddress) -> Bool {
+        let bytes = Self.bytes(of: pieces, for: watcher)
+        let copies = Self.copies - 1 + (places[watcher.stream.place]?.call.responseCopies ?? 1)
+        return !isHuge(bytes) || bytes * copies <= member.memory.responseBytesMax
+    }
+
+    private static func bytes(of pieces: [WatchHub.Piece], for watcher: WatchAddress) -> Int {
+        pieces.reduce(0) { $1.changes.reduce($0) { $0 + bytes(of: $1, for: watcher) } }
+    }
+
+    private func isHuge(_ bytes: Int) -> Bool { bytes > 2 * fragmentBytesMax + (1 << 20) }
+
+    func noteTooLarge(_ revision: Revision) {
+        guard revision != lastTooLarge else { return }
+        lastTooLarge = revision
+        member.log.warn(
+            "the events of a revision do not fit into memory: its watchers end as if it were compacted",
+            ["revision": .integer(revision.number)])
+    }
 
     func takeCompacted(_ floor: Revision, for watcher: WatchAddress) {
         metrics.cancelled(.compacted)
