@@ -21,9 +21,9 @@ struct Lifecycle: Sendable {
     private(set) var mode = Mode.serving
     /// The tick at which the member learned that it was removed.
     private var removedSince: UInt64?
-    /// The tick at which a peer first reported that another process runs as this member.
-    private var inUseSince: UInt64?
-    /// The peers that have recorded another disk for this member, and have sent no message since.
+    /// The tick at which a peer first rejected this member, if no message has arrived since.
+    private var rejectedSince: UInt64?
+    /// The peers that have recorded another disk for this member or its removal, and have sent no message since.
     private var strangers: [MemberID] = []
     /// The tick until which the member must not lead.
     private var stepsDownUntil: UInt64 = 0
@@ -54,16 +54,16 @@ struct Lifecycle: Sendable {
         removedSince.map { tick - $0 >= ticks } ?? false
     }
 
-    /// A peer reports that another process runs as this member. Returns for how many ticks peers have done so without sending a message.
-    mutating func rejectedAsInUse(at tick: UInt64) -> UInt64 {
-        let since = inUseSince ?? tick
-        inUseSince = since
+    /// A peer rejects this member. Returns for how many ticks peers have done so without sending a message.
+    mutating func rejectedInSilence(at tick: UInt64) -> UInt64 {
+        let since = rejectedSince ?? tick
+        rejectedSince = since
         return tick - since
     }
 
     /// No member sends anything to a copy, so this process is the member.
     mutating func receivedMessage(from peer: MemberID) {
-        inUseSince = nil
+        rejectedSince = nil
         if !strangers.isEmpty { strangers.removeAll { $0 == peer } }
     }
 

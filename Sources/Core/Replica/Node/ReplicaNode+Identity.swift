@@ -55,11 +55,9 @@ extension ReplicaNode {
     mutating func handleRejection(_ peerRejection: PeerRejection, by peer: MemberID, _ effects: inout Effects) {
         guard peerRejection.sender == sender, peer != id else { return }
         switch peerRejection.because {
-        case .removed:
-            // While another member leads this one, the peer may be left over from a cluster with the same ID.
-            guard let leader = raft.facts.leader, leader != peer, hasOwnRecord, raft.configuration.contains(id) else {
-                return beRemoved(&effects)
-            }
+        case .removed where hasOwnRecord && raft.configuration.isVoter(id) && raft.facts.leader != peer:
+            leaveIfConfirmed(by: peer, &effects)
+        case .removed: beRemoved(&effects)
         case .otherStore where hasOwnRecord: stopIfOutnumbered(by: peer, &effects)
         case .otherStore: fail(.diskLost, &effects)
         case .staleIncarnation: fail(.directoryOutdated, &effects)
@@ -78,13 +76,22 @@ extension ReplicaNode {
         if strangers > configuration.members.count(where: configuration.isVoter) / 2 { fail(.otherCluster, &effects) }
     }
 
+    /// One peer may be left over from a cluster with the same ID. Its word counts when most others agree, or when no member sends anything.
+    private mutating func leaveIfConfirmed(by peer: MemberID, _ effects: inout Effects) {
+        let configuration = raft.configuration
+        let agreeing = lifecycle.rejectedAsStranger(by: peer).count(where: configuration.isVoter)
+        let isSilent = lifecycle.rejectedInSilence(at: ticks) >= 2 * UInt64(options.electionTicks)
+        guard isSilent || 2 * agreeing > configuration.members.count(where: configuration.isVoter) - 1 else { return }
+        beRemoved(&effects)
+    }
+
     /// Stops a process that was started from a copy of a running member's directory.
     ///
     /// No member sends anything to the copy, because the others are connected to the original. A member that restarts after a power failure gets the
     /// same rejection until the others' connections to its previous process have timed out, so only a rejection that is repeated after that time counts.
     private mutating func stopIfInUse(_ effects: inout Effects) {
         let timeout = max(3 * UInt64(options.electionTicks), Self.inUseNanoseconds / options.tickNanoseconds)
-        if lifecycle.rejectedAsInUse(at: ticks) >= timeout { fail(.memberInUse, &effects) }
+        if lifecycle.rejectedInSilence(at: ticks) >= timeout { fail(.memberInUse, &effects) }
     }
 
     /// Longer than it takes to detect a broken connection to a machine without power.
