@@ -30,15 +30,21 @@ package final class RevocationWorkload: Workload {
             }
             var configuration = worker.client.configuration
             configuration.user = .init(name, password: "first")
+            if worker.happens(oneIn: 4) {
+                configuration = try HoldfastClient.Configuration(endpoints: [worker.pick(configuration.endpoints)])
+                configuration.user = .init(name, password: "first")
+                return try await HoldfastClient.connected(with: configuration) {
+                    try await outlivePassword(as: name, $0, worker)
+                }
+            }
             try await HoldfastClient.connected(with: configuration) {
                 if worker.happens(oneIn: 2) { try await resignWithoutPermission(as: name, $0, worker) }
-                if worker.happens(oneIn: 3) { return try await outlivePassword(as: name, $0, worker) }
                 try await watch(key, as: name, $0, worker)
             }
         }
     }
 
-    /// The user cannot log in again, so its session lasts only through the keepalive stream that it has open.
+    /// The user cannot log in again, so its session lasts only because the member knows its renewals.
     private func outlivePassword(as name: String, _ user: HoldfastClient, _ worker: Worker) async throws {
         let (began, pauses, key) = (host.now, host.pausesOfCaller, Key("private/\(name)"))
         let hasChanged = Guarded(false)
@@ -52,7 +58,9 @@ package final class RevocationWorkload: Workload {
                 hasChanged.change { $0 = false }
             }
         } catch {
-            let isCalm = host.calmSince.map { $0 + .seconds(2) < began } == true && host.pausesOfCaller == pauses
+            let isCalm =
+                host.calmSince.map { $0 + .seconds(2) < began } == true && host.pausesOfCaller == pauses
+                && !host.hasTinyStore
             guard hasChanged.value, isCalm, !Task.isCancelled, !host.isCallerDead else { throw error }
             host.violate(.leaseLasts, "the session of \(name) has ended with its password: \(error)")
         }

@@ -3,6 +3,7 @@ internal import Coordination
 internal import Determinism
 internal import EtcdAPI
 internal import GRPC
+internal import HoldfastAPI
 internal import Reactor
 internal import Replica
 
@@ -35,7 +36,14 @@ extension ServiceHost {
             try deferUntilRead(index, message, call)
             return false
         }
-        if isAuthEnabled { try checkAccess(method.access, call) }
+        if isAuthEnabled {
+            do throws(RequestError) {
+                try checkAccess(method.access, call)
+            } catch {
+                // Each renewal is checked by itself.
+                guard index == Self.keepAliveIndex, services.lease.renewers.knows(call.token) else { throw error }
+            }
+        }
         if method.effect == .read, let message { try holdMemory(message.count) }
         if call.hasConditions, try !admitConditions(index, message, call, hasRead: hasRead) { return false }
         if !hasRead, method.needs.contains(.currentState) {
@@ -44,6 +52,8 @@ extension ServiceHost {
         }
         return true
     }
+
+    private static let keepAliveIndex = AnyMethod.all.firstIndex { $0.name == "LeaseKeepAlive" }
 
     /// Keeps the conditions that the call's log entry will not carry, or rejects the call. Returns false if it was deferred.
     private func admitConditions(_ index: Int, _ message: UnsafeRawBufferPointer?, _ call: Call, hasRead: Bool)

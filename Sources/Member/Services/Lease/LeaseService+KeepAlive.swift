@@ -46,13 +46,17 @@ extension LeaseService {
             try member.check(stream.fences, of: stream.call)
             guard member.isAuthEnabled else { return nil }
             let (auth, attached) = (member.node.state.auth, member.node.state.leases.attached)
-            var principal = stream.user.map { Principal($0, at: auth.revision) }
+            let known = stream.user ?? renewers.user(of: lease, with: stream.call.token)
+            var principal = known.map { Principal($0, at: auth.revision) }
             #if Mutations
                 if principal != nil, hasMutation(.newPasswordEndsKeepAlive) { principal = nil }
             #endif
             if principal == nil {
                 principal = try member.principal(of: stream.call)
-                if principal?.revision == auth.revision { stream.user = principal?.user }
+                if let principal, principal.revision == auth.revision {
+                    stream.user = principal.user
+                    renewers.note(lease, of: principal.user, with: stream.call.token, among: member.node.state.leases)
+                }
             }
             guard let rejection = auth.renewalError(lease, attached, principal) else { return nil }
             #if Mutations
@@ -65,7 +69,10 @@ extension LeaseService {
     }
 
     /// A user who is added again under the same name is another one.
-    func endCallsWithoutPermission(in auth: AuthStore) { keepAlives.forgetUsers { auth[$0] == nil } }
+    func endCallsWithoutPermission(in auth: AuthStore) {
+        keepAlives.forgetUsers { auth[$0] == nil }
+        renewers.forgetUsers { auth[$0] == nil }
+    }
 
     func halfClosed(_ call: Call) {
         guard let stream = keepAlives.stream(call) else { return }

@@ -14,6 +14,7 @@ internal import ServerConfiguration
 final class LeaseService: Service {
     unowned let member: ServiceHost
     var keepAlives = KeepAliveStreams()
+    var renewers = LeaseRenewers()
     private var shares = LeaseShares()
 
     init(_ member: ServiceHost) { self.member = member }
