@@ -36,7 +36,7 @@ package enum Advice {
 
     /// What fills the store; nil while no member is nearly full. All members have the same, so one speaks for them.
     package static func usage(among members: [MemberOverview]) -> String? {
-        members.compactMap(\.report?.usage).first { !$0.isEmpty }.map { "most of the store is taken by \($0)" }
+        members.compactMap(\.report?.usage).first { !$0.isEmpty }.map { "most of the store's memory is taken by \($0)" }
     }
 
     /// For a mirror that could not take over, or would lose much.

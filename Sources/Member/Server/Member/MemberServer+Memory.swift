@@ -16,8 +16,7 @@ extension MemberServer {
 
     /// Call this at each tick, and when the budget asks for it.
     func measureMemory() {
-        host.measureMemory(resident: ResidentMemory.bytes)
-        process.keep(within: &host.memory)
+        host.measureMemory(resident: ResidentMemory.bytes, trim: process.keep)
         let (memory, held) = (host.memory, clientConnections.heldBytes)
         clientConnections.heldBytesAllowed = held + memory.room(beside: held)
         clientConnections.perAddressAllowed = memory.limit / Self.connectionBytes / 4 * 3

@@ -124,7 +124,7 @@ final class MemberStartup {
                 node.raft.configuration.members.count <= 1
             {
                 log.error(
-                    "this member has no peer to recover from: keep its directory, and try --force-new-cluster or restore a backup"
+                    "this member has no peer to recover from: keep its directory, and restore a backup"
                 )
             }
             do throws(StartError) {

@@ -25,7 +25,7 @@ extension ServiceHost {
         if usesReserve, quota.hasRoom(for: bytes - quota.reserveBytes - settings.requestBytesMax, in: view) { return }
         if raiseNoSpace() {
             log.error(
-                "NOSPACE alarm: store quota reached; writes fail, reads still work. Delete keys and compact, or raise --quota-backend-bytes.",
+                "NOSPACE alarm: store quota reached; writes fail, reads still work. Delete what fills the store, or raise --quota-backend-bytes.",
                 ["quota": .count(quota.bytesMax ?? 0), "largest": .text(StoreUsage(node.state).text)])
         }
         throw RequestError(EtcdError.noSpace)
@@ -57,7 +57,7 @@ extension ServiceHost {
         let level = quota.level(view)
         if level > quotaLevel, level != .reached {
             log.warn(
-                "the store is near its quota; writes fail when it is reached. Delete keys and compact, or raise --quota-backend-bytes.",
+                "the store is near its quota; writes fail when it is reached. Delete what fills the store, or raise --quota-backend-bytes.",
                 ["bytes": .count(quota.bytes(of: view)), "quota": .count(quota.bytesMax ?? 0)])
         }
         quotaLevel = level
@@ -108,14 +108,21 @@ extension ServiceHost {
             view.registryHistoryBytes > view.historyBytes / 2
             ? registryFloor == view.revision : view.compacted == view.revision
         guard isStuck, view.isSwept, node.state.allows(.revisionForCompaction) else { return }
-        compact(with: .policy(.reclaim(.registryHistory(before: view.revision.next))))
+        // Whoever has compacted the last revision wants the keys that it deleted gone too.
+        let (next, goesOn) = (view.revision.next, view.compacted == view.revision)
+        compact(with: .policy(.reclaim(.registryHistory(before: next)))) { [unowned self] in
+            if goesOn { compact(with: .compactByItself(Compaction(revision: next))) }
+        }
     }
 
     /// Does nothing while an earlier command has no result.
-    func compact(with command: Command) {
+    func compact(with command: Command, then next: @escaping () -> Void = {}) {
         guard !isCompacting else { return }
         isCompacting = true
-        submit(.write(command: command.encode()), usesReserve: true) { [unowned self] _ in isCompacting = false }
+        submit(.write(command: command.encode()), usesReserve: true) { [unowned self] _ in
+            isCompacting = false
+            next()
+        }
     }
 
     /// The revision up to which old revisions are deleted when the store is near its quota.

@@ -34,7 +34,12 @@ extension ServiceHost {
         _ command: Command, requested request: (any ProtobufMessage)?, _ call: Call,
         _ completion: PendingRequest.Completion
     ) throws(RequestError) {
-        if case .alarm = command {} else { try checkReliable() }
+        switch command {
+        case .alarm: break
+        // A mirror's own users protect its copy, perhaps for years.
+        case .auth(.changePassword) where isMigrating: break
+        default: try checkReliable()
+        }
         if flags.hasQuotas, try !services.quotas.admits(command, call) { return }
         var (head, encoded) = (buffers.head.takeForReuse(), buffers.command.takeForReuse())
         defer { (buffers.head, buffers.command) = (head.keptForReuse, encoded.keptForReuse) }

@@ -10,8 +10,11 @@ internal import ServerConfiguration
 /// Keeps the member within its ``MemoryBudget``.
 extension ServiceHost {
     /// Call this at each tick, and when the budget ``MemoryBudget/wantsMeasurement``.
-    public func measureMemory(resident: Int) {
+    ///
+    /// - Parameter trim: returns free memory to the kernel, so that it raises no alarm.
+    public func measureMemory(resident: Int, trim: (inout MemoryBudget) -> Void = { _ in }) {
         memory.measured(resident: resident, state: node.state.memory)
+        trim(&memory)
         guard node.raft.leader != nil, !isMigrating else { return }
         evictClientIDs()
         guard memory.level > .comfortable || responsesWaitForMemory else { return }
@@ -126,7 +129,7 @@ extension ServiceHost {
     private func raiseNoSpaceForMemory() {
         guard raiseNoSpace() else { return }
         log.error(
-            "NOSPACE alarm: memory limit reached; writes fail, reads and deletions still work. Delete keys and compact, or give the member more memory.",
+            "NOSPACE alarm: memory limit reached; writes fail, reads and deletions still work. Delete what fills the store, or give the member more memory.",
             [
                 "limit": .count(memory.limit), "resident": .count(memory.resident), "state": .count(memory.state.total),
                 "largest": .text(StoreUsage(node.state).text),

@@ -163,14 +163,6 @@ def lose_entry(member: Member, message: Message) -> None:
 
 
 @follows("this member has no peer to recover from")
-def test_no_peer_new_cluster(lab: Lab, message: Message) -> None:
-    member = started(lab, 1)[0]
-    lose_entry(member, message)
-    stop(member.start(message.advised("--force-new-cluster")))
-    expect_works(member.launch().cluster)
-
-
-@follows("this member has no peer to recover from")
 def test_no_peer_restore(lab: Lab, message: Message) -> None:
     cluster = started(lab, 1)
     backup = cluster.save_backup()
