@@ -185,6 +185,37 @@ def test_small_keys(lab: Lab) -> None:
         wait_until("writes work again", lambda: rejection(cluster[2].put, "again") == "accepted")
 
 
+def test_full_of_small_keys(lab: Lab) -> None:
+    """The worst moments of a full store: a member restarts and installs a snapshot, and all keys go at once."""
+    with limited(lab) as cluster:
+        cluster[0].call("lease/grant", TTL=3600)
+        applied = write(cluster, MEBIBYTES * 2, medium_keys)
+        resident = cluster[0].metrics()["process_resident_memory_bytes"] / 2**20
+        print(f"  {applied * 2000} keys of 16 bytes with values of 64 fit; the process has {resident:.0f} MiB")
+        expect("they fill the store", applied < MEBIBYTES * 2)
+        expect("at least 2,000 fit into each MiB", applied >= MEBIBYTES)
+        cluster[2].kill()
+        last = {"key": encode(medium_keys(applied * 7 // 8)[0][0].decode()), "range_end": JSON_PREFIX["range_end"]}
+        cluster[0].call("kv/deleterange", **last)
+        wait_until("writes work again", lambda: rejection(cluster[0].put, "again") == "accepted", 180)
+        for number in range(MEBIBYTES // 2):
+            wait_until("a large value is rewritten", partial(is_accepted, cluster[0], large_value(number % 2)), 180)
+        cluster[2].start()
+        wait_until("the member has caught up", lambda: rejection(cluster[2].get, "again") == "accepted", 600)
+        watcher = connect(cluster[1], 1 << 20)
+        watcher.send(calls("/etcdserverpb.Watch/Watch", {"create": {**PREFIX, "prev_kv": 1}}, 1, end=0))
+        watcher.wait_for([h2.DATA], 180)
+        cluster[0].call("kv/deleterange", **JSON_PREFIX)
+        wait_until("the memory is free", lambda: all(
+            member.metrics()["holdfast_memory_store_bytes"] < (MEBIBYTES << 20) // 2 for member in cluster), 600)
+        wait_until("writes work again", lambda: rejection(cluster[2].put, "again") == "accepted", 180)
+        expect("the keys are gone", cluster[2].call("kv/range", count_only=True, **JSON_PREFIX).get("count"), None)
+
+
+def is_accepted(member: Member, pairs: list[tuple[bytes, bytes]]) -> bool:
+    return rejection(member.put_all, pairs) == "accepted"
+
+
 def test_rewritten_keys(lab: Lab) -> None:
     with limited(lab) as cluster:
         rewrites = [(b"t/%07d" % key, b"v" * 20) for key in range(100)]
