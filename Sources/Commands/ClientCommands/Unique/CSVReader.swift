@@ -31,7 +31,7 @@ struct CSVReader {
     private(set) var separator = UInt8(ascii: ",")
     /// Whether it is a table with a line of dashes under its titles, as SQL clients print it.
     let isAligned: Bool
-    private let hasQuotes: Bool
+    let hasQuotes: Bool
     private var place = 0
     private var line = 1
 

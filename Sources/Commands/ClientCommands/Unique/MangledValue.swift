@@ -43,6 +43,16 @@ enum MangledValue {
         }
         if !isQuoted, text.first == "\u{A0}" || text.last == "\u{A0}" { return "has a no-break space at an end" }
         if !isQuoted, bytes.count > 1, text.hasPrefix("'"), text.hasSuffix("'") { return "has the quotes of SQL" }
+        if !isQuoted,
+            ["()", "[]", "{}"].contains(where: { pair in
+                text.count { $0 == pair.first } != text.count { $0 == pair.last }
+            })
+        {
+            return "has a bracket without its partner, as a part of a statement or a tuple has; export the table as CSV"
+        }
+        if !isQuoted, text.contains("\\\"") || ["\\r", "\\n", "\\t"].contains(where: text.hasSuffix) {
+            return "may have a backslash escape; export the table as CSV"
+        }
         if hasEscapes, !isQuoted,
             text.hasSuffix("\\") || ["\\\\", "\\t", "\\n", "\\r", "\\0"].contains(where: text.contains)
         {

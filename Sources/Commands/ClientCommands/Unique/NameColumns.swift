@@ -114,10 +114,12 @@ struct NameColumns {
         }
         func mayHaveIDs(_ column: Int) -> Bool {
             let (text, all) = (header.fields[column], values(column))
-            return ["_id", " id", "-id", ".id", "Id", "ID"].contains(where: text.hasSuffix)
-                || title(text).hasSuffix("uid")
-                || !text.isEmpty && all.contains { $0 != "0" && $0 != "1" }
-                    && all.allSatisfy { Likeness($0) > .text && !isTime($0) && !$0.contains { " @".contains($0) } }
+            guard !text.isEmpty else { return false }
+            return isTitleOfIDs(text) || all.isEmpty && isCutOff
+                || all.contains { value in
+                    value != "0" && value != "1" && Likeness(value) > .text && !isTime(value)
+                        && !value.contains { " @".contains($0) }
+                }
         }
         return zip(found, [mayHaveNames, mayHaveIDs]).map { columns, isRival in
             guard !exactTitles.contains(title(header.fields[columns[0]])) else { return columns }
@@ -125,6 +127,10 @@ struct NameColumns {
                 columns.contains($0) || !found.joined().contains($0) && isRival($0)
             }
         }
+    }
+
+    private static func isTitleOfIDs(_ text: String) -> Bool {
+        ["_id", " id", "-id", ".id", "Id", "ID"].contains(where: text.hasSuffix) || title(text).hasSuffix("uid")
     }
 
     /// Whether it begins with a date such as 2026-03-01.
@@ -197,7 +203,9 @@ struct NameColumns {
             titles == ["0", "1"] || titles.map(\.last) == ["1", "2"] && titles[0].dropLast() == titles[1].dropLast()
         let below = [likeness(0, head.dropFirst()) == .id ? .id : .text, likeness(1, head.dropFirst()) ?? .text]
         let differs = (0...1).contains { likeness($0, [first]) ?? .id < below[$0] }
-        if isNumbered || differs || (Self.nameTitles + Self.ownerTitles).contains(where: titles.contains) {
+        if isNumbered || differs || first.fields.contains(where: { $0.lowercased().hasSuffix("_id") })
+            || (Self.nameTitles + Self.ownerTitles).contains(where: titles.contains)
+        {
             throw CommandError(
                 "line \(first.line) may be a header. If so, name its titles with --columns NAME,OWNER; otherwise add --columns 1,2 or --columns 2,1"
             )

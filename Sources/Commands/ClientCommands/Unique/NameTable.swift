@@ -86,6 +86,9 @@ struct NameTable {
                 "line \(header.line): the quotes around \(VisibleText.cell(title)) would become part of the names. Export the table as CSV, and import that without --no-quotes"
             )
         }
+        if isExport, !reader.hasQuotes {
+            throw CommandError("this is an export, whose quotes are no text: leave out --no-quotes")
+        }
         var (rest, owners) = (self, [Likeness: Int]())
         var (padded, long, rounded, widths) = (0, 0, 0, [columns.width: 1])
         while let entry = try rest.next() {
@@ -240,8 +243,8 @@ struct NameTable {
                 : MangledValue.reason(
                     value, isOwner: column != columns.name, isQuoted: isQuoted,
                     hasEscapes: hasEscapes || reader.isAligned)
-            if reader.isAligned, !isCut, value.contains("  ") {
-                return "the \(what) may have a tab; export the table as CSV"
+            if !isExport, !isCut, !isQuoted, value.contains("  ") {
+                return "the \(what) may have a tab or a line break; export the table as CSV, or put it in quotes"
             }
             if !isExport, value.utf8.contains(UInt8(ascii: "\\")), !isQuoted,
                 value.contains("\\\\") || value.contains("\\x")
