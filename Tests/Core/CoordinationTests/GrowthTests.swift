@@ -52,6 +52,20 @@ import Testing
         #expect(try isApplied(Transaction(success: [delete("t/q"), put("t/r/\(next)")]), &log))
     }
 
+    @Test("above a quota of bytes an item can fail and come back, and a smaller mark pays for nothing")
+    func movesAboveBytes() throws {
+        var (log, quota) = (try log(), Quota(.prefix(Array("t/".utf8))))
+        let id = "1000000000000000"
+        let mark = PutOperation(key: Array("t/q.taken/\(id)".utf8), value: Array(repeating: 1, count: 40))
+        try isApplied(Transaction(success: [put("t/q/\(id)"), .put(mark)]), &log)
+        quota.bytes = 1
+        try log.add(.policy(.quota(quota)))
+        #expect(try isApplied(Transaction(success: [delete("t/q/"), put("t/q.failed/\(id)")]), &log))
+        #expect(try !isApplied(Transaction(success: [put("t/q.taken/\(id)"), put("t/x")]), &log))
+        #expect(try !isApplied(Transaction(success: [delete("t/q.failed/"), put("t/x")]), &log))
+        #expect(try isApplied(Transaction(success: [delete("t/q.failed/"), put("t/q/\(id)")]), &log))
+    }
+
     @Test("a quota counts the branch that is taken, and the keys of a deleted range", arguments: [5, 6] as [UInt32])
     func branches(level: UInt32) throws {
         var log = try log(level: level, keys: 2)

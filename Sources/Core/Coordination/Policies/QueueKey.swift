@@ -41,6 +41,13 @@ struct QueueKey {
         return Array(item[..<slash]) + part.rawValue.utf8 + item[slash...]
     }
 
+    /// Nil unless the key is that of a failed item.
+    static func item(ofFailed key: [UInt8]) -> [UInt8]? {
+        guard let slash = slashBeforeID(in: key), part(of: key[..<slash]) == .failed else { return nil }
+        let item = Array(key[..<slash].dropLast(Part.failed.rawValue.utf8.count) + key[slash...])
+        return isOfWorker(item) ? nil : item
+    }
+
     private static func slashBeforeID(in key: [UInt8]) -> Int? {
         key.lastIndex(of: UInt8(ascii: "/")).flatMap { key.count - $0 > idBytesMin ? $0 : nil }
     }

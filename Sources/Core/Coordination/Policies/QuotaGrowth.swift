@@ -52,8 +52,11 @@ struct QuotaGrowth {
             case .put(let put):
                 guard !put.ignoresValue, !passesMarks || QueueKey(put.key, in: view)?.isMark(put.value) != true
                 else { continue }
+                guard !isStrict || !isMove(put, in: operations) else { continue }
                 let old = view.get(put.key)?.value.count
-                index.forEach(of: put.key) { add($0, old == nil ? 1 : 0, put.value.count - (old ?? -put.key.count)) }
+                let bytes = put.value.count - (old ?? -put.key.count)
+                let counted = isStrict && QueueKey.isOfWorker(put.key) ? max(bytes, 0) : bytes
+                index.forEach(of: put.key) { add($0, old == nil ? 1 : 0, counted) }
             case .transaction(let nested):
                 for (position, part) in growth(of: nested) { add(position, part.keys, part.bytes) }
             }
@@ -88,16 +91,20 @@ struct QuotaGrowth {
             if hasMutation(.marksOutgrowQuota), QueueKey.key(.taken, ofItem: key) != nil { return true }
         #endif
         guard !QueueKey.isOfWorker(key) else { return false }
-        let staying = [QueueKey.Part.taken, .attempts, .reason].compactMap { QueueKey.key($0, ofItem: key) }.filter {
-            mark in
-            guard !putKeys.contains(mark) else { return true }
-            return view.get(mark) != nil
-                && !branch.contains {
-                    if case .deleteRange(let other) = $0 { other.range.contains(mark) } else { false }
-                }
+        return QueueKey.Part.allCases.compactMap { QueueKey.key($0, ofItem: key) }.allSatisfy { own in
+            !putKeys.contains(own) && (view.get(own) == nil || Self.deletes(own, branch))
         }
-        // An item that fails pays for its own key among the failed ones.
-        let failed = QueueKey.key(.failed, ofItem: key)
-        return staying.isEmpty || branch.contains { if case .put(let put) = $0 { put.key == failed } else { false } }
+    }
+
+    /// Whether the put moves an item to the failed ones, or back. The deletion that belongs to it frees no room.
+    private func isMove(_ put: PutOperation, in branch: [MVCC.Operation]) -> Bool {
+        guard let source = QueueKey.key(.failed, ofItem: put.key) ?? QueueKey.item(ofFailed: put.key) else {
+            return false
+        }
+        return view.get(source)?.value.count ?? -1 >= put.value.count && Self.deletes(source, branch)
+    }
+
+    private static func deletes(_ key: [UInt8], _ branch: [MVCC.Operation]) -> Bool {
+        branch.contains { if case .deleteRange(let deletion) = $0 { deletion.range.contains(key) } else { false } }
     }
 }
