@@ -1,7 +1,7 @@
 internal import Coordination
 internal import MVCC
 
-/// The token with which each lease was last renewed at this member, and its user.
+/// The token with which each lease was granted or last renewed at this member, and its user.
 ///
 /// Some clients make a call for each renewal. With this, their leases outlast a new password, like those of an open stream.
 struct LeaseRenewers {
@@ -16,10 +16,10 @@ struct LeaseRenewers {
     }
 
     mutating func note(_ lease: LeaseID, of user: UserName, with token: [UInt8]?, among leases: LeaseTable) {
-        guard let token, leases[lease] != nil else { return }
+        guard let token else { return }
+        if renewers.count + tokens.count > 2 * countAtSweep + 64 { keep { lease, _ in leases[lease] != nil } }
         // Leases with one token share its bytes.
         renewers[lease] = (tokens.insert(token).memberAfterInsert, user)
-        if renewers.count + tokens.count > 2 * countAtSweep + 64 { keep { lease, _ in leases[lease] != nil } }
     }
 
     mutating func forgetUsers(where isGone: (UserName) -> Bool) { keep { _, user in !isGone(user) } }

@@ -51,14 +51,15 @@ extension LeaseService {
             #if Mutations
                 if principal != nil, hasMutation(.newPasswordEndsKeepAlive) { principal = nil }
             #endif
-            if principal == nil {
-                principal = try member.principal(of: stream.call)
-                if let principal, principal.revision == auth.revision {
+            let isNew = principal == nil
+            if isNew { principal = try member.principal(of: stream.call) }
+            guard let rejection = auth.renewalError(lease, attached, principal) else {
+                if isNew, let principal, principal.revision == auth.revision {
                     stream.user = principal.user
                     renewers.note(lease, of: principal.user, with: stream.call.token, among: member.node.state.leases)
                 }
+                return nil
             }
-            guard let rejection = auth.renewalError(lease, attached, principal) else { return nil }
             #if Mutations
                 if hasMutation(.keepAliveIgnoresRevocation) { return nil }
             #endif
@@ -69,9 +70,12 @@ extension LeaseService {
     }
 
     /// A user who is added again under the same name is another one.
-    func endCallsWithoutPermission(in auth: AuthStore) {
-        keepAlives.forgetUsers { auth[$0] == nil }
-        renewers.forgetUsers { auth[$0] == nil }
+    func endCallsWithoutPermission(in auth: AuthStore) { forgetUsers { auth[$0] == nil } }
+
+    /// Their renewals need a valid token again.
+    func forgetUsers(where isGone: (UserName) -> Bool) {
+        keepAlives.forgetUsers(where: isGone)
+        renewers.forgetUsers(where: isGone)
     }
 
     func halfClosed(_ call: Call) {

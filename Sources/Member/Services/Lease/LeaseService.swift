@@ -15,6 +15,7 @@ final class LeaseService: Service {
     unowned let member: ServiceHost
     var keepAlives = KeepAliveStreams()
     var renewers = LeaseRenewers()
+    private var tokenClears = 0
     private var shares = LeaseShares()
 
     init(_ member: ServiceHost) { self.member = member }
@@ -50,6 +51,11 @@ final class LeaseService: Service {
             usesReserve: member.emptiesQueue(grant, hasID: call.requestIDField != .absent)
         )
         try checkShare(for: lease, call)
+        if member.isAuthEnabled, member.node.state.leases[lease] == nil, let principal = try member.principal(of: call),
+            principal.revision == member.node.state.auth.revision
+        {
+            renewers.note(lease, of: principal.user, with: call.token, among: member.node.state.leases)
+        }
         try member.write(grant, requested: request, call)
     }
 
@@ -66,7 +72,12 @@ final class LeaseService: Service {
 
     private static let leaseBytes = 192
 
-    func everySecond() { shares.everySecond() }
+    func everySecond() {
+        shares.everySecond()
+        guard tokenClears != member.node.state.tokenClears else { return }
+        tokenClears = member.node.state.tokenClears
+        forgetUsers { _ in true }
+    }
 
     /// Metadata of a grant: the TTL in milliseconds, instead of the seconds in the request. For leases shorter than a second.
     private static let timeToLiveField = Array("holdfast-lease-ttl-milliseconds".utf8)
