@@ -42,8 +42,8 @@ extension CommandScript {
             try await importNames(
                 into: name, file, prints: "0 claimed, \(count) claimed before, 1 not claimed", code: 1)
         }
-        try await change(["unique", "block", name, "Sale"])
-        let expected = Set(rows.dropLast().map { "\($0[0]),\($0[1]),claim,,," } + ["Sale,,block,,,", ",,end,,,"])
+        try await change(["unique", "block", name, "sale"])
+        let expected = Set(rows.dropLast().map { "\($0[0]),\($0[1]),claim,,," } + ["sale,,block,,,", ",,end,,,"])
         let exported = try await exportNames(of: name) { text in
             let lines = text.split(separator: "\n").dropFirst().filter { !$0.contains(",rule,") }
             return lines.count == expected.count && Set(lines.map(String.init)) == expected
@@ -55,7 +55,7 @@ extension CommandScript {
         try await expect(["unique", "check", copy, "SALE"], CommandLineCall.Ending(code: 1))
         try await change(["unique", "unblock", copy, "sale"])
         try await read(["unique", "blocks", copy]) { $0.column("value", of: "blocks.").isEmpty }
-        try await read(["unique", "blocks", name]) { $0.column("value", of: "blocks.") == ["Sale"] }
+        try await read(["unique", "blocks", name]) { $0.column("value", of: "blocks.") == ["sale"] }
         try await expect(["unique", "remove", name], .failed)
         for namespace in [name, copy] { try await change(["unique", "remove", namespace, "--force"]) }
         try await expect(["unique", "get", copy, "ann1"], .failed)

@@ -64,6 +64,7 @@ final class CommandWorkload: ModelWorkload {
             }
             worker.expect(.command, in: window, summary) { _ in
                 isUnchanged || errors.contains("may have been applied") || errors.contains("APPLIED")
+                    || errors.contains("Only some of the permissions were changed")
             }
         }
         let isOutage =
