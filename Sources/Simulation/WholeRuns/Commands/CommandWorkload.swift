@@ -14,6 +14,11 @@ final class CommandWorkload: ModelWorkload {
         "LIMIT: the quota", "unsupported",
     ]
 
+    /// An import that an outage has stopped, and a removal during an upgrade.
+    private static let interruptions = [
+        "rows are done, and more may be", "the removal of a namespace needs feature level",
+    ]
+
     let host: WorkloadHost
     /// The commands that have not ended.
     private let running = Guarded<[[String]]>([])
@@ -68,7 +73,7 @@ final class CommandWorkload: ModelWorkload {
             }
         }
         let isOutage =
-            Self.outages.contains { errors.contains(": \($0)") } || errors.contains("rows are done, and more may be")
+            Self.outages.contains { errors.contains(": \($0)") } || Self.interruptions.contains(where: errors.contains)
         guard code != 1 || !isOutage else {
             host.logFailure(HoldfastError(.unavailable, .unknown, summary))
             return nil
@@ -92,8 +97,13 @@ final class CommandWorkload: ModelWorkload {
         let console = Console(
             write: { [linesMax = call.linesMax(format)] bytes, stream in
                 streams.change { streams in
-                    if stream == .output { streams.output += bytes } else { streams.errors += bytes }
-                    return streams.output.count { $0 == UInt8(ascii: "\n") } < linesMax
+                    func isRead(_ output: [UInt8]) -> Bool { output.count { $0 == UInt8(ascii: "\n") } < linesMax }
+                    if stream != .output {
+                        streams.errors += bytes
+                    } else if isRead(streams.output) {
+                        streams.output += bytes
+                    }
+                    return isRead(streams.output)
                 }
             }, readInput: { [input = call.input] in Array(input.utf8) }, isTerminal: { _ in false },
             readSecret: { _ in nil })
