@@ -108,7 +108,7 @@ extension ServiceHost {
             view.registryHistoryBytes > view.historyBytes / 2
             ? registryFloor == view.revision : view.compacted == view.revision
         guard isStuck, view.isSwept, node.state.allows(.revisionForCompaction) else { return }
-        // Whoever has compacted the last revision wants the keys that it deleted gone too.
+        // If the users' keys were compacted up to the last revision, this also frees the tombstones of that revision.
         let (next, goesOn) = (view.revision.next, view.compacted == view.revision)
         compact(with: .policy(.reclaim(.registryHistory(before: next)))) { [unowned self] in
             if goesOn { compact(with: .compactByItself(Compaction(revision: next))) }
