@@ -27,14 +27,17 @@ public func waitUntil(_ condition: () throws -> Bool) rethrows -> Bool {
     }
 }
 
-/// Waits until the condition is true. Fails the test and throws if it is still false after `Duration.testTimeout`.
+/// While other tests fill the thread pool, a task may get only a few turns in `Duration.testTimeout`.
+private let attemptsMin = 1_000
+
+/// Waits until the condition is true. Fails the test and throws if it is still false after `Duration.testTimeout` and enough attempts.
 public func eventually(
     isolation: isolated (any Actor)? = #isolation, sourceLocation: SourceLocation = #_sourceLocation,
     _ condition: () async throws -> Bool
 ) async throws {
     let deadline = ContinuousClock.now + .testTimeout
-    while true {
-        let isLate = ContinuousClock.now > deadline
+    for attempt in 1... {
+        let isLate = ContinuousClock.now > deadline && attempt >= attemptsMin
         if try await condition() { return }
         try #require(!isLate, "the condition is still false after the timeout", sourceLocation: sourceLocation)
         try await Task.sleep(for: .milliseconds(5))

@@ -50,7 +50,7 @@ import TimeTestKit
                 let (group, epochs) = (client.partitions(of: "g"), Record<Int64>())
                 try await group.createIfMissing(partitions: 1)
                 try await during({
-                    try await group.join(as: PartitionMember("one", metadata: "host"), timeToLive: .seconds(3)) {
+                    try await group.join(as: PartitionMember("one", metadata: "host"), timeToLive: .forever) {
                         epochs.add($0.token.number)
                     }
                 }) {
