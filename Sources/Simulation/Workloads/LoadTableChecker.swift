@@ -62,8 +62,10 @@ struct LoadTableChecker {
         var share = 0.0
         for number in table.numbers where before[number].nextOwner == nil && !before[number].isBeingSplit {
             let shape = table.shape(of: number) ?? PartitionShapeMessage()
+            // A partition that was released for a merge waits for its neighbour, with its owner as the next one.
+            let isMoving = table[number].nextOwner.map { $0 != before[number].owner } == true
             let moves =
-                [table[number].nextOwner != nil] + shape.splitNext.map { $0 != table.memberNumber(owning: number) }
+                [isMoving] + shape.splitNext.map { $0 != table.memberNumber(owning: number) }
             guard settings.boundaries.isEmpty else {
                 let own = moves.contains(true) ? keys.filter { table.partition(of: $0) == number } : []
                 let moved = own.count { key in moves[shape.splitAt.count { Key($0) <= key }] }
