@@ -70,6 +70,8 @@ import Testing
             (",name,id\nasmith,Ann Smith,1\n", "line 1: the names could be in any of the columns"),
             ("uid,username,account\n1001,ann,free\n", "line 1: the owners could be in any of the columns"),
             ("id,username,customer\n1,ann,cus_i0Vp\n2,bob,cus_cpXz\n", "line 1: the owners could be in any"),
+            ("xKq3z,user1\nbRtwe,user2\n", "there is no header"),
+            ("uuid,username,account_id\na-1,ann,7\n", "line 1: the owners could be in any of the columns"),
             ("nickname,auth0_id\nann,u1001\n", "line 1 may be a header"),
             ("account-1,4915112345671\naccount-2,4915112345672\n", "there is no header"),
             ("id,username,created\n1,ann,2020-01-01\nid,email,username\n3,c@x,carl\n", "line 3 looks like the header"),
@@ -100,17 +102,32 @@ import Testing
     func exporters(text: String) throws { #expect(try entries(Array(text.utf8)) == ["ann=7", "bob=8"]) }
 
     @Test(
-        "in an aligned table, quotes are text, and the first line of a name is not the name",
+        "an aligned table gives only plain values that end in their line",
         arguments: [
-            ("| 3 | bob  +|\n|   |       |\n", true), ("| 3 | bob\nby |\n", true),
-            ("+---+-------+\n| 3 | bob   |\n|   | by    |\n", true), ("| 3 | bob   |\n|   | guest |\n", false),
+            "| 3 | bob  +|\n|   |       |\n", "| 3 | bob\nby |\n", "+---+-------+\n| 3 | bob   |\n|   | by    |\n",
+            "| 3 | \"bob\" |\n", "| 3.| bobby.|\n|.4 |.tables|\n",
         ])
-    func framedTable(rows: String, continues: Bool) throws {
-        let top = "select * from \"user\"\n| id | name |\n|---|-------|\n| 2 | \"bob\" |\n"
-        var table = try NameTable(CSVReader(Array((top + rows).utf8)))
-        #expect(try table.next() == NameTable.Entry(line: 4, name: "\"bob\"", owner: "2"))
-        let entry = try #require(try table.next())
-        #expect(entry.defect?.contains("may go on in the next line") == (continues ? true : nil))
+    func framedTable(rows: String) throws {
+        let top =
+            "SET\nTiming is on.\nPager is off.\nselect * from \"user\"\n| id | name |\n|---|-------|\n| 2 | ann |\n"
+        let found = try entries(Array((top + rows).utf8))
+        #expect(found.count > 1 && found.filter { !$0.hasPrefix("the ") } == ["ann=2"], "\(found)")
+    }
+
+    @Test("--verbatim claims what is doubtful, but no name that has lost its spaces")
+    func verbatim() throws {
+        func all(isVerbatim: Bool) throws -> [NameTable.Entry] {
+            var table = try NameTable(CSVReader(Array("name,id\nNULL,7\nbob ,8\n".utf8)), isVerbatim: isVerbatim)
+            return try [table.next(), table.next()].compactMap(\.self)
+        }
+        #expect(try all(isVerbatim: false).map(\.isDoubtful) == [true, false])
+        #expect(try all(isVerbatim: true).map { $0.defect == nil } == [true, false])
+    }
+
+    @Test("an unknown header is not claimed", arguments: ["nickname,auth0Id", "nick,s3account"], [nil, ["1", "2"]])
+    func unknownHeader(header: String, columns: [String]?) throws {
+        let found = try entries(Array("\(header)\nann,u1001\nbob,u1002\n".utf8), columns: columns)
+        #expect(found == ["the row may be a header", "ann=u1001", "bob=u1002"])
     }
 
     @Test(
@@ -139,7 +156,7 @@ import Testing
         #expect(try entries(Array(roles.utf8)) == ["ann=acme", "bob=acme", "cid=init"])
         #expect(try entries(Array("id,username,email\nu1,ann,a@x\n".utf8), columns: ["2", "1"]) == ["ann=u1"])
         #expect(try entries(Array("_id,id,username\nx1,2,ann\n".utf8), columns: ["username", "_id"]) == ["ann=x1"])
-        #expect(try entries(Array(" name  | id\n-------+----\n \"Bo\" b |  7\n".utf8)) == ["\"Bo\" b=7"])
+        #expect(try entries(Array(" name  | id\n-------+----\n O'Neil |  7\n".utf8)) == ["O'Neil=7"])
         let found = try entries(Array("# of March 3, 2024\nname,id\nfirst,min\nann,u1\nbob,u2\ncid,u3\nTotal,3\n".utf8))
         #expect(found.map { $0.hasPrefix("the ") } == [true, false, false, false, true])
     }
@@ -155,6 +172,7 @@ import Testing
             try reported("name,id,created\nann,1001,2024-01-01\nbob,1002,2024-01-02\ncid,10") == [false, false, true])
         #expect(try reported("id|username\n1|ann\n2|cid|\n3|bob\n") == [false, true, false])
         #expect(try !reported("name,id\na,c_N7\nb,c_Qh\nc,c_P4\nd,c_9a\ne,c_77\n").contains(true))
+        #expect(try !reported("name,id\na,x7Kq2b\nb,QhTzKp\nc,P4aaBc\nd,9aXyzw\n").contains(true))
         let wrapped = "| name | id |\n|---|---|\n| ann | \(String(repeating: "a1", count: 30)) |\n| | a1a1 |\n"
         #expect(try reported(wrapped) == [true, true])
         #expect(try reported(" name | id\n---+---\n bob\\r | 7\n do    ra | 8\n") == [true, true])

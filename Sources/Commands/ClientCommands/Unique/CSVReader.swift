@@ -29,9 +29,9 @@ struct CSVReader {
 
     private let bytes: [UInt8]
     private(set) var separator = UInt8(ascii: ",")
-    /// Whether it is a table with a line of dashes under its titles, as SQL clients print it.
-    let isAligned: Bool
-    let hasQuotes: Bool
+    /// Whether a line of dashes under titles has been read, as SQL clients print it in an aligned table.
+    private(set) var isAligned = false
+    private(set) var hasQuotes: Bool
     private var place = 0
     private var line = 1
 
@@ -40,11 +40,7 @@ struct CSVReader {
         throws(CommandError)
     {
         bytes = try Self.utf8(file, encoding)
-        // After a quote that is not closed, dashes are the text of a field.
-        let top = bytes.prefix(1 << 16).split(separator: Self.lineFeed).prefix(4)
-        isAligned = top.prefix { $0.count { $0 == Self.quote }.isMultiple(of: 2) }.contains(
-            where: Self.underlinesColumns)
-        self.hasQuotes = hasQuotes && !isAligned
+        self.hasQuotes = hasQuotes
         skipByteOrderMark()
         // Excel's way to name the separator.
         if bytes[place...].starts(with: "sep=".utf8), bytes.count > place + 4 {
@@ -60,6 +56,7 @@ struct CSVReader {
         while place < bytes.count {
             // Each of several files that were joined may have one.
             skipByteOrderMark()
+            if underlinesColumns { (isAligned, hasQuotes) = (true, false) }
             var row = Row(line: line)
             repeat { try addField(to: &row) } while take(separator)
             _ = takeLineEnd()
@@ -71,9 +68,11 @@ struct CSVReader {
     }
 
     /// One run of dashes underlines a title; a table has one for each column.
-    private static func underlinesColumns(_ line: ArraySlice<UInt8>) -> Bool {
+    private var underlinesColumns: Bool {
+        let line = bytes[place...].prefix(while: "-+,;|: \t".utf8.contains)
+        guard bytes[line.endIndex...].first.map("\r\n".utf8.contains) ?? true else { return false }
         let runs = line.split { $0 != UInt8(ascii: "-") }
-        return runs.count > 1 && runs.contains { $0.count > 2 } && line.allSatisfy("-+,;|: \t\r".utf8.contains)
+        return runs.count > 1 && runs.contains { $0.count > 2 }
     }
 
     private func likeliestSeparator() throws(CommandError) -> UInt8 {

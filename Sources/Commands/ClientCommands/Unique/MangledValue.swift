@@ -66,6 +66,12 @@ enum MangledValue {
         text.utf8.count == digitsKept + 1 && text.hasSuffix("0") && isDigits(text[...])
     }
 
+    /// Whether it has none of the quotes, escapes and marks of wrapped lines that SQL clients add in an aligned table.
+    static func isPlain(_ text: String) -> Bool {
+        [text.first, text.last].allSatisfy { $0.map { $0.isLetter || $0.isNumber || $0 == "_" } ?? true }
+            && !text.contains { "\\\"↵…".contains($0) }
+    }
+
     static func isMissing(_ text: String) -> Bool { missing.contains(text) || isMarker(text) }
 
     /// Such as `(NULL)` or `<blank>`.

@@ -37,6 +37,8 @@ struct NameColumns {
     var width: Int
     /// Nil if there is none.
     var header: Row?
+    /// The first line of a table without a header, if it may be one.
+    var doubtfulLine: Int?
 
     /// - Parameters:
     ///   - head: the first rows, without comments and rules.
@@ -48,6 +50,7 @@ struct NameColumns {
             let usual = widths.max { a, b in (widths.count { $0 == a }, b) < (widths.count { $0 == b }, a) }
             (name, owner, width) = (numbers[0] - 1, numbers[1] - 1, usual ?? 0)
             try checkNumbers(in: head)
+            if header == nil { doubtfulLine = lineOfTitles(in: head) }
         } else if let found = try Self.firstHeader(in: head, wanted: wanted) {
             self = found
             guard wanted == nil, let line = header?.line,
@@ -63,7 +66,24 @@ struct NameColumns {
         } else {
             (name, owner, width) = (0, 1, 2)
             try checkOrder(in: head)
+            doubtfulLine = lineOfTitles(in: head)
         }
+    }
+
+    /// The first row, if its owner ends as a title does, or is unlike all the others while these are alike.
+    private func lineOfTitles(in head: [Row]) -> Int? {
+        func areAlike(_ one: String, _ other: String) -> Bool {
+            let (start, digits) = (one.prefix(while: \.isLetter), [one, other].map { $0.filter { !$0.isNumber } })
+            return digits[0] == digits[1] || one.utf8.count == other.utf8.count && Likeness(one) == Likeness(other)
+                || [one, other].allSatisfy { Likeness($0) == .id || $0.contains("@") }
+                || Likeness(one) > .text && !start.isEmpty && start == other.prefix(while: \.isLetter)
+        }
+        let owners = head.dropFirst().map { $0.field(owner) }.filter { !$0.isEmpty && !MangledValue.isMissing($0) }
+        guard let first = head.first, case let title = first.field(owner), !title.isEmpty else { return nil }
+        let isOdd =
+            owners.count > 1 && owners.allSatisfy { Likeness($0) > .text && areAlike($0, owners[0]) }
+            && !areAlike(title, owners[0])
+        return isOdd || Self.isTitleOfIDs(title) && !owners.contains(where: Self.isTitleOfIDs) ? first.line : nil
     }
 
     private static func firstHeader(in head: [Row], wanted: [String]?) throws(CommandError) -> Self? {
@@ -122,9 +142,10 @@ struct NameColumns {
                 }
         }
         return zip(found, [mayHaveNames, mayHaveIDs]).map { columns, isRival in
-            guard !exactTitles.contains(title(header.fields[columns[0]])) else { return columns }
+            let isExact = exactTitles.contains(title(header.fields[columns[0]]))
             return header.fields.indices.filter {
-                columns.contains($0) || !found.joined().contains($0) && isRival($0)
+                let isPrimaryKey = columns == found[1] && ["uid", "uuid", "guid"].contains(title(header.fields[$0]))
+                return columns.contains($0) || !found.joined().contains($0) && (isExact ? isPrimaryKey : isRival($0))
             }
         }
     }
@@ -217,7 +238,10 @@ struct NameColumns {
         }
         // A random ID may have no digit.
         let lengths = values(0, head).map(\.utf8.count)
-        let hasRandomIDs = lengths.count > 1 && Set(lengths).count == 1 && lengths[0] >= 12 && owners < .id
+        let isMixed = values(0, head).contains { $0.dropFirst().contains { $0.isNumber || $0.isUppercase } }
+        let hasRandomIDs =
+            lengths.count > 1 && Set(lengths).count == 1 && (lengths[0] >= 12 || isMixed && names == .text)
+            && owners < .id
         guard hasPrefixes(0) || hasRandomIDs || owners <= names && !(names == .hasDigit && hasPrefixes(1)) else {
             return
         }

@@ -15,6 +15,8 @@ struct NameTable {
         var metadata: [UInt8] = []
         /// Why it must not be claimed.
         var defect: String?
+        /// Whether `--verbatim` would claim it nevertheless.
+        var isDoubtful = false
     }
 
     private typealias Likeness = NameColumns.Likeness
@@ -23,8 +25,7 @@ struct NameTable {
     private static let oddRowsPartMax = 0.25
 
     private static let longID = 12
-    /// sqlite3 wraps longer values.
-    private static let wrappedLength = 60
+    private static let shortID = 6
     /// So many IDs do not all end with 0 by chance.
     private static let roundedOwnersMin = 4
     private static let totals: Set = [
@@ -44,7 +45,7 @@ struct NameTable {
     /// The number of fields that most rows have, after the first pass.
     private var usualWidth: Int?
     private var hasEnd = false
-    /// The lengths of long IDs. A random one may have no digit.
+    /// The lengths of random IDs, which may have no digit.
     private var idLengths: Set<Int> = []
     private let hasColumnNumbers: Bool
     /// The line of the last entry, after the first pass.
@@ -91,6 +92,7 @@ struct NameTable {
         }
         var (rest, owners) = (self, [Likeness: Int]())
         var (padded, long, rounded, widths) = (0, 0, 0, [columns.width: 1])
+        var lengths: Set<Int> = []
         while let entry = try rest.next() {
             (count, lastLine) = (count + 1, entry.line)
             if rest.previous?.padded.contains(rest.columns.name) == true { padded += 1 }
@@ -100,13 +102,16 @@ struct NameTable {
             owners[likeness, default: 0] += 1
             if likeness == .id, entry.owner.utf8.count > MangledValue.digitsKept { long += 1 }
             if MangledValue.mayBeRounded(entry.owner) { rounded += 1 }
-            if likeness > .text, entry.owner.utf8.count >= Self.longID { idLengths.insert(entry.owner.utf8.count) }
+            if likeness == .hasDigit || entry.owner.utf8.count >= Self.longID && likeness == .id {
+                lengths.insert(entry.owner.utf8.count)
+            }
         }
+        idLengths = lengths.filter { $0 >= (lengths.count == 1 ? Self.shortID : Self.longID) }
         guard rest.policy == nil || rest.hasEnd else {
             throw CommandError("this export is incomplete: its last row, of the kind end, is missing")
         }
         (policy, hasOddPadding) = (
-            rest.policy, padded < count && columns.header?.padded.isEmpty != false && !reader.isAligned
+            rest.policy, padded < count && columns.header?.padded.isEmpty != false && !rest.reader.isAligned
         )
         usualWidth = widths.max { ($0.value, $0.key) < ($1.value, $1.key) }?.key
         hasRoundedOwners = !isExport && rounded >= Self.roundedOwnersMin && rounded == long
@@ -139,8 +144,9 @@ struct NameTable {
             } else {
                 entry.defect = mangling(of: entry, row)
             }
-            entry.defect = entry.defect ?? Self.defect(of: entry)
-            if entry.defect == nil, !isExport, !isVerbatim { try compare(&entry, row) }
+            let certain = Self.defect(of: entry) ?? layoutDefect(of: row)
+            if entry.defect == nil, certain == nil, !isExport, !isVerbatim { try compare(&entry, row) }
+            (entry.defect, entry.isDoubtful) = (certain ?? entry.defect, certain == nil && entry.defect != nil)
             return entry
         }
         return nil
@@ -216,7 +222,10 @@ struct NameTable {
             return "the row may be a total"
         }
         let isFirst = sample == nil && columns.header == nil
-        if !isExport, NameColumns.isNumbered([entry.name, entry.owner]) || isFirst && row.fields == ["0", "1"] {
+        if !isExport,
+            NameColumns.isNumbered([entry.name, entry.owner]) || isFirst && row.fields == ["0", "1"]
+                || row.line == columns.doubtfulLine
+        {
             return "the row may be a header"
         }
         if !isExport,
@@ -228,22 +237,17 @@ struct NameTable {
             return
                 "the owner \(entry.owner) ends with 0 like all long IDs here, so a spreadsheet has rounded them; export that column as text"
         }
-        if hasOddPadding, !ignoresPadding, row.padded.contains(columns.name) {
-            return "the name has spaces around it; remove them, or put it in quotes"
-        }
         for (what, column) in [("name", columns.name), ("owner", columns.owner)] + (isExport ? [("metadata", 5)] : []) {
             let (value, isQuoted) = (row.field(column), row.quoted.contains(column))
-            let isCut = reader.isAligned && !isExport && mayContinue(row, in: column)
             if !isExport, value.utf8.contains(reader.separator), value.contains(where: \.isNewline) {
                 return "the \(what) seems to contain the next rows; \(CSVReader.advice)"
             }
-            let reason =
-                isCut
-                ? "may go on in the next line; export the table as CSV"
-                : MangledValue.reason(
-                    value, isOwner: column != columns.name, isQuoted: isQuoted,
-                    hasEscapes: hasEscapes || reader.isAligned)
-            if !isExport, !isCut, !isQuoted, value.contains("  ") {
+            let reason = MangledValue.reason(
+                value, isOwner: column != columns.name, isQuoted: isQuoted, hasEscapes: hasEscapes)
+            if reader.isAligned, !MangledValue.isPlain(value) {
+                return "the \(what) has characters that an aligned table may have added; export the table as CSV"
+            }
+            if !isExport, !isQuoted, value.contains("  ") {
                 return "the \(what) may have a tab or a line break; export the table as CSV, or put it in quotes"
             }
             if !isExport, value.utf8.contains(UInt8(ascii: "\\")), !isQuoted,
@@ -257,14 +261,18 @@ struct NameTable {
         return nil
     }
 
-    /// Whether a value in an aligned table may have a line break, as psql, mysql or sqlite3 print it.
-    private func mayContinue(_ row: CSVReader.Row, in column: Int) -> Bool {
-        if row.field(column).hasSuffix("+") { return true }
-        if row.fields[0].isEmpty, row.width == column + 1 { return true }
-        // sqlite3 leaves the other columns of the second line empty. In a table it then draws a line above each row.
-        let isBelowLine = column == columns.name && previous?.fields[0].hasPrefix("+-") == true
-        guard isBelowLine || row.field(column).count >= Self.wrappedLength, let next = nextRow else { return false }
-        return next.field(columns.name + columns.owner - column).isEmpty && !next.field(column).isEmpty
+    /// What the layout has removed from a value, so that not even `--verbatim` can claim it.
+    private func layoutDefect(of row: CSVReader.Row) -> String? {
+        if hasOddPadding, !ignoresPadding, row.padded.contains(columns.name) {
+            return "the name has spaces around it; remove them, or put it in quotes"
+        }
+        guard reader.isAligned else { return nil }
+        // psql, mysql and sqlite3 go on with a long value, or one with a line break, in a line that lacks other values.
+        let isCut = row.fields[0].isEmpty && row.width == max(columns.name, columns.owner) + 1
+        let isContinued = nextRow.map {
+            !Self.isDecoration($0, isAtTop: false) && $0.field(columns.name).isEmpty != $0.field(columns.owner).isEmpty
+        }
+        return isCut || isContinued == true ? "the row may go on in the next line; export the table as CSV" : nil
     }
 
     private var nextRow: CSVReader.Row? {

@@ -83,6 +83,9 @@ struct UniqueImportCommand: ClientCommand {
             while let entry = try table.next() { summary.add(unchecked: entry) }
         }
         try show(summary, in: context)
+        if summary.problems.contains(where: \.entry.isDoubtful) {
+            context.note("if the values that look mangled or misplaced are right, add --verbatim to claim them")
+        }
         return summary.problems.isEmpty ? .done : .failed
     }
 
