@@ -77,6 +77,7 @@ import Testing
             ("id,username,created\n1,ann,2020-01-01\nid,email,username\n3,c@x,carl\n", "line 3 looks like the header"),
             ("id,username\n1,ann\n,username\n0,carl\n", "line 3 looks like the header"),
             ("name,id\nann,cus_N8xk2LqP0a\ncus_P5hd9WsX2c,carl\n", "line 3 looks as if name and owner had changed"),
+            ("name,id\nann92,u1001\nbob,u1002\nu1004,dora\n", "line 4 looks as if name and owner had changed"),
             ("name,id\nann,7\nuid,nick\n8,bob\n", "line 4 looks as if name and owner had changed places"),
             (
                 ",name,owner,kind,expires,lease,metadata\n0,steps,trim,rule,,,\n",
@@ -138,7 +139,7 @@ import Testing
             "b,1234567890123450000", "Bj?rn,8", "Bj\u{C3}\u{B6}rn,8", "Bj<U+00F6>rn,8", "nick,uid", "CORP\\\\b,8",
             "\\x40b,8", "# of March 3,2024", "#tag,", "b,-8.0", "491511234.0,8", "b,1.008", "b,\"1,008.00\"",
             "b,1.234.567.890", "b,\"1,00,008\"", "'b',8", "b,1 008", "b,1'008",
-            "3/1/24,8", "VRAI,8", "\"bob,2\ncy,3\ndan\",8", "ann ,8",
+            "3/1/24,8", "2026/3/1,8", "3月1日,8", "12:30:00 AM,8", "VRAI,8", "\"bob,2\ncy,3\ndan\",8", "ann ,8",
             "V1,V2", "('b',8)", "bob\\r,8", "bob     +,8", "b,1.0000001E7", "Jos<e9>,8", "JosĂ©,8", "РђРЅРЅР°,8",
             "b,\"8 \"", "ann_x000D_,8", "'@cid,8",
             "01-mars,8", "2025-03-01,8", "(NULL),8", "Bj√∂rn,8", "Jos├⌐,8", "Bj÷rn,8", "JosÚ,8",
@@ -173,6 +174,9 @@ import Testing
         #expect(try reported("id|username\n1|ann\n2|cid|\n3|bob\n") == [false, true, false])
         #expect(try !reported("name,id\na,c_N7\nb,c_Qh\nc,c_P4\nd,c_9a\ne,c_77\n").contains(true))
         #expect(try !reported("name,id\na,x7Kq2b\nb,QhTzKp\nc,P4aaBc\nd,9aXyzw\n").contains(true))
+        #expect(try reported(" id | name\n----+-----\n  1 | ann\n  2 |\n") == [false, true])
+        let indexed = try entries(Array(",0,1\n0,ann,11\n1,bob,12\n".utf8), columns: ["2", "3"])
+        #expect(indexed == ["the row may be a header", "ann=11", "bob=12"])
         let wrapped = "| name | id |\n|---|---|\n| ann | \(String(repeating: "a1", count: 30)) |\n| | a1a1 |\n"
         #expect(try reported(wrapped) == [true, true])
         #expect(try reported(" name | id\n---+---\n bob\\r | 7\n do    ra | 8\n") == [true, true])

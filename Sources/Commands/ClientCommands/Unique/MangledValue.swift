@@ -115,6 +115,8 @@ enum MangledValue {
     private static func date(_ text: String) -> String? {
         let reason = "is what a spreadsheet makes of text that resembles a date; \(asText)"
         if text.hasSuffix(" 00:00:00") || isISODate(text[...]) { return reason }
+        let words = text.filter { !$0.isNumber }
+        if text.first?.isNumber == true, ["月日", "年月日", "월 일", ":: AM", ":: PM"].contains(words) { return reason }
         guard text.utf8.count <= 10 else { return nil }
         let parts = text.split { "-/. ".contains($0) }
         // A name such as jan-12 is common, and 12-jan is not.
@@ -126,7 +128,7 @@ enum MangledValue {
             && parts.count(where: isDigits) == parts.count - 1
         let isNumeric =
             text.count { $0 == "/" || $0 == "." } == 2 && parts.count == 3 && parts.allSatisfy(isDigits)
-            && (parts[2].count == 4 || parts[2].count == 2 && text.contains("/"))
+            && (parts[2].count == 4 || (parts[2].count == 2 || parts[0].count == 4) && text.contains("/"))
         return hasMonth && (text.contains("-") || text.contains(". ")) || isNumeric ? reason : nil
     }
 

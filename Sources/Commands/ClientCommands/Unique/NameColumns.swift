@@ -83,7 +83,9 @@ struct NameColumns {
         let isOdd =
             owners.count > 1 && owners.allSatisfy { Likeness($0) > .text && areAlike($0, owners[0]) }
             && !areAlike(title, owners[0])
-        return isOdd || Self.isTitleOfIDs(title) && !owners.contains(where: Self.isTitleOfIDs) ? first.line : nil
+        let hasNameTitle = Self.nameTitles.contains(Self.title(first.field(name)))
+        return isOdd || hasNameTitle || Self.isTitleOfIDs(title) && !owners.contains(where: Self.isTitleOfIDs)
+            ? first.line : nil
     }
 
     private static func firstHeader(in head: [Row], wanted: [String]?) throws(CommandError) -> Self? {
@@ -193,7 +195,10 @@ struct NameColumns {
         }
         let owners = head.map { Likeness($0.field(owner)) }
         guard owners.count > 1, owners[0] == .text, !first.field(owner).isEmpty,
-            head.dropFirst().allSatisfy({ Likeness($0.field(owner)) > .text || $0.field(owner).contains("@") }),
+            head.allSatisfy({
+                Likeness($0.field(owner)) > .text || $0.field(owner).contains("@")
+                    || first.fields.contains($0.field(owner))
+            }), owners.contains(where: { $0 > .text }) || head.contains(where: { $0.field(owner).contains("@") }),
             !first.field(owner).contains("@"),
             MangledValue.reason(first.field(owner), isOwner: true) == nil
         else { return }

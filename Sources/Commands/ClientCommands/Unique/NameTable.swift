@@ -26,6 +26,8 @@ struct NameTable {
 
     private static let longID = 12
     private static let shortID = 6
+    /// sqlite3 wraps longer values.
+    private static let wrappedLength = 60
     /// So many IDs do not all end with 0 by chance.
     private static let roundedOwnersMin = 4
     private static let totals: Set = [
@@ -128,7 +130,9 @@ struct NameTable {
         }
         guard !isExport else { return "the format of `holdfast unique export`" }
         return "names from \(title(columns.name)), owners from \(title(columns.owner)), "
-            + (columns.header.map { "header in line \($0.line)" } ?? "no header")
+            + (columns.header.map {
+                "header in line \($0.line)" + ($0.line > 1 ? "; the lines above it are skipped" : "")
+            } ?? "no header")
     }
 
     /// The next entry; nil at the end.
@@ -221,9 +225,11 @@ struct NameTable {
         {
             return "the row may be a total"
         }
-        let isFirst = sample == nil && columns.header == nil
+        // pandas numbers its columns from 0, after an empty title for its index.
+        let numbers = Array(row.fields.drop(while: \.isEmpty))
+        let isOfPandas = sample == nil && columns.header == nil && numbers == numbers.indices.map(String.init)
         if !isExport,
-            NameColumns.isNumbered([entry.name, entry.owner]) || isFirst && row.fields == ["0", "1"]
+            NameColumns.isNumbered([entry.name, entry.owner]) || isOfPandas
                 || row.line == columns.doubtfulLine
         {
             return "the row may be a header"
@@ -267,12 +273,18 @@ struct NameTable {
             return "the name has spaces around it; remove them, or put it in quotes"
         }
         guard reader.isAligned else { return nil }
-        // psql, mysql and sqlite3 go on with a long value, or one with a line break, in a line that lacks other values.
-        let isCut = row.fields[0].isEmpty && row.width == max(columns.name, columns.owner) + 1
-        let isContinued = nextRow.map {
-            !Self.isDecoration($0, isAtTop: false) && $0.field(columns.name).isEmpty != $0.field(columns.owner).isEmpty
-        }
-        return isCut || isContinued == true ? "the row may go on in the next line; export the table as CSV" : nil
+        return [columns.name, columns.owner].contains { mayContinue(row, in: $0) }
+            ? "the row may go on in the next line; export the table as CSV" : nil
+    }
+
+    /// Whether a value in an aligned table may have a line break, as psql, mysql or sqlite3 print it.
+    private func mayContinue(_ row: CSVReader.Row, in column: Int) -> Bool {
+        if row.field(column).hasSuffix("+") { return true }
+        if row.fields[0].isEmpty, row.width == column + 1 { return true }
+        // sqlite3 leaves the other columns of the second line empty. In a table it then draws a line above each row.
+        let isBelowLine = column == columns.name && previous?.fields[0].hasPrefix("+-") == true
+        guard isBelowLine || row.field(column).count >= Self.wrappedLength, let next = nextRow else { return false }
+        return next.field(columns.name + columns.owner - column).isEmpty && !next.field(column).isEmpty
     }
 
     private var nextRow: CSVReader.Row? {
@@ -310,7 +322,10 @@ struct NameTable {
                 "the owner \(entry.owner) is no ID, as the others are: the row may be a header")
         }
         guard let sample, case let usual = Likeness(sample.owner), own <= usual else { return self.sample = entry }
-        guard own < usual else { return }
+        guard own < usual else {
+            if Likeness(entry.name) < Likeness(sample.name) { self.sample = entry }
+            return
+        }
         let length = sample.owner.utf8.count
         let hasRandomID =
             length >= Self.longID && entry.name.utf8.count == length && entry.owner.utf8.count != length
