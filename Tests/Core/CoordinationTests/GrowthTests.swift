@@ -66,6 +66,29 @@ import Testing
         #expect(try isApplied(Transaction(success: [delete("t/q.failed/"), put("t/q/\(id)")]), &log))
     }
 
+    @Test("a failed item comes back only if a quota on the waiting items has room")
+    func retryAtQuota() throws {
+        var (log, quota) = (try log(), Quota(.prefix(Array("t/q/".utf8))))
+        quota.keys = 1
+        try log.add(.policy(.quota(quota)))
+        let (id, next) = ("1000000000000000", "1000000000000001")
+        try isApplied(Transaction(success: [put("t/q.failed/\(id)"), put("t/q/\(next)")]), &log)
+        let retry = Transaction(success: [delete("t/q.failed/"), put("t/q/\(id)")])
+        #expect(try !isApplied(retry, &log))
+        try isApplied(Transaction(success: [delete("t/q/")]), &log)
+        #expect(try isApplied(retry, &log))
+    }
+
+    @Test("both branches of an undecided transaction may make room with the same deletion")
+    func sameDeletion() throws {
+        var log = try log(keys: 1)
+        try isApplied(Transaction(success: [put("t/a")]), &log)
+        let ofRange = Comparison(.prefix(Array("t/".utf8)), .equal, .version(1))
+        let (one, other) = ([delete("t/a"), put("t/b")], [delete("t/a"), put("t/c")])
+        #expect(try !isApplied(Transaction(comparisons: [ofRange], success: one, failure: [put("t/c")]), &log))
+        #expect(try isApplied(Transaction(comparisons: [ofRange], success: one, failure: other), &log))
+    }
+
     @Test("a quota counts the branch that is taken, and the keys of a deleted range", arguments: [5, 6] as [UInt32])
     func branches(level: UInt32) throws {
         var log = try log(level: level, keys: 2)

@@ -52,11 +52,14 @@ struct QuotaGrowth {
             case .put(let put):
                 guard !put.ignoresValue, !passesMarks || QueueKey(put.key, in: view)?.isMark(put.value) != true
                 else { continue }
-                guard !isStrict || !isMove(put, in: operations) else { continue }
+                var keepsItem: Set<Int> = []
+                if isStrict, let source = source(ofMove: put, in: operations) {
+                    index.forEach(of: source) { keepsItem.insert($0) }
+                }
                 let old = view.get(put.key)?.value.count
                 let bytes = put.value.count - (old ?? -put.key.count)
                 let counted = isStrict && QueueKey.isOfWorker(put.key) ? max(bytes, 0) : bytes
-                index.forEach(of: put.key) { add($0, old == nil ? 1 : 0, counted) }
+                index.forEach(of: put.key) { if !keepsItem.contains($0) { add($0, old == nil ? 1 : 0, counted) } }
             case .transaction(let nested):
                 for (position, part) in growth(of: nested) { add(position, part.keys, part.bytes) }
             }
@@ -68,9 +71,15 @@ struct QuotaGrowth {
         if let succeeds = transaction.succeeds(bySingleKeysIn: view) {
             return growth(of: succeeds ? transaction.success : transaction.failure)
         }
-        // The other branch may free nothing.
-        return growth(of: transaction.success)
-            .merging(growth(of: transaction.failure)) { (max($0.keys, $1.keys), max($0.bytes, $1.bytes)) }
+        // Both branches may delete the same key, but the other one may also free nothing.
+        let before = freed
+        let (success, freedBySuccess) = (growth(of: transaction.success), freed)
+        freed = before
+        let failure = growth(of: transaction.failure)
+        freed.formUnion(freedBySuccess)
+        return
+            success
+            .merging(failure) { (max($0.keys, $1.keys), max($0.bytes, $1.bytes)) }
             .mapValues { (max($0.keys, 0), max($0.bytes, 0)) }
     }
 
@@ -96,12 +105,12 @@ struct QuotaGrowth {
         }
     }
 
-    /// Whether the put moves an item to the failed ones, or back. The deletion that belongs to it frees no room.
-    private func isMove(_ put: PutOperation, in branch: [MVCC.Operation]) -> Bool {
+    /// The old key, if the put moves an item to the failed ones, or back. The deletion that belongs to it frees no room.
+    private func source(ofMove put: PutOperation, in branch: [MVCC.Operation]) -> [UInt8]? {
         guard let source = QueueKey.key(.failed, ofItem: put.key) ?? QueueKey.item(ofFailed: put.key) else {
-            return false
+            return nil
         }
-        return view.get(source)?.value.count ?? -1 >= put.value.count && Self.deletes(source, branch)
+        return view.get(source)?.value.count ?? -1 >= put.value.count && Self.deletes(source, branch) ? source : nil
     }
 
     private static func deletes(_ key: [UInt8], _ branch: [MVCC.Operation]) -> Bool {
