@@ -33,7 +33,7 @@ package struct Supervisor: Sendable {
     package var mayStart: Bool { session.map { $0.remaining > $0.timeToLive / 4 } ?? true }
 
     /// Throws ``shortage(_:)`` unless a program may start.
-    package func checkStart() throws(HoldfastError) { if !mayStart { throw Self.shortage() } }
+    package func checkStart() throws(HoldfastError) { if !mayStart { throw Self.shortage(session?.rejectionText) } }
 
     /// The error of a command whose session has too little time left.
     package static func shortage(_ cause: String? = nil) -> HoldfastError {
@@ -86,7 +86,9 @@ package struct Supervisor: Sendable {
     private func waitForShortage() async throws -> HoldfastError {
         while true {
             let late = try await wait(untilLeft: margin)
-            guard let session, let pause = session.pauseText(lateBy: late) else { return Self.shortage() }
+            guard let session, let pause = session.pauseText(lateBy: late) else {
+                return Self.shortage(session?.rejectionText)
+            }
             // The renewal is just as late, and may still be in time.
             try await HoldfastClock().sleep(for: min(session.remaining / 2, .milliseconds(100)))
             if !mayStart { return Self.shortage(pause) }

@@ -116,6 +116,7 @@ extension Engine {
     func settle(_ ticket: RoutedCallID, mayBeApplied: Bool) {
         guard let call = calls[ticket], let last = call.end else { return }
         if last.status.code == .ok {
+            login.succeeded(call)
             guard call.inbox == nil else {
                 return end(call, .failure(HoldfastError(.unavailable, .notApplied, "the member ended the stream")))
             }

@@ -62,6 +62,7 @@ final class LeaseKeeper {
             guard let renewed = try? LeaseKeepAliveResponse(decoding: response.message), renewed.ttl > 0 else {
                 return lose("lease \(session.lease) expired or was revoked")
             }
+            session.clock.noteRejection(nil)
             session.clock.renewed(sentAt: response.sentAt, timeToLive: min(session.timeToLive, .seconds(renewed.ttl)))
             #if Mutations
                 if hasMutation(.countsSessionFromResponse) {
@@ -71,6 +72,7 @@ final class LeaseKeeper {
             if session.clock.isAlive { waitForNextRenewal() } else { loseForLackOfTime() }
         case .failure(let error):
             trouble = error.message
+            if error.kind != .unavailable { session.clock.noteRejection(error.message) }
             guard session.clock.isAlive else { return loseForLackOfTime() }
             // Wait before the retry, because the error may have come immediately.
             wait(session.timeToLive / 20)

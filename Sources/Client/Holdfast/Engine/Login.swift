@@ -26,14 +26,30 @@ struct Login {
 
     private var state = State.unknown
     private var waiting: [PendingCall] = []
+    private var isPasswordRejected = false
+    /// The token of the last grant or renewal of a lease.
+    private var leaseToken: String?
 
     /// It is kept until there is a new one: a call that is repeated without a token would run as the user of the client's certificate.
     private(set) var token: String?
 
     /// etcd 3.4 rejects a login that carries a token which is no longer valid.
-    func token(for method: AnyMethod) -> String? { method == .authenticate ? nil : token }
+    func token(for method: AnyMethod) -> String? {
+        method == .authenticate ? nil : usesLeaseToken(method) ? leaseToken : token
+    }
+
+    /// After a new password, members renew a lease with the token that they have seen for it. The call tries one after the other.
+    private func usesLeaseToken(_ method: AnyMethod) -> Bool {
+        isPasswordRejected && method == .leaseKeepAlive && leaseToken != nil
+    }
+
+    mutating func succeeded(_ call: PendingCall) {
+        if call.request.method == .leaseKeepAlive || call.request.method == .leaseGrant { leaseToken = call.token }
+    }
 
     mutating func admit(_ call: PendingCall) -> Admission {
+        // The last attempt logs in, because the password may be right again.
+        if usesLeaseToken(call.request.method), call.staleTokens < Self.renewalsMax { return .ready }
         switch state {
         case .known, .unneeded: return .ready
         case .requested:
@@ -49,6 +65,7 @@ struct Login {
     /// Handles the response to the login. Returns the calls that waited, each with the error that prevents sending it, if any.
     mutating func responded(_ result: CallResult) -> [(PendingCall, HoldfastError?)] {
         defer { waiting = [] }
+        isPasswordRejected = false
         switch result {
         case .success(let response):
             let token = (try? AuthenticateResponse(decoding: response.message))?.token ?? ""
@@ -58,8 +75,10 @@ struct Login {
             (state, token) = (.unneeded, nil)
             return waiting.map { ($0, nil) }
         case .failure(let error):
-            state = .unknown
-            return waiting.map { ($0, error) }
+            (state, isPasswordRejected) = (.unknown, error.message == EtcdError.authenticationFailed.message)
+            return waiting.map {
+                ($0, usesLeaseToken($0.request.method) && $0.staleTokens < Self.renewalsMax ? nil : error)
+            }
         }
     }
 

@@ -41,6 +41,9 @@ public struct Session: Sendable {
         return session
     }
 
+    /// The cause of trouble, if the cluster responds but rejects the renewals.
+    package var rejectionText: String? { clock.rejection.map { "the cluster does not renew the lease: \($0)" } }
+
     /// The cause of trouble for code that should have run this much earlier; nil if that is usual.
     package func pauseText(lateBy time: Duration) -> String? {
         guard time > max(timeToLive / 20, .milliseconds(200)) else { return nil }

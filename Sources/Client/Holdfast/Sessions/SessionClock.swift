@@ -7,6 +7,8 @@ final class SessionClock: Sendable {
     private struct Loss {
         var reason: HoldfastError?
         var isOver = false
+        /// Why the cluster has rejected a renewal since the last one that succeeded.
+        var rejection: String?
         var waiting: CheckedContinuation<HoldfastError?, Never>?
     }
 
@@ -23,6 +25,10 @@ final class SessionClock: Sendable {
         let (end, now) = (end.load(ordering: .acquiring), time.now)
         return end > now ? .nanoseconds(Int64(clamping: end - now)) : .zero
     }
+
+    var rejection: String? { loss.withLock { $0.rejection } }
+
+    func noteRejection(_ reason: String?) { loss.withLock { $0.rejection = reason } }
 
     /// Records a successful renewal. The lease lasts at least for its TTL from the time at which the renewal was sent.
     ///

@@ -74,7 +74,7 @@ public enum Reclaim: Hashable, Sendable {
 
 extension CoordinationState {
     mutating func apply(_ reclaim: Reclaim, at place: Place) -> RegistryError? {
-        if case .clear(.tokens, _) = reclaim { tokenClears += 1 }
+        if case .clear(.tokens, let user) = reclaim { tokenClears.add(user) }
         switch reclaim {
         case .registryHistory(let revision): compactRegistries(before: revision)
         case .clientIDs(let kept): operations.evictClients(toBytes: Int(clamping: kept))

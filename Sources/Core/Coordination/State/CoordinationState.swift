@@ -48,7 +48,7 @@ public struct CoordinationState: Sendable {
     public internal(set) var audit = AuditLog()
     public internal(set) var quotas = QuotaTable()
     /// How often an operator has removed tokens since this value was created. It is not part of the state.
-    public internal(set) var tokenClears = 0
+    public internal(set) var tokenClears = TokenClears()
     /// The entry that is being applied in slices.
     private var unfinished: Place?
     /// The client's request that the current entry executes. Its result is stored when the entry is complete.

@@ -84,6 +84,7 @@ final class EtcdLocksService: Service {
         let transaction = acquisition.transaction
         try member.checked { () throws(StoreError) in try transaction.validate(.standard, by: .client) }
         try member.checkRoom(for: StoreQuota.cost(of: transaction) + (needsLease ? StoreQuota.leaseBytes : 0))
+        if needsLease { try member.services.lease.checkShare(for: acquisition.lease, call) }
         let entry = try encoded(.transaction(transaction), call)
         _ = try member.checkMemory(for: .transaction(transaction), bytes: entry.count, call)
         let phase = needsLease ? QueueCall.Phase.granting : .entering

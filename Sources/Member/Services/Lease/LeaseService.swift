@@ -74,9 +74,10 @@ final class LeaseService: Service {
 
     func everySecond() {
         shares.everySecond()
-        guard tokenClears != member.node.state.tokenClears else { return }
-        tokenClears = member.node.state.tokenClears
-        forgetUsers { _ in true }
+        let clears = member.node.state.tokenClears
+        guard tokenClears != clears.count else { return }
+        forgetUsers { clears.includes($0, after: tokenClears) }
+        tokenClears = clears.count
     }
 
     /// Metadata of a grant: the TTL in milliseconds, instead of the seconds in the request. For leases shorter than a second.
