@@ -205,7 +205,9 @@ def test_full_of_small_keys(lab: Lab) -> None:
         watcher = connect(cluster[1], 1 << 20)
         watcher.send(calls("/etcdserverpb.Watch/Watch", {"create": {**PREFIX, "prev_kv": 1}}, 1, end=0))
         watcher.wait_for([h2.DATA], 180)
-        cluster[0].call("kv/deleterange", **JSON_PREFIX)
+        # The deletion of millions of keys may outlast its request.
+        deletion = rejection(lambda: cluster[0].call("kv/deleterange", **JSON_PREFIX))
+        expect("the deletion is not rejected", deletion == "accepted" or "request timed out" in deletion)
         wait_until("the memory is free", lambda: all(
             member.metrics()["holdfast_memory_store_bytes"] < (MEBIBYTES << 20) // 2 for member in cluster), 600)
         wait_until("writes work again", lambda: rejection(cluster[2].put, "again") == "accepted", 180)
