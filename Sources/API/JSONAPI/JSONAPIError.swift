@@ -5,6 +5,8 @@ public struct JSONAPIError: Error, Hashable, Sendable {
     /// The gRPC status code.
     public var code: Int
     public var message: String
+    /// The value of the trailer `holdfast-outcome`.
+    public var outcome: String?
 
     public init(code: Int, message: String) {
         self.code = code

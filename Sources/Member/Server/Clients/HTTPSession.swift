@@ -181,7 +181,8 @@ final class HTTPSession: ConnectionHandler, JSONClient {
     }
 
     func respond(_ rejection: JSONAPIError) {
-        respond(HTTP1Response(status: rejection.httpStatus, fields: [.json], body: rejection.body))
+        let outcome = rejection.outcome.map { [HTTP1Field("Holdfast-Outcome", $0)] } ?? []
+        respond(HTTP1Response(status: rejection.httpStatus, fields: [.json] + outcome, body: rejection.body))
     }
 
     func beginStream() { beginStream(.json) }

@@ -244,7 +244,8 @@ final class JSONLink {
     private func take(_ event: ClientEvent) {
         switch event {
         case .message(let call, let message): received(message, call)
-        case .finished(let call, let status, _): finished(status, call)
+        case .finished(let call, let status, _):
+            finished(status, call, outcome: status.code == .ok ? nil : client.received.first("holdfast-outcome"))
         case .closed:
             session?.jsonClientIsGone()
             session = nil
@@ -282,9 +283,10 @@ final class JSONLink {
         owner?.beginStream()
     }
 
-    private func finished(_ status: Status, _ call: CallID) {
+    private func finished(_ status: Status, _ call: CallID, outcome: [UInt8]? = nil) {
         guard let exchange = current, exchange.call == call else { return }
-        let rejection = JSONAPIError(code: status.code.rawValue, message: status.message)
+        var rejection = JSONAPIError(code: status.code.rawValue, message: status.message)
+        rejection.outcome = outcome.map { String(decoding: $0, as: UTF8.self) }
         let isStream = exchange.method.streaming != .unary
         if status.code == .ok, isStream { begin() }
         let hasBegun = current?.hasBegun == true
