@@ -146,3 +146,19 @@ groups:
         annotations:
           summary: "the mirror at {{ $labels.instance }} has no complete copy"
           description: "No takeover is possible. Read the output of `holdfast mirror start`."
+      - alert: HoldfastConsumerBehind
+        expr: min by (job, topic, consumer) (holdfast_consumer_retention_percent >= 50 and holdfast_consumer_overtaken == 0)
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the unread messages of consumer {{ $labels.consumer }} fill {{ $value }} % of what topic {{ $labels.topic }} keeps"
+          description: "At 100 % they are deleted. Start the consumer or read its output, or raise the limits with `holdfast topic configure`."
+      - alert: HoldfastConsumerOvertaken
+        expr: min by (job, topic, consumer) (holdfast_consumer_overtaken) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "topic {{ $labels.topic }} has deleted messages that consumer {{ $labels.consumer }} has not processed"
+          description: "It has stopped. `holdfast topic reset` lets it go on without them, or with --forget deletes it. For a relay, use `holdfast relay --reset continue`."

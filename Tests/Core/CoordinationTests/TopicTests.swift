@@ -87,6 +87,33 @@ import Testing
         #expect(try payloads([orders: .oldest], log) == [[1], [2]])
     }
 
+    @Test("a consumer's lag counts towards the nearest limit, and pages find each consumer once")
+    func lags() throws {
+        var log = Log()
+        _ = try log.ask(.configure(orders, TopicRetention(messages: 10, bytes: 100)))
+        _ = try log.ask(.configure(bills, TopicRetention(milliseconds: 10_000)))
+        _ = try log.ask(.publish(orders, [[1], Array(repeating: 2, count: 60), [3]]))
+        _ = try log.ask(.publish(bills, [[1]]))
+        for (topic, name, offset) in [(orders, "a", 2), (orders, "b", 3), (orders, "c", 4), (bills, "d", Int64(1))] {
+            _ = try log.ask(.commit(try #require(TopicCommit(topic, Array(name.utf8), offset: offset))))
+        }
+        func lags() -> [ConsumerLag] {
+            var (all, next) = ([ConsumerLag](), Optional(Topic.all.key))
+            while let key = next {
+                let page = ConsumerLag.page(from: key, steps: 1, in: log.state.view, at: log.state.time + 8_000_000_000)
+                (all, next) = (all + page.lags, page.next)
+            }
+            return all
+        }
+        #expect(
+            lags().map { "\($0.consumer) \($0.messages) \($0.retentionPercent)" } == [
+                "d 1 80", "a 2 61", "b 1 10", "c 0 0",
+            ])
+        #expect(lags().map(\.isOvertaken) == [false, false, false, false])
+        _ = try log.ask(.publish(orders, Array(repeating: [4], count: 16)))
+        #expect(lags().map(\.isOvertaken) == [false, true, true, false])
+    }
+
     @Test("a consumer's offset advances, rewinds on request, and cannot be set by a replaced consumer")
     func consumers() throws {
         var log = Log()

@@ -15,6 +15,7 @@ import urllib.request
 from harness import ROOT, Failure, Lab, Member, Rejected, expect, free_port, run, skip, wait_until
 
 MIRROR_ALERTS = {"MirrorBehind", "MirrorEnded", "MirrorIncomplete"}
+CONSUMER_ALERTS = {"ConsumerBehind", "ConsumerOvertaken"}
 
 
 class Prometheus:
@@ -183,7 +184,30 @@ def test_alerts_and_dashboard(lab):
     prometheus = Prometheus(lab, rules, [*cluster, *singles])
     of_cluster(lab, prometheus, f"{ROOT}/cluster/monitoring/dashboard.json", cluster)
     of_single_members(lab, prometheus, *singles)
-    expect("every alert was provoked, except those of mirrors", prometheus.left, MIRROR_ALERTS)
+    expect("every alert was provoked, except those of other tests", prometheus.left, MIRROR_ALERTS | CONSUMER_ALERTS)
+
+
+def test_consumer_alerts(lab: Lab) -> None:
+    member = lab.member().start()
+    prometheus = Prometheus(lab, f"{ROOT}/cluster/monitoring/alerts.yml", [member])
+
+    def topic(words: str, stdin: str = "") -> None:
+        run(lab.holdfast, "topic", *words.split(), "--endpoints", member.endpoint, "--timeout", "60s", stdin=stdin)
+
+    def firing() -> list[str]:
+        return [alert["metric"]["alertname"] for alert in prometheus.query('ALERTS{alertname=~"HoldfastConsumer.*"}')]
+
+    topic("configure events --messages 100")
+    topic("publish events --lines", "line\n" * 40)
+    topic("subscribe events --consumer mailer --limit 1")
+    wait_until("the lag is a metric", lambda: prometheus.query("holdfast_consumer_lag_messages == 39"))
+    expect("a consumer with room has no alert", firing(), [])
+    topic("publish events --lines", "line\n" * 40)
+    prometheus.fires("ConsumerBehind")
+    topic("publish events --lines", "line\n" * 100)
+    prometheus.fires("ConsumerOvertaken")
+    topic("reset events mailer --forget")
+    wait_until("a forgotten consumer has no alert", lambda: not firing())
 
 
 def test_mirror_alerts(lab: Lab) -> None:

@@ -129,6 +129,7 @@ struct MetricsPage: MemberPart {
             "holdfast_feed_lag_revisions", .gauge,
             "Revisions that the slowest change feed is behind, of those whose history is kept.",
             host.feedLag)
+        write(host.consumerLags(), &text)
         if case .copying(let copy) = node.state.migration, let mirror = copy.mirror {
             text.single(
                 "holdfast_mirror_lag_seconds", .gauge, "Age of the writes that this mirror may lack.",
@@ -151,6 +152,20 @@ struct MetricsPage: MemberPart {
                     .init("alarm", raised.alarm.kind == .noSpace ? "NOSPACE" : "CORRUPT"),
                 ])
         }
+    }
+
+    private func write(_ lags: [ConsumerLag], _ text: inout MetricsText) {
+        func samples(_ value: (ConsumerLag) -> Int) {
+            for lag in lags { text.sample(value(lag), [.init("topic", lag.topic), .init("consumer", lag.consumer)]) }
+        }
+        text.begin("holdfast_consumer_lag_messages", .gauge, "Stored messages that a consumer has not committed.")
+        samples(\.messages)
+        text.begin(
+            "holdfast_consumer_retention_percent", .gauge,
+            "Part of the topic's retention that these messages fill. From 100 on, a publish may delete them.")
+        samples(\.retentionPercent)
+        text.begin("holdfast_consumer_overtaken", .gauge, "1 if a consumer's next message was deleted, otherwise 0.")
+        samples { $0.isOvertaken ? 1 : 0 }
     }
 
     private func write(_ leases: LeaseTable, _ text: inout MetricsText) {

@@ -63,6 +63,7 @@ public final class ServiceHost {
     var isCompacting = false
     var isEvicting = false
     var feeds = FeedScan()
+    var consumers = ConsumerScan()
     var compactionsLogged: UInt64 = 0
     private(set) lazy var largeResponses = LargeResponses(self)
 
