@@ -343,6 +343,7 @@ let support = inFolder(
         ).unoptimised,
         program("FuzzCLI", ["Arguments", "Fuzzing", "LinuxSystem"]),
         program("WorkersCLI", ["Holdfast"]).unoptimised,
+        program("TransfersCLI", ["Holdfast"]).unoptimised,
         tests("FuzzingTests", ["Fuzzing", "Storage"], exclude: ["Findings"]),
     ])
 

@@ -295,6 +295,10 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case newPasswordEndsKeepAlive = 459
     case lastTombstonesStay = 460
     case largeRevisionSkipsChange = 461
+    case commitsBatchBeforeProgram = 462
+    case relayRepeatsAppliedMessage = 463
+    case relayIgnoresRestoreOfSource = 464
+    case idleRelayMissesRestore = 465
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

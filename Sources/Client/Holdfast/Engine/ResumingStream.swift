@@ -53,6 +53,9 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
 
     func changeCourse(_ change: (inout Course) -> Void) { state.withLock { change(&$0.course) } }
 
+    /// Whether ``next()`` returns at once.
+    var hasResponse: Bool { state.withLock { $0.stream?.inbox }?.hasMessage == true }
+
     /// Waits for the next response, from any member, and returns what it means.
     func next() async throws(HoldfastError) -> Course.Step {
         while true {

@@ -21,6 +21,8 @@ final class StreamInbox: Sendable {
     /// Whether a member has begun its response.
     var wasAccepted: Bool { contents.withLock { $0.wasAccepted } }
 
+    var hasMessage: Bool { contents.withLock { $0.head < $0.messages.count } }
+
     func accept() { contents.withLock { $0.wasAccepted = true } }
 
     /// Adds a message. Returns whether the stream must pause.

@@ -38,9 +38,30 @@ package final class OffsetCommitter: Sendable {
     /// Has an element when a backlog has begun.
     private let skipping = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
     private let backlog: Backlog
+    /// For a task without a fencing token of its own.
+    private let token: Int64
 
-    init(_ topic: Topic, _ consumer: String, _ backlog: Backlog) {
-        (self.topic, self.consumer, self.backlog) = (topic, consumer, backlog)
+    init(_ topic: Topic, _ consumer: String, _ backlog: Backlog, token: Int64) {
+        (self.topic, self.consumer, self.backlog, self.token) = (topic, consumer, backlog, token)
+    }
+
+    /// Returns when the offset is committed. After a cancellation ``finish()`` commits it.
+    func commit(_ offset: Int64) async throws {
+        state.withLock { ($0.processed, $0.skipped) = (offset, nil) }
+        var backoff = Backoff()
+        while true {
+            do throws(HoldfastError) {
+                return try await send(offset)
+            } catch {
+                guard error.isPassing else { throw error }
+                try await backoff.pause(after: error)
+            }
+        }
+    }
+
+    private func send(_ offset: Int64, isFinal: Bool = false) async throws(HoldfastError) {
+        try await topic.commit(offset, of: consumer, token: token, isFinal: isFinal)
+        state.withLock { $0.committed = max($0.committed, offset) }
     }
 
     package func processed(_ message: Message) {
@@ -81,8 +102,7 @@ package final class OffsetCommitter: Sendable {
         for await _ in due.stream {
             let offset = state.withLock { $0.processed }
             do throws(HoldfastError) {
-                try await topic.commit(offset, of: consumer)
-                state.withLock { $0.committed = offset }
+                try await send(offset)
                 backoff = Backoff()
             } catch {
                 if Task.isCancelled { break }
@@ -102,7 +122,7 @@ package final class OffsetCommitter: Sendable {
         let last = state.withLock { $0 }
         guard last.processed > last.committed else { return }
         try await HoldfastClient.$waitsForRate.withValue(true) {
-            try await topic.commit(last.processed, of: consumer, isFinal: true)
+            try await send(last.processed, isFinal: true)
         }
     }
 }

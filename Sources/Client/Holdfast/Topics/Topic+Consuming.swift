@@ -1,7 +1,3 @@
-#if Mutations
-    internal import Mutations
-#endif
-
 internal import Bytes
 
 extension Topic {
@@ -13,13 +9,25 @@ extension Topic {
         as consumer: String, timeToLive: Duration = .seconds(10), isolation: isolated (any Actor)? = #isolation,
         _ process: @escaping (Message) async throws -> Void
     ) async throws {
+        try await withShare(of: consumer, timeToLive: timeToLive) { try await $0.processMessages(process) }
+    }
+
+    /// Runs `body` each time that this process becomes the active one of the consumer.
+    package func withShare(
+        of consumer: String, timeToLive: Duration, isolation: isolated (any Actor)? = #isolation,
+        _ body: @escaping (ConsumerShare) async throws -> Void
+    ) async throws {
         try await client.withoutPrefix.withRenewedSessions(timeToLive: timeToLive) { session in
-            // The name of a topic may have slashes too.
-            let escaped = consumer.split(separator: "/", omittingEmptySubsequences: false).joined(separator: "%2F")
-            return try await session.withLock("holdfast/consumers/\(name)/\(escaped)") { _ in
-                try await processMessages(of: consumer, where: { _ in true }, process)
+            try await session.withLock(lockName(of: consumer)) { lock in
+                try await body(ConsumerShare(topic: self, consumer: consumer, session: session, token: lock.token))
             }
         }
+    }
+
+    func lockName(of consumer: String) -> String {
+        // The name of a topic may have slashes too.
+        let escaped = consumer.split(separator: "/", omittingEmptySubsequences: false).joined(separator: "%2F")
+        return "holdfast/consumers/\(name)/\(escaped)"
     }
 
     /// Shares the messages among the processes of a consumer group, until the task is cancelled or `process` throws.
@@ -38,41 +46,34 @@ extension Topic {
         key: (@Sendable (Message) -> Value)? = nil,
         _ process: @escaping @Sendable (Message) async throws -> Void
     ) async throws {
+        try await withShares(inGroup: group, partitions: partitions, timeToLive: timeToLive, key: key) {
+            try await $0.processMessages(process)
+        }
+    }
+
+    /// Runs `body` for each partition of the group that this process gets.
+    ///
+    /// - Parameter keyName: describes `key`. Members that divide the messages in different ways would skip some, and are rejected.
+    package func withShares(
+        inGroup group: String, partitions: Int, timeToLive: Duration, key: (@Sendable (Message) -> Value)?,
+        keyName: String? = nil, _ body: @escaping @Sendable (ConsumerShare) async throws -> Void
+    ) async throws {
         let members = client.partitions(of: group)
         try await client.withRenewedSessions(timeToLive: timeToLive) { session in
-            try await members.require(partitions: partitions, for: name)
-            let backlog = OffsetCommitter.Backlog(partitions: partitions, try await status().retention)
+            // The topic first, so that a wrong name leaves no group behind.
+            let retention = try await status().retention
+            try await members.require(partitions: partitions, for: name, keyName: keyName)
             try await session.withPartitions(of: members, as: PartitionMember("consumer-\(session.lease)")) {
                 partition in
-                func isOwn(_ message: Message) -> Bool {
+                var share = ConsumerShare(
+                    topic: self, consumer: "\(group)/\(partition.number)", session: session, token: partition.token,
+                    partition: partition.number, backlog: .init(partitions: partitions, retention))
+                share.isOwn = { message in
                     var hash = StableHash()
                     if let key { hash.add(key(message).bytes) }
                     return (key == nil ? UInt64(message.offset) : hash.value) % UInt64(partitions) == partition.number
                 }
-                try await processMessages(of: "\(group)/\(partition.number)", where: isOwn, backlog: backlog, process)
-            }
-        }
-    }
-
-    private func processMessages(
-        of consumer: String, where isOwn: (Message) -> Bool, backlog: OffsetCommitter.Backlog = .init(),
-        isolation: isolated (any Actor)? = #isolation, _ process: (Message) async throws -> Void
-    ) async throws {
-        try await withCommits(of: consumer, backlog: backlog) { commits in
-            try await withMessages(from: .consumer(consumer)) { messages in
-                for try await message in messages {
-                    // Messages that have arrived already are delivered after a cancellation too.
-                    try Task.checkCancellation()
-                    guard isOwn(message) else {
-                        commits.skipped(message)
-                        continue
-                    }
-                    #if Mutations
-                        if hasMutation(.commitsMessageBeforeProcessing) { commits.processed(message) }
-                    #endif
-                    try await process(message)
-                    commits.processed(message)
-                }
+                try await body(share)
             }
         }
     }
@@ -83,10 +84,10 @@ extension Topic {
     /// Not inlined, because the optimiser of Swift 6.3.1 then crashes on its caller.
     @inline(never)
     package func withCommits(
-        of consumer: String, backlog: OffsetCommitter.Backlog = .init(), isolation: isolated (any Actor)? = #isolation,
-        _ body: (OffsetCommitter) async throws -> Void
+        of consumer: String, backlog: OffsetCommitter.Backlog = .init(), token: Int64 = 0,
+        isolation: isolated (any Actor)? = #isolation, _ body: (OffsetCommitter) async throws -> Void
     ) async throws {
-        let committer = OffsetCommitter(self, consumer, backlog)
+        let committer = OffsetCommitter(self, consumer, backlog, token: token)
         let result = await client.run({ try await body(committer) }, until: { await committer.run() })
         if case .failure(let error) = result {
             try? await committer.finish()
@@ -98,14 +99,14 @@ extension Topic {
 
 extension PartitionGroup {
     /// Creates the group unless it exists. An existing one keeps its settings.
-    fileprivate func require(partitions: Int, for topic: String) async throws(HoldfastError) {
+    fileprivate func require(partitions: Int, for topic: String, keyName: String?) async throws(HoldfastError) {
         guard partitions <= 1_024 else {
             throw HoldfastError(
                 .invalidArgument, .notApplied, "a consumer group has at most 1,024 partitions, not \(partitions)")
         }
         let notePrefix = "consumer group of topic "
         var wanted = PartitionSettings(partitions: partitions)
-        wanted.note = notePrefix + topic
+        wanted.note = notePrefix + topic + (keyName.map { " with key \($0)" } ?? "")
         guard try await !createIfMissing(wanted) else { return }
         let table = try await table()
         guard table.count == partitions else {
@@ -116,7 +117,8 @@ extension PartitionGroup {
         // Members for two topics would each get a part of the partitions, and miss the messages of the others.
         if let note = try? table.settings.note, note.hasPrefix(notePrefix), note != wanted.note {
             throw HoldfastError(
-                .failedPrecondition, .notApplied, "\(name) is the \(note): use another name for topic \(topic)")
+                .failedPrecondition, .notApplied,
+                "\(name) is the \(note): use another name for topic \(wanted.note.dropFirst(notePrefix.count))")
         }
     }
 }

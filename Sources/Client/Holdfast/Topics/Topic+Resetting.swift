@@ -6,17 +6,15 @@ extension Topic {
     ///
     /// - Parameters:
     ///   - start: if nil, only positions whose messages were deleted move, to the oldest message.
+    ///   - forgets: whether to delete the positions instead.
     ///   - progress: gets the number of positions so far.
     /// - Returns: the positions that have changed.
-    package func reset(_ consumer: String, to start: Start?, progress: (Int) -> Void = { _ in })
+    package func reset(_ consumer: String, to start: Start?, forgets: Bool = false, progress: (Int) -> Void = { _ in })
         async throws(HoldfastError) -> [(
             consumer: String, from: Int64, to: Int64
         )]
     {
-        var request = DescribeTopicsRequest()
-        request.topic = name
-        let response: DescribeTopicsResponse = try await client.read(.topicsDescribe, request)
-        let topic = response.topics.first ?? TopicDescription()
+        let topic = try await description()
         var found = topic.consumers.filter { $0.consumer == consumer }
         if found.isEmpty {
             found = topic.consumers.filter {
@@ -40,15 +38,28 @@ extension Topic {
                     .offsetGone, .notApplied,
                     "offset \(offset) of topic \(name) was deleted; the oldest is \(topic.first)")
             }
-            guard offset != position.offset else { continue }
+            guard offset != position.offset || forgets else { continue }
             var commit = CommitRequest()
             (commit.topic, commit.consumer, commit.offset) = (name, position.consumer, offset)
             // The stored token, so that earlier holders stay rejected.
-            (commit.change, commit.token) = (start == nil ? .advance : .reset, position.token)
+            (commit.change, commit.token) = (forgets ? .forget : start == nil ? .advance : .reset, position.token)
             _ = try await client.write(.topicsCommit, commit)
             changes.append((position.consumer, position.offset, offset))
             progress(changes.count)
         }
         return changes
+    }
+
+    /// The token with which a reader without a lock can continue a consumer whose commits were fenced.
+    ///
+    /// - Throws: ``HoldfastError/Code/taken`` while a process holds the consumer's lock.
+    package func tokenToContinue(_ consumer: String) async throws(HoldfastError) -> Int64 {
+        guard FencingContext.current.tokens.isEmpty else { return 0 }
+        let topic = try await client.unlessRejected { () throws(HoldfastError) in try await description() }
+        guard let token = topic?.consumers.first(where: { $0.consumer == consumer })?.token, token > 0 else { return 0 }
+        guard try await client.withoutPrefix.lockStatus(lockName(of: consumer)).holders.isEmpty else {
+            throw HoldfastError(.taken, .notApplied, "another process is running consumer \(consumer) of topic \(name)")
+        }
+        return token
     }
 }

@@ -93,6 +93,30 @@ public struct Messages: AsyncSequence, Sendable {
                 ready = try await stream.next()[...]
             }
         }
+
+        /// Waits for one message, and adds those that have arrived, up to ``Topic/batchBytesMax``.
+        ///
+        /// - Parameter counts: whether a message counts for `most`.
+        mutating func nextBatch(
+            atMost most: Int, counting counts: (Message) -> Bool = { _ in true },
+            isolation: isolated (any Actor)? = #isolation
+        ) async throws(HoldfastError) -> [Message] {
+            var (batch, count, bytes) = ([Message](), 0, 0)
+            while count < most {
+                guard let next = ready.first else {
+                    guard batch.isEmpty || stream.hasResponse else { break }
+                    ready = try await stream.next()[...]
+                    continue
+                }
+                // Empty messages take memory too.
+                bytes += next.payload.count + 8
+                guard batch.isEmpty || bytes <= Topic.batchBytesMax else { break }
+                ready.removeFirst()
+                batch.append(Message(next))
+                if counts(batch[batch.count - 1]) { count += 1 }
+            }
+            return batch
+        }
     }
 }
 

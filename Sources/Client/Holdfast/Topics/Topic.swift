@@ -11,6 +11,11 @@ public struct Topic: Sendable {
     public let name: String
     let client: HoldfastClient
 
+    /// The cluster's limit for the messages of one publish.
+    package static let publishedMax = 1_024
+    /// A size of messages that fits into a request, beside a transaction.
+    package static let batchBytesMax = 500_000
+
     /// How much a topic keeps. Messages beyond any of these limits are deleted, the oldest ones first; the newest message always stays.
     public struct Retention: Hashable, Sendable {
         public var messages: Int?
@@ -75,16 +80,18 @@ public struct Topic: Sendable {
     ///
     /// - Parameter offset: the first message that the consumer has not processed.
     public func commit(_ offset: Int64, of consumer: String) async throws(HoldfastError) {
-        try await commit(offset, of: consumer, isFinal: false)
+        try await commit(offset, of: consumer, token: 0, isFinal: false)
     }
 
-    /// - Parameter isFinal: whether the request continues when the task is cancelled.
-    func commit(_ offset: Int64, of consumer: String, isFinal: Bool) async throws(HoldfastError) {
+    /// - Parameters:
+    ///   - token: for a task that has none.
+    ///   - isFinal: whether the request continues when the task is cancelled.
+    func commit(_ offset: Int64, of consumer: String, token: Int64, isFinal: Bool) async throws(HoldfastError) {
         var request = CommitRequest()
         request.topic = name
         request.consumer = consumer
         request.offset = offset
-        request.token = FencingContext.current.tokens.map(\.number).max() ?? 0
+        request.token = FencingContext.current.tokens.map(\.number).max() ?? token
         _ = try await client.write(.topicsCommit, request, isFinal: isFinal)
     }
 

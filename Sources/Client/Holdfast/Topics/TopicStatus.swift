@@ -36,14 +36,16 @@ extension Topic.Retention {
 
 extension Topic {
     /// Returns the state of the topic, with its consumers. Fails with ``HoldfastError/Code/notFound`` if it does not exist.
-    public func status() async throws(HoldfastError) -> TopicStatus {
+    public func status() async throws(HoldfastError) -> TopicStatus { TopicStatus(try await description()) }
+
+    func description() async throws(HoldfastError) -> TopicDescription {
         var request = DescribeTopicsRequest()
         request.topic = name
         let response: DescribeTopicsResponse = try await client.read(.topicsDescribe, request)
         guard let found = response.topics.first else {
             throw HoldfastError(.notFound, .notApplied, "topic \(name) does not exist")
         }
-        return TopicStatus(found)
+        return found
     }
 
     /// The offset of the newest message; nil if there is none.

@@ -4,6 +4,7 @@
 
 internal import EtcdAPI
 internal import HoldfastAPI
+internal import Protobuf
 internal import Synchronization
 
 extension HoldfastClient {
@@ -51,6 +52,9 @@ public final class TransactionScope: Sendable {
         var keys: [Key: Revision] = [:]
         var ranges: [KeyRange] = []
         var writes: [Key: Write] = [:]
+        var published = PublishRequest()
+        /// The offset of the first message, after the commit.
+        var offset: Int64?
         var wasCompacted = false
         var problem: HoldfastError?
     }
@@ -120,6 +124,33 @@ public final class TransactionScope: Sendable {
         state.withLock { $0.writes[key] = .delete }
     }
 
+    /// A message that a transaction publishes.
+    public struct PendingMessage: Sendable {
+        fileprivate let scope: TransactionScope
+        fileprivate let place: Int
+
+        /// Nil until the transaction has committed.
+        public var offset: Int64? { scope.state.withLock { $0.offset }.map { $0 + Int64(place) } }
+    }
+
+    /// Appends a message to a topic, in the same step as the writes.
+    ///
+    /// A transaction can publish up to 1,024 messages, all to one topic. `--max-txn-ops` then limits its reads too.
+    @discardableResult
+    public func publish(_ message: some ValueConvertible, to topic: String) -> PendingMessage {
+        let bytes = message.asValue.bytes
+        return state.withLock { state in
+            if !state.published.payloads.isEmpty, state.published.topic != topic {
+                state.problem =
+                    state.problem
+                    ?? HoldfastError(.invalidArgument, .notApplied, "a transaction can publish to only one topic")
+            }
+            state.published.topic = topic
+            state.published.payloads.append(bytes)
+            return PendingMessage(scope: self, place: state.published.payloads.count - 1)
+        }
+    }
+
     /// Lets the commit fail.
     func reject(_ problem: HoldfastError) { state.withLock { $0.problem = $0.problem ?? problem } }
 
@@ -132,7 +163,7 @@ public final class TransactionScope: Sendable {
         if let problem = state.problem { throw problem }
         guard !state.wasCompacted else { return false }
         // Reads at one revision are serializable by themselves.
-        guard !state.writes.isEmpty else { return true }
+        guard !state.writes.isEmpty || !state.published.payloads.isEmpty else { return true }
         var transaction = Transaction()
         // A comparison of a range finds added and changed keys. It visits only keys that exist, so each key that was read is compared too.
         for (key, modified) in state.keys.sorted(by: { $0.key < $1.key }) {
@@ -157,8 +188,27 @@ public final class TransactionScope: Sendable {
                 }
             }
         }
+        guard state.published.payloads.isEmpty else {
+            return try await commit(transaction.request, with: state.published)
+        }
         let response: TxnResponse = try await client.write(.kvTxn, transaction.request, fields: [(ReadSet.field, "1")])
         _ = client.revision(response.header)
         return response.succeeded
+    }
+
+    private func commit(_ writes: TxnRequest, with messages: PublishRequest) async throws(HoldfastError) -> Bool {
+        var (request, transaction) = (messages, client.addingPrefix(to: writes))
+        let guards = FencingContext.current.conditions.flatMap(\.compares)
+        transaction.compares += guards
+        request.transaction = transaction.encoded()
+        let response: PublishResponse = try await client.write(.topicsPublish, request)
+        guard response.offset > 0 else {
+            // An empty write fails if the task has lost what it holds.
+            if !guards.isEmpty { _ = try await client.write(.kvTxn, TxnRequest()) }
+            return false
+        }
+        client.runtime.saw(response.header?.revision ?? 0)
+        state.withLock { $0.offset = response.offset }
+        return true
     }
 }

@@ -1,0 +1,86 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+/// How far a relay has come: the value of its key in the destination, as words such as `next=17`.
+struct RelayPosition: Equatable, Sendable {
+    /// In place of a topic, for a relay that runs a function. No topic of a client can have this name.
+    static let function = "$function"
+
+    /// The name of the source topic, escaped.
+    private var topic: String
+    /// The name of the topic into which it copies, escaped. Empty until a relay has run.
+    private var target = ""
+    /// The ID of the source's history; 0 if it has none.
+    private var history: UInt64 = 0
+    /// The offset of the first message that has not taken effect.
+    private(set) var next: Int64
+    /// All messages from this offset up to ``next`` have taken effect.
+    private(set) var since: Int64
+    /// The end of the source topic at the last reset. A gap before it is from a restore that was known then.
+    private var knownEnd: Int64
+
+    init(at offset: Int64, of status: TopicStatus, history: UInt64, after old: RelayPosition? = nil) {
+        (topic, target, self.history) = (Self.escaped(status.name), old?.target ?? "", history)
+        (next, knownEnd) = (offset, status.nextOffset)
+        since = old.flatMap { $0.next == offset ? $0.since : nil } ?? offset
+    }
+
+    /// Nil for a value that no relay has written.
+    init?(_ value: Value) {
+        let words = value.description.split(whereSeparator: \.isWhitespace)
+        func field(_ name: String) -> String? {
+            words.first { $0.hasPrefix("\(name)=") }.map { String($0.dropFirst(name.count + 1)) }
+        }
+        func offset(_ name: String) -> Int64? { field(name).flatMap { Int64($0) }.flatMap { $0 > 0 ? $0 : nil } }
+        guard let topic = field("topic"), let target = field("into"), let next = offset("next"),
+            let since = offset("since"), let knownEnd = offset("known-end"),
+            let history = field("history").flatMap({ UInt64($0, radix: 16) })
+        else { return nil }
+        (self.topic, self.target, self.history) = (topic, target, history)
+        (self.next, self.since, self.knownEnd) = (next, since, knownEnd)
+    }
+
+    var value: Value {
+        Value(
+            "next=\(next) since=\(since) known-end=\(knownEnd) history=\(String(history, radix: 16)) topic=\(topic) into=\(target)"
+        )
+    }
+
+    private static func escaped(_ name: String) -> String { FencingToken.escaped(Array(name.utf8)) }
+
+    func isOf(topic name: String) -> Bool { topic == Self.escaped(name) }
+
+    /// Two relays with different effects would each get a part of the messages. Returns false if it belongs to another one.
+    mutating func claim(for name: String) -> Bool {
+        if target.isEmpty { target = Self.escaped(name) }
+        return target == Self.escaped(name)
+    }
+
+    /// Whether the source is known to have another history now.
+    func differs(from current: UInt64) -> Bool {
+        #if Mutations
+            if history != current, hasMutation(.relayIgnoresRestoreOfSource) { return false }
+        #endif
+        return history != 0 && current != 0 && history != current
+    }
+
+    /// Whether it is a copy of this topic of the cluster with this history.
+    func copies(_ name: String, of source: UInt64) -> Bool {
+        source != 0 && history == source && isOf(topic: name) && target == Self.escaped(name)
+    }
+
+    /// Returns false for a message after the gap that a restore or a forced cluster leaves.
+    mutating func pass(_ message: Message, history current: UInt64) -> Bool {
+        #if Mutations
+            if message.offset != next, hasMutation(.relayIgnoresRestoreOfSource) { knownEnd = .max }
+        #endif
+        if message.offset != next {
+            guard message.offset <= knownEnd else { return false }
+            since = message.offset
+        }
+        next = message.offset + 1
+        if history == 0 { history = current }
+        return true
+    }
+}

@@ -1,0 +1,233 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import EtcdAPI
+internal import HoldfastAPI
+internal import Synchronization
+
+extension TopicRelay {
+    private typealias Apply = (Message, TransactionScope) async throws -> Void
+
+    /// The first offset that is not known to have taken effect.
+    private final class Progress: Sendable {
+        let next: Atomic<Int64>
+
+        init(_ next: Int64) { self.next = Atomic(next) }
+    }
+
+    /// The messages in one transaction. The destination's limits are not known here, so a failure halves the number.
+    private struct PartSize {
+        private static let successesToGrow = 32
+
+        let most: Int
+        private(set) var messages: Int
+        private var successes = 0
+
+        init(atMost most: Int) { (self.most, messages) = (most, most) }
+
+        mutating func failed(with count: Int) { (messages, successes) = (max(count / 2, 1), 0) }
+
+        mutating func succeeded() {
+            successes += 1
+            if successes.isMultiple(of: Self.successesToGrow) { messages = min(2 * messages, most) }
+        }
+    }
+
+    /// How often an idle relay looks for a restore of either cluster, and a busy one tells the source its position.
+    private static let checkInterval = Duration.seconds(2)
+    /// A function reads keys for each message, which must not change before the commit.
+    private static let appliedMax = 32
+
+    /// Applies the messages in order, until the task is cancelled or `apply` throws. It waits through outages of both clusters.
+    ///
+    /// A new relay starts with the oldest message. If the destination is restored, it applies the messages since that backup again.
+    ///
+    /// - Parameter apply: reads and writes the destination. Its writes take effect exactly once, but it may run several times for a message,
+    ///   so it should have no other effects. Several messages may share one transaction.
+    /// - Throws: ``HoldfastError/Code/offsetGone`` if the next message was deleted, and ``HoldfastError/Code/failedPrecondition`` if the source
+    ///   was restored. The relay then needs ``reset(to:)``.
+    public func run(
+        isolation: isolated (any Actor)? = #isolation, _ apply: (Message, TransactionScope) async throws -> Void
+    ) async throws {
+        try await retrying { try await relay(into: RelayPosition.function, atMost: Self.appliedMax, apply) }
+    }
+
+    /// Publishes each message once in the destination, as ``run(isolation:_:)`` applies it. The copies have offsets of their own.
+    ///
+    /// - Parameter target: the topic in the destination; by default that with the same name. A missing one gets the retention of the source.
+    public func copy(into target: String? = nil) async throws {
+        let target = target ?? topic.name
+        try await retrying {
+            let (status, history) = try await sourceState()
+            if target == topic.name { try await rejectLoop(from: history) }
+            try await destination.topic(target).createIfMissing(keeping: status.retention)
+            try await relay(into: target, atMost: Topic.publishedMax) { $1.publish($0.value, to: target) }
+        }
+    }
+
+    private func rejectLoop(from source: UInt64) async throws {
+        let history = try await destination.history() ?? 0
+        let reverse = (try? await topic.client.get(key))?.content.flatMap { RelayPosition($0.value) }
+        guard history != 0, history == source || reverse?.copies(topic.name, of: history) == true else { return }
+        throw HoldfastError(
+            .exists, .notApplied,
+            "the copies would come back to topic \(topic.name), and be copied without end: copy into a topic with another name"
+        )
+    }
+
+    private func relay(
+        into target: String, atMost most: Int, isolation: isolated (any Actor)? = #isolation, _ apply: Apply
+    ) async throws {
+        try await HoldfastClient.$waitsForRate.withValue(true) {
+            let progress = Progress(try await begin(into: target).next)
+            try await destination.run(
+                { try await follow(progress, PartSize(atMost: most), apply) }, until: { await supervise(progress) }
+            ).get()
+        }
+    }
+
+    /// Makes the relay start again. Only ``begin(into:)`` decides whether it can go on.
+    private static func restart(_ reason: String) -> HoldfastError { HoldfastError(.conflict, .notApplied, reason) }
+
+    /// The stored position, if the source has all messages from there on.
+    private func begin(into target: String) async throws -> RelayPosition {
+        let known = try await stored()
+        let (status, history) = try await sourceState()
+        var position = known ?? RelayPosition(at: status.firstOffset, of: status, history: history)
+        guard position.claim(for: target) else { throw takenError }
+        let hasDeleted = status.firstOffset > 1 && status.retention != Topic.Retention()
+        if known == nil, hasDeleted, status.consumers[consumer] != nil, try await stored() == nil {
+            throw HoldfastError(
+                .offsetGone, .notApplied,
+                "relay \(name) has run before, but this destination has no position, and the messages before offset \(status.firstOffset) are deleted"
+            )
+        }
+        if position.differs(from: history) || position.next > status.nextOffset { throw restoredError(position) }
+        guard position.next >= status.firstOffset else {
+            guard try await stored() == known else { throw Self.restart("another process has moved the position") }
+            throw HoldfastError(
+                .offsetGone, .notApplied,
+                "the messages of topic \(topic.name) from offset \(position.next) up to \(status.firstOffset) were deleted before relay \(name) had applied them"
+            )
+        }
+        guard position != known else { return position }
+        return try await destination.transaction { [position] scope in
+            guard try parse(try await scope.get(key)) == known else {
+                throw Self.restart("another process has moved the position")
+            }
+            scope.put(key, position.value)
+            return position
+        }
+    }
+
+    private func follow(
+        _ progress: Progress, _ firstSize: PartSize, isolation: isolated (any Actor)? = #isolation, _ apply: Apply
+    ) async throws {
+        var size = firstSize
+        let failure: any Error
+        do {
+            failure = try await topic.withMessages(from: .offset(progress.next.load(ordering: .relaxed))) {
+                var messages = $0.makeAsyncIterator()
+                while true {
+                    let batch = try await messages.nextBatch(atMost: Topic.publishedMax)
+                    // Only errors of the subscription are thrown here.
+                    do { try await process(batch, progress, &size, apply) } catch { return error }
+                }
+            }
+        } catch let error as HoldfastError {
+            // Another process may be ahead of this one.
+            throw SourceError(
+                error: [.offsetGone, .notFound].contains(error.code) ? Self.restart(error.message) : error)
+        }
+        throw failure
+    }
+
+    private func process(
+        _ batch: [Message], _ progress: Progress, _ size: inout PartSize, isolation: isolated (any Actor)? = #isolation,
+        _ apply: Apply
+    ) async throws {
+        var rest = batch.drop { $0.offset < progress.next.load(ordering: .relaxed) }
+        // A subscription may have resumed at a cluster that was rebuilt, and has the same offsets.
+        let history = rest.isEmpty ? 0 : try await sourceHistory(at: rest.last?.revision)
+        while !rest.isEmpty {
+            let (part, known) = (rest.prefix(size.messages), progress.next.load(ordering: .relaxed))
+            do {
+                let next = try await commit(part, after: known, history: history, apply)
+                progress.next.store(next, ordering: .relaxed)
+                rest = rest.drop { $0.offset < next }
+                size.succeeded()
+            } catch {
+                guard part.count > 1, !Task.isCancelled, (error as? HoldfastError)?.isPassing != true else {
+                    throw error
+                }
+                size.failed(with: part.count)
+            }
+        }
+    }
+
+    /// Applies those messages that no other process has applied, and returns the new position.
+    private func commit(
+        _ messages: ArraySlice<Message>, after known: Int64, history: UInt64,
+        isolation: isolated (any Actor)? = #isolation, _ apply: Apply
+    ) async throws -> Int64 {
+        try await destination.transaction { scope in
+            guard var position = try parse(try await scope.get(key)), position.next >= known,
+                !position.differs(from: history)
+            else { throw Self.restart("a cluster was restored, or the relay was reset") }
+            let before = position
+            for message in messages {
+                #if Mutations
+                    if message.offset < position.next, hasMutation(.relayRepeatsAppliedMessage) {
+                        try await apply(message, scope)
+                    }
+                #endif
+                guard message.offset >= position.next else { continue }
+                guard position.pass(message, history: history) else { throw restoredError(position) }
+                try await apply(message, scope)
+            }
+            if position != before { scope.put(key, position.value) }
+            return position.next
+        }
+    }
+
+    /// Returns when the relay has to start again; nil if the task is cancelled.
+    private func supervise(_ progress: Progress) async -> HoldfastError? {
+        var (reported, mayReport) = (Int64(0), true)
+        repeat {
+            let known = progress.next.load(ordering: .relaxed)
+            guard let found = try? await destination.get(key) else { continue }
+            guard let position = try? parse(found.content?.value), position.next >= known else {
+                #if Mutations
+                    if hasMutation(.idleRelayMissesRestore) { continue }
+                #endif
+                return Self.restart("the position has gone back: the destination was restored, or the relay was reset")
+            }
+            guard let history = try? await sourceHistory() else { continue }
+            if position.differs(from: history) { return Self.restart("the source has another history") }
+            guard mayReport, position.next != reported else { continue }
+            if let error = await report(position.next) {
+                mayReport = error.isPassing || error.kind == .cancelled
+                if !mayReport {
+                    destination.configuration.log(
+                        .warning, "the source has no metric of the relay's lag",
+                        ["relay": name, "reason": error.message])
+                }
+            } else {
+                reported = position.next
+            }
+        } while (try? await destination.pause(for: Self.checkInterval)) != nil
+        return nil
+    }
+
+    private func report(_ offset: Int64) async -> HoldfastError? {
+        var request = CommitRequest()
+        (request.topic, request.consumer, request.offset, request.change) = (topic.name, consumer, offset, .reset)
+        do throws(HoldfastError) {
+            _ = try await topic.client.write(.topicsCommit, request)
+            return nil
+        } catch {
+            return error
+        }
+    }
+}

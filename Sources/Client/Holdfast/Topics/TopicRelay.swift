@@ -1,0 +1,157 @@
+/// Makes each message of a topic take effect exactly once in another cluster. Get it with ``Topic/relay(to:named:)``.
+///
+/// Its position is the key `holdfast/relays/NAME` of the destination, which changes in the same transaction as the effects.
+/// So any number of processes may run the same relay. The manual has [an example and the limits](../../../Manual/relay.md).
+public struct TopicRelay: Sendable {
+    public let name: String
+    let topic: Topic
+    let destination: HoldfastClient
+
+    /// An error of the source cluster. All others are the destination's, or the relay's own.
+    struct SourceError: Error { var error: HoldfastError }
+
+    var key: Key { Key("holdfast/relays/\(name)") }
+    /// Shows the position in the source, for its metrics.
+    var consumer: String { "relay/\(name)" }
+
+    /// The offset of the first message that has not taken effect; nil if the relay has never run.
+    public func position() async throws(HoldfastError) -> Int64? { try await stored()?.next }
+
+    /// Returns when the message with this offset has taken effect. It waits through outages, until the task is cancelled.
+    ///
+    /// - Throws: ``HoldfastError/Code/offsetGone`` if the relay began or was reset after that offset, and so may have skipped it.
+    public func wait(for offset: Int64) async throws {
+        try await retrying {
+            while true {
+                let found = try await destination.get(key)
+                if let position = try parse(found.content?.value) {
+                    guard try await !position.differs(from: sourceHistory()) else { throw restoredError(position) }
+                    guard offset >= position.since else {
+                        throw HoldfastError(
+                            .offsetGone, .unknown,
+                            "relay \(name) may have skipped offset \(offset): it began or was reset at \(position.since)"
+                        )
+                    }
+                    if offset < position.next { return }
+                }
+                try await destination.waitForChange(of: .key(key), after: found.revision)
+            }
+        }
+    }
+
+    /// Sets the position, and accepts the source as it is now. A relay that has stopped can then be run again.
+    ///
+    /// - Parameter start: with nil the relay continues with the first stored message that it has not applied.
+    /// - Returns: the offset of the next message.
+    @discardableResult
+    public func reset(to start: Topic.Start? = nil) async throws -> Int64 {
+        try await namingCluster {
+            let (status, history) = try await sourceState()
+            return try await destination.transaction { scope in
+                let old = try parse(try await scope.get(key))
+                let offset: Int64 =
+                    switch start {
+                    case nil: max(old?.next ?? 0, status.firstOffset)
+                    case .oldest: status.firstOffset
+                    case .next: status.nextOffset
+                    case .offset(let offset): offset
+                    case .consumer(let name): status.consumers[name] ?? status.firstOffset
+                    }
+                guard (status.firstOffset...status.nextOffset).contains(offset) else {
+                    throw HoldfastError(
+                        .failedPrecondition, .notApplied,
+                        "topic \(topic.name) has no offset \(offset): the oldest is \(status.firstOffset), and the next \(status.nextOffset)"
+                    )
+                }
+                scope.put(key, RelayPosition(at: offset, of: status, history: history, after: old).value)
+                return offset
+            }
+        }
+    }
+
+    func stored() async throws(HoldfastError) -> RelayPosition? {
+        try parse(try await destination.get(key).content?.value)
+    }
+
+    func parse(_ value: Value?) throws(HoldfastError) -> RelayPosition? {
+        guard let value else { return nil }
+        guard let position = RelayPosition(value), position.isOf(topic: topic.name) else { throw takenError }
+        return position
+    }
+
+    var takenError: HoldfastError {
+        HoldfastError(
+            .exists, .notApplied,
+            "the key \(key) of the destination belongs to a relay of another topic, or with another effect: give this relay another name"
+        )
+    }
+
+    func restoredError(_ position: RelayPosition) -> HoldfastError {
+        HoldfastError(
+            .failedPrecondition, .notApplied,
+            "the source of relay \(name) was restored, or is another cluster. The messages before offset \(position.next) "
+                + "have taken effect in the destination, and the source may have lost some of them")
+    }
+
+    // MARK: The two clusters
+
+    func atSource<Success>(
+        isolation: isolated (any Actor)? = #isolation, _ body: () async throws -> Success
+    ) async throws -> Success {
+        do { return try await body() } catch let error as HoldfastError { throw SourceError(error: error) }
+    }
+
+    func sourceHistory(at revision: Revision? = nil) async throws -> UInt64 {
+        try await atSource { try await topic.client.history(at: revision) ?? 0 }
+    }
+
+    func sourceState() async throws -> (status: TopicStatus, history: UInt64) {
+        (try await atSource { try await topic.status() }, try await sourceHistory())
+    }
+
+    /// Runs `body` without the caller's fencing tokens, which only one of the clusters would know.
+    func namingCluster<Success>(
+        isolation: isolated (any Actor)? = #isolation, _ body: () async throws -> Success
+    ) async throws -> Success {
+        do {
+            return try await FencingContext.$current.withValue(FencingContext()) { try await body() }
+        } catch var failure as SourceError {
+            failure.error.message = "source cluster: \(failure.error.message)"
+            throw failure.error
+        } catch var error as HoldfastError {
+            if ![.offsetGone, .failedPrecondition, .exists, .cancelled].contains(error.code) {
+                error.message = "destination cluster: \(error.message)"
+            }
+            throw error
+        }
+    }
+
+    /// Runs `body` again after an outage of either cluster, and after a conflict.
+    func retrying(isolation: isolated (any Actor)? = #isolation, _ body: () async throws -> Void) async throws {
+        try await namingCluster {
+            var backoff = Backoff()
+            while true {
+                do {
+                    return try await body()
+                } catch {
+                    guard let cause = (error as? SourceError)?.error ?? error as? HoldfastError,
+                        cause.isPassing || cause.code == .conflict
+                    else { throw error }
+                    let cluster = error is SourceError ? "source" : "destination"
+                    destination.configuration.log(
+                        .warning, "a relay starts again", ["relay": name, "cluster": cluster, "reason": cause.message])
+                    try await backoff.pause(after: cause)
+                }
+            }
+        }
+    }
+}
+
+extension Topic {
+    /// A relay of this topic to the cluster of another client.
+    ///
+    /// - Parameter name: identifies its position in the destination. The default is the name of the topic.
+    public func relay(to destination: HoldfastClient, named name: String? = nil) -> TopicRelay {
+        TopicRelay(name: name ?? self.name, topic: self, destination: destination)
+    }
+}
