@@ -36,11 +36,19 @@ public enum Terminal {
     /// Reads standard input to its end. Blocks until the writer closes it.
     public static func readInput() throws(SystemError) -> [UInt8] {
         var bytes: [UInt8] = []
-        var chunk = [UInt8](repeating: 0, count: 65_536)
+        while case let part = try readArrivedInput(), !part.isEmpty { bytes += part }
+        return bytes
+    }
+
+    /// Blocks until standard input has bytes, and returns up to 256 KiB of them. At its end it returns none.
+    public static func readArrivedInput() throws(SystemError) -> [UInt8] {
+        var chunk = [UInt8](repeating: 0, count: 1 << 18)
         while true {
+            // Another process may have made a shared pipe or terminal non-blocking.
+            var waiting = pollfd(fd: 0, events: Int16(POLLIN), revents: 0)
+            guard poll(&waiting, 1, -1) > 0 || errno != EINTR else { continue }
             let count = try Syscall.perform("read", on: "standard input") { read(0, &chunk, chunk.count) }
-            guard count > 0 else { return bytes }
-            bytes += chunk[..<count]
+            return Array(chunk[..<count])
         }
     }
 

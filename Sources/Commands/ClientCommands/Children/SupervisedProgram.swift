@@ -128,7 +128,7 @@ extension SupervisingCommand {
 
 extension CommandContext {
     /// For a command that runs for a long time: the warnings of its client go to standard error.
-    fileprivate func loggingConfiguration() throws -> HoldfastClient.Configuration {
+    func loggingConfiguration() throws -> HoldfastClient.Configuration {
         var configuration = try options.configuration
         configuration.hooks.log = { entry in
             guard entry.level == .warning else { return }

@@ -57,3 +57,11 @@ struct DestinationCluster: Sendable {
         return options
     }
 }
+
+extension ParsedArguments {
+    /// The addresses of the other cluster, to which the usual flags for TLS apply.
+    func sourceEndpoints(_ flag: Flag<[String]>) throws(UsageError) -> [String]? {
+        let isSecure = try value(of: ClientOptions.isPlain) == false
+        return try value(of: flag)?.map { isSecure && !$0.contains("://") ? "https://\($0)" : $0 }
+    }
+}

@@ -77,8 +77,7 @@ struct MirrorCommand: ClientCommand {
             throw line.problem("missing --to: the client addresses of the second site")
         }
         (self.goal, destination) = (goal, try DestinationCluster(endpoints, line))
-        let isSecure = try line.value(of: ClientOptions.isPlain) == false
-        sourceEndpoints = try line.value(of: Self.from)?.map { isSecure && !$0.contains("://") ? "https://\($0)" : $0 }
+        sourceEndpoints = try line.sourceEndpoints(Self.from)
         switch goal {
         // No default: a wrong address would look like a first site that has failed.
         case .start, .takeOver(isForced: false):

@@ -7,6 +7,8 @@ public struct Console: Sendable {
     var write: @Sendable ([UInt8], Terminal.Stream) -> Bool
     /// Reads all remaining input.
     let readInput: @Sendable () throws -> [UInt8]
+    /// Waits for input, and reads what has arrived; nothing at the end. Nil if all input is there from the start.
+    var readArrived: (@Sendable () throws -> [UInt8])?
     /// Reads a line without its terminator; nil at the end of the input.
     let readLine: @Sendable () throws -> [UInt8]?
     /// Whether a stream is connected to a terminal.
@@ -37,6 +39,7 @@ public struct Console: Sendable {
     /// The streams of this process.
     public static var standard: Console {
         var console = streams
+        console.readArrived = { try Terminal.readArrivedInput() }
         console.isInputTyped = Terminal.isInputTyped
         console.isInForeground = { ThisProcess.isInForeground }
         console.readPipedSecret = { try Terminal.readFirstLine(while: { !Task.isCancelled }) }

@@ -21,7 +21,10 @@ struct CommandTable: Sendable {
                     QueueCommands.group, ServiceCommands.group,
                 ]
             ),
-            ("Topics, unique names, partitions", [TopicCommands.group, UniqueCommands.group, PartitionCommands.group]),
+            (
+                "Topics, unique names, partitions",
+                [TopicCommands.group, RelayCommand.entry, UniqueCommands.group, PartitionCommands.group]
+            ),
             (
                 "Cluster",
                 [

@@ -6,7 +6,8 @@ enum TopicCommands {
     static let group = CommandEntry(
         group: "topic", "publish messages, which all subscribers receive in the same order",
         [
-            TopicPublishCommand.entry, TopicSubscribeCommand.entry, TopicListCommand.entry, TopicInfoCommand.entry,
+            TopicPublishCommand.entry, TopicSubscribeCommand.entry, TopicConsumeCommand.entry, TopicListCommand.entry,
+            TopicInfoCommand.entry,
             TopicConfigureCommand.entry, TopicResetCommand.entry,
             CommandEntry(
                 "delete", ["TOPIC"], "delete a topic with its messages and consumers",

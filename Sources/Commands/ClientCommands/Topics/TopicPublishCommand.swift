@@ -3,7 +3,8 @@ internal import JSON
 
 /// `topic publish`: appends messages to a topic.
 struct TopicPublishCommand: ClientCommand {
-    private static let lines = Flag("lines", "publish each line of standard input as a message")
+    private static let lines = Flag(
+        "lines", "publish each line of standard input as a message, as soon as it has arrived")
 
     static let entry = CommandEntry(
         "publish", ["TOPIC", "[MESSAGE]"], "append a message to a topic",
@@ -14,12 +15,11 @@ struct TopicPublishCommand: ClientCommand {
         flags: [lines, OutcomeCommand.flag],
         examples: [
             .init("topic publish events 'it rains'", "one message"),
-            .init("topic publish events --lines < events.txt", "one message for each line"),
+            .init("topic publish events --lines < events.txt", "one message for each line; also after `tail -f`"),
         ]
     ) { line throws(UsageError) in try TopicPublishCommand(line) }
 
-    /// The cluster's limit for messages in one request, and a number of bytes that safely fits into a request.
-    private static let (messagesMax, bytesMax) = (1_000, 500_000)
+    private static let (messagesMax, bytesMax) = (1_000, Topic.batchBytesMax)
 
     let topic: String
     /// The message; nil to read messages from standard input.
@@ -38,21 +38,32 @@ struct TopicPublishCommand: ClientCommand {
     }
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let messages = try self.message.map { [$0] } ?? read(context.console.readInput())
-        let first = try await context.withClient { client in
-            try await HoldfastClient.$waitsForRate.withValue(isLines) { try await publish(messages, client) }
+        var done = Published()
+        try await context.withClient { client in
+            try await HoldfastClient.$waitsForRate.withValue(isLines) {
+                guard isLines else {
+                    return try await publish([message ?? Value(context.console.readInput())], &done, client)
+                }
+                // A request ID stands for one request.
+                var input = InputLines(context.console, waitsForEnd: requestID != nil)
+                while let lines = try input.next(after: done.count) { try await publish(lines, &done, client) }
+            }
         }
-        guard let first else { throw CommandError("standard input is empty\nNothing was changed.") }
+        guard let first = done.first else { throw CommandError("standard input is empty\nNothing was changed.") }
         try context.show(
             Lines("\(first)"),
-            json: .members(["topic": .text(topic), "offset": .number(first), "messages": .number(messages.count)]),
-            table: TextTable(["topic", "offset", "messages"], [[topic, "\(first)", "\(messages.count)"]]))
+            json: .members(["topic": .text(topic), "offset": .number(first), "messages": .number(done.count)]),
+            table: TextTable(["topic", "offset", "messages"], [[topic, "\(first)", "\(done.count)"]]))
         return .done
     }
 
-    /// Returns the offset of the first message.
-    private func publish(_ messages: [Value], _ client: HoldfastClient) async throws -> Int64? {
-        var (first, count): (Int64?, Int) = (nil, 0)
+    private struct Published {
+        /// The offset of the first message.
+        var first: Int64?
+        var count = 0
+    }
+
+    private func publish(_ messages: [Value], _ done: inout Published, _ client: HoldfastClient) async throws {
         let batches = Self.batches(messages)
         guard requestID == nil || batches.count <= 1 else {
             throw CommandError(
@@ -62,27 +73,18 @@ struct TopicPublishCommand: ClientCommand {
         for batch in batches {
             do {
                 let offset = try await client.topic(topic).publish(batch, id: requestID)
-                first = first ?? offset
-                count += batch.count
+                done = Published(first: done.first ?? offset, count: done.count + batch.count)
             } catch {
-                guard count > 0 else {
+                guard done.count > 0 else {
                     guard error.code == .notFound else { throw error }
                     throw CommandError(
                         "topic \(topic) does not exist. Create it with: holdfast topic configure \(topic)\nNothing was changed."
                     )
                 }
                 throw CommandError(
-                    error, after: "the first \(count) messages were published", "Publish only the others again.")
+                    error, after: "the first \(done.count) messages were published", "Publish only the others again.")
             }
         }
-        return first
-    }
-
-    private func read(_ input: [UInt8]) -> [Value] {
-        guard isLines else { return [Value(input)] }
-        var lines = input.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
-        if lines.last?.isEmpty == true { lines.removeLast() }
-        return lines.map { Value(Array($0)) }
     }
 
     static func batches(_ messages: [Value]) -> [[Value]] {

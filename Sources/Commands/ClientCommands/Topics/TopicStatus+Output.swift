@@ -18,6 +18,15 @@ extension TopicStatus {
     }
 }
 
+extension Message {
+    var json: JSONValue {
+        .members([
+            "topic": .text(topic), "offset": .number(offset), "revision": .number(revision.number),
+            "value": .bytes(value.bytes), "user": user.isEmpty ? nil : .text(user),
+        ])
+    }
+}
+
 extension Topic.Retention {
     /// Describes the retention settings.
     var text: String {

@@ -12,7 +12,7 @@ struct TopicSubscribeCommand: ClientCommand {
         "from", .start, "start with the oldest message, with the next new one, or at offset N (default: next)")
     private static let consumer = Flag(
         "consumer", .text("NAME"),
-        "continue after the last message of this consumer, and store its position; a new consumer starts with the oldest message"
+        "continue after the last message of this consumer, and commit each message as soon as it is printed; a new consumer starts with the oldest message"
     )
     private static let limit = Flag("limit", .number(in: 1...Int.max), "exit after N messages (default: no limit)")
     private static let isBrief = Flag("no-follow", "exit after the newest message instead of waiting for further ones")
@@ -22,12 +22,13 @@ struct TopicSubscribeCommand: ClientCommand {
         details: """
             Prints each message once and in order, even if members fail meanwhile; -w json also prints the offsets. If the next message is no longer kept, the command
             fails instead of skipping it. A later run with the same --consumer continues after the last printed message. If a run was killed, the next one may print its last messages again.
+            A message counts as done when it is printed, so one that a program in a pipe fails to process is lost. For that use `holdfast topic consume`.
             """,
         flags: [start, consumer, limit, isBrief],
         examples: [
             .init("topic subscribe events", "new messages"),
             .init("topic subscribe events --from oldest --no-follow", "all stored messages"),
-            .init("topic subscribe events --consumer mailer", "each message once, over many runs"),
+            .init("topic subscribe events --consumer mailer", "print each message once, over many runs"),
         ]
     ) { line throws(UsageError) in try TopicSubscribeCommand(line) }
 
@@ -61,7 +62,7 @@ struct TopicSubscribeCommand: ClientCommand {
                 try await report(topic, until: end, context) { _ in }
                 return .done
             }
-            try await topic.withCommits(of: name) { commits in
+            try await topic.withCommits(of: name, token: topic.tokenToContinue(name)) { commits in
                 do {
                     try await report(topic, until: end, context) { commits.processed($0) }
                 } catch is OutputClosed {
@@ -146,12 +147,7 @@ struct TopicSubscribeCommand: ClientCommand {
         var line = Lines()
         line.add(notation.write(message.value.bytes))
         try context.show(
-            line,
-            json: .members([
-                "topic": .text(message.topic), "offset": .number(message.offset),
-                "revision": .number(message.revision.number), "value": .bytes(message.value.bytes),
-                "user": message.user.isEmpty ? nil : .text(message.user),
-            ]),
+            line, json: message.json,
             table: TextTable(
                 ["offset", "revision", "message"],
                 [["\(message.offset)", "\(message.revision)", notation.text(message.value.bytes)]]))
@@ -159,11 +155,19 @@ struct TopicSubscribeCommand: ClientCommand {
 }
 
 extension FlagValueType where Value == Topic.Start {
-    static let start = Self(placeholder: "oldest|next|N", allowed: "oldest, next or an offset") { text in
+    static let start = Self(placeholder: "oldest|next|N", allowed: "oldest, next or an offset") {
+        Topic.Start(argument: $0)
+    }
+}
+
+extension Topic.Start {
+    init?(argument text: String) {
         switch text {
-        case "oldest": .oldest
-        case "next": .next
-        default: Int64(text).flatMap { $0 > 0 ? .offset($0) : nil }
+        case "oldest": self = .oldest
+        case "next": self = .next
+        default:
+            guard let offset = Int64(text), offset > 0 else { return nil }
+            self = .offset(offset)
         }
     }
 }

@@ -9,7 +9,7 @@ extension CommandContext {
     func explainDenial(_ error: HoldfastError, _ line: ParsedArguments) async {
         // These commands have two clusters.
         guard let request = error.denied, dialect == .holdfast, !line.command.contains("mirror"),
-            line.command != "migrate"
+            !["migrate", "relay"].contains(line.command)
         else { return }
         let commands = try? await withClient { client -> [String] in
             let user = try await client.ask(.inspectCluster, InspectRequest()).user
@@ -87,6 +87,7 @@ struct NeededPermission {
         case .inspectLocks: return of(.lock, try name(), .read)
         case .topicsSubscribe:
             return try SubscribeRequest(decoding: message).topics.flatMap { of(.topic, $0.topic, .read) }
+        case .topicsCommit: return of(.consume, try name(), .readWrite)
         case .uniqueChange:
             return try ChangeClaimsRequest(decoding: message, limits: .response).changes.flatMap {
                 [.block, .unblock, .quarantine].contains($0.action)
@@ -185,6 +186,8 @@ struct NeededPermission {
         if line.command == "queue put", isOf(name + "/") { return "\(word(.write)) \((name + "/").shellWord) --prefix" }
         if group == "queue", isOf(name) || isOf("\0holdfast/lock/holdfast/queues/") { return whole(.queue) }
         if group == "feed", isOf("holdfast/feeds/") || isOf("\0holdfast/lock/holdfast/feeds/") { return whole(.feed) }
+        let consumes = line.command == "topic consume" || group == "topic" && line.flags["consumer"] != nil
+        if consumes, isOf("\0holdfast/topic/") || isOf("\0holdfast/lock/holdfast/consumers/") { return whole(.consume) }
         if let resource {
             return
                 "\(word(access)) --\(resource.kind.rawValue) \(String(decoding: resource.name, as: UTF8.self).shellWord)"

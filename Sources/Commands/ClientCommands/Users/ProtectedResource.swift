@@ -3,9 +3,9 @@ internal import Holdfast
 
 /// A topic, lock or other named thing, and the key ranges that a role needs in order to use it.
 struct ProtectedResource: Hashable, Sendable {
-    /// Queues and feeds come first, because their permissions include locks.
+    /// Queues, feeds and consumers come first, because their permissions include locks or parts of a topic.
     enum Kind: String, CaseIterable, Sendable {
-        case queue, feed, topic, lock, namespace, group, fence
+        case queue, feed, consume, topic, lock, namespace, group, fence
 
         var flag: Flag<String> {
             let what =
@@ -13,6 +13,8 @@ struct ProtectedResource: Hashable, Sendable {
                 case .namespace: "the unique names of this namespace; write does not allow changing its rules"
                 case .group: "this partition group"
                 case .feed: "the position and the lock of this feed; its keys need a permission of their own"
+                case .consume:
+                    "the consumers of this topic: they read and commit, but cannot publish, configure or delete"
                 case .fence: "the fence of this external resource"
                 case .queue, .topic, .lock: "this \(rawValue)"
                 }
@@ -29,6 +31,7 @@ struct ProtectedResource: Hashable, Sendable {
 
     /// For example `topic events`.
     func description(_ notation: ByteNotation) -> String {
+        if kind == .consume { return "consumers of topic \(notation.text(key: name))" }
         guard isPrefix else { return "\(kind.rawValue) \(notation.text(key: name))" }
         return name.isEmpty ? "all \(kind.rawValue)s" : "\(kind.rawValue)s with prefix \(notation.text(key: name))"
     }
@@ -46,6 +49,16 @@ struct ProtectedResource: Hashable, Sendable {
         return switch kind {
         case .topic:
             [allow(.prefix(key("\0holdfast/topic/", "\0"))), allow(.prefix(key(lock + "holdfast/consumers/", "/")))]
+        // No range is one of `.topic`, whose grant would replace it. No consumer's name begins with a zero byte.
+        case .consume:
+            [
+                allow(.prefix(key("\0holdfast/topic/", "\0c"))),
+                allow(.prefix(key("\0holdfast/topic/", "\0m")), .read),
+                allow(single(key("\0holdfast/topic/", "\0s")), .read),
+                Permission(
+                    kind: access, key: key(lock + "holdfast/consumers/", "/\u{1}").bytes,
+                    rangeEnd: KeyRange.prefix(key(lock + "holdfast/consumers/", "/")).bounds.end),
+            ]
         case .lock: [allow(.prefix(key(lock, "\0")))]
         case .namespace:
             [allow(.prefix(key("\0holdfast/unique/c/", "/"))), allow(single(key("\0holdfast/unique/n/")), .read)]
@@ -91,7 +104,7 @@ struct ProtectedResource: Hashable, Sendable {
                     }
                     guard !resource.name.isEmpty || resource.isPrefix, needed[0] == Grant(permission),
                         left.contains(needed[0]),
-                        (kind != .queue && kind != .feed) || left.isSuperset(of: needed)
+                        ![.queue, .feed, .consume].contains(kind) || left.isSuperset(of: needed)
                     else { continue }
                     left.subtract(needed)
                     resources.append((resource, permission.kind))
@@ -127,11 +140,13 @@ extension ProtectedResource {
             throw line.problem("--\(kind.rawValue) cannot be used with KEY or --from-key")
         }
         let isPrefix = try line.has(KeySelection.prefix)
+        guard kind != .consume || !isPrefix else { throw line.problem("--consume cannot be used with --prefix") }
         // A slash would reach into the keys of another one.
         let allowsSlash = kind != .namespace && kind != .group
         guard !name.isEmpty || isPrefix, allowsSlash || !name.utf8.contains(UInt8(ascii: "/")) else {
             throw line.problem(
-                "--\(kind.rawValue) \(UsageError.quoted(name)): this is not the name of a \(kind.rawValue)")
+                "--\(kind.rawValue) \(UsageError.quoted(name)): this is not the name of a \(kind == .consume ? "topic" : kind.rawValue)"
+            )
         }
         self.init(kind: kind, name: Array(name.utf8), isPrefix: isPrefix)
     }

@@ -37,6 +37,7 @@ enum RoleCommands {
                     .init("role grant-permission reader read config/ --prefix", "everything below config/"),
                     .init("role grant-permission owner readwrite config/region", "one key"),
                     .init("role grant-permission mailer readwrite --topic events", "publish, subscribe and commit"),
+                    .init("role grant-permission mailer readwrite --consume events", "only subscribe and commit"),
                     .init(
                         "role grant-permission cron readwrite --lock jobs/ --prefix",
                         "all locks whose names begin with jobs/"),

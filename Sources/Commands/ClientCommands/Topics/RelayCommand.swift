@@ -1,0 +1,113 @@
+internal import Holdfast
+internal import JSON
+internal import LinuxSystem
+
+/// `relay`: copies a topic to another cluster.
+struct RelayCommand: ClientCommand {
+    private enum Goal {
+        case copy
+        case wait(Int64)
+        /// Nil to continue.
+        case reset(Topic.Start?)
+    }
+
+    private static let from = Flag("from", .endpoints, "client addresses of the source (default: --endpoints)")
+    private static let to = Flag("to", .endpoints, "client addresses of the destination")
+    private static let into = Flag("into", .text("TOPIC"), "the topic in the destination (default: the same name)")
+    private static let name = Flag(
+        "name", .text("NAME"), "identifies the relay and its position (default: the topic in the destination)")
+    private static let wait = Flag(
+        "wait", .number(in: 1...Int.max), "copy nothing; exit when the message with offset N is in the destination")
+    private static let reset = Flag<Goal>(
+        "reset",
+        FlagValueType(placeholder: "continue|oldest|next|N", allowed: "continue, oldest, next or an offset") { text in
+            text == "continue" ? .reset(nil) : Topic.Start(argument: text).map(Goal.reset)
+        }, "copy nothing; set the position of a relay that has stopped. continue skips only what the source has lost")
+
+    static let entry = CommandEntry(
+        "relay", ["TOPIC"], "copy a topic to another cluster, each message exactly once, until Ctrl-C",
+        details: """
+            The position is stored in the destination, in the same transaction as the messages. So several relays may run at once, and one repeats what a restore of the destination
+            has lost. A new relay starts with the oldest message, and creates the topic with the limits of the source. It waits through outages of both clusters.
+            If the source is restored, or has deleted the next message, the command fails until it is reset. The flags for TLS and users apply to the source; those that begin
+            with --dest- apply to the destination.
+            """,
+        flags: [from, to, into, name, wait, reset] + DestinationCluster.flags,
+        examples: [
+            .init("relay orders --from 10.0.0.1:2379 --to 10.1.0.1:2379", "run it as a service"),
+            .init("relay orders --from 10.0.0.1:2379 --to 10.1.0.1:2379 --wait 17", "wait until message 17 is there"),
+        ]
+    ) { line throws(UsageError) in try RelayCommand(line) }
+
+    private let topic: String
+    private let target: String
+    private let name: String
+    private let goal: Goal
+    private let sourceEndpoints: [String]?
+    private let destination: DestinationCluster
+
+    var changesData: Bool { if case .reset = goal { true } else { false } }
+
+    init(_ line: ParsedArguments) throws(UsageError) {
+        try line.reject([Self.wait, Self.reset])
+        guard let endpoints = try line.value(of: Self.to) else {
+            throw line.problem("missing --to: the client addresses of the destination")
+        }
+        (topic, destination) = (line.words[0], try DestinationCluster(endpoints, line))
+        sourceEndpoints = try line.sourceEndpoints(Self.from)
+        let target = try line.value(of: Self.into) ?? line.words[0]
+        (self.target, name) = (target, try line.value(of: Self.name) ?? target)
+        guard !name.isEmpty else { throw line.problem("the name of the relay is empty") }
+        let offset = try line.value(of: Self.wait)
+        goal = try line.value(of: Self.reset) ?? offset.map { .wait(Int64($0)) } ?? .copy
+    }
+
+    func run(in context: CommandContext) async throws -> ExitCode {
+        var other = context
+        other.options = try await destination.options(context)
+        try await HoldfastClient.connected(with: try other.loggingConfiguration()) { destination in
+            try await context.withClient(of: sourceEndpoints) { source in
+                let relay = source.topic(topic).relay(to: destination, named: name)
+                switch goal {
+                case .copy: try await context.interruption.cancelling { try await copy(relay, context) }
+                case .wait(let offset): try await relay.wait(for: offset)
+                case .reset(let start):
+                    let offset = try await relay.reset(to: start)
+                    try context.show(
+                        Lines("relay \(name): next offset \(offset)"),
+                        json: .members(["relay": .text(name), "offset": .number(offset)]),
+                        table: TextTable(["relay", "next offset"], [[name, "\(offset)"]]))
+                }
+            }
+        }
+        return .done
+    }
+
+    private func copy(_ relay: TopicRelay, _ context: CommandContext) async throws {
+        context.note("relaying topic \(topic) to topic \(target) of the destination, until Ctrl-C")
+        async let _ = showProgress(of: relay, context)
+        do {
+            try await relay.copy(into: target)
+        } catch let error as HoldfastError {
+            let advice =
+                switch error.code {
+                case .offsetGone:
+                    "To skip them, run this command once with --reset continue. A relay to another destination needs another --name."
+                case .failedPrecondition:
+                    "After a restore, run this command once with --reset continue; for a source that was rebuilt empty, with --reset oldest. "
+                        + "A relay from another cluster needs another --name."
+                case .exists: "See --name and --into."
+                default: "The messages up to its position are copied; the next run continues there."
+                }
+            throw CommandError("\(error.codeAndMessage)\n\(advice)")
+        }
+    }
+
+    private func showProgress(of relay: TopicRelay, _ context: CommandContext) async throws {
+        defer { context.showProgress("") }
+        while context.console.isTerminal(.error) {
+            try await HoldfastClock().sleep(for: .seconds(1))
+            if let offset = try? await relay.position() { context.showProgress("next offset \(offset)") }
+        }
+    }
+}

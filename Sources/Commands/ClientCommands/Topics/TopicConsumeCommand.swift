@@ -1,0 +1,153 @@
+internal import ChildPrograms
+internal import Holdfast
+internal import JSON
+internal import LinuxSystem
+
+/// `topic consume`: gives messages to a program, and commits them when it has succeeded.
+struct TopicConsumeCommand: SupervisingCommand {
+    private static let batch = Flag(
+        "batch", .number(in: 1...100_000), "give each run up to N messages, one in each line, with 500 kB at most")
+    private static let isGroup = Flag("group", "CONSUMER is a group, whose processes share the messages")
+    private static let partitions = Flag(
+        "partitions", .number(in: 1...1_024), "with --group: how many programs can run at the same time (default: 8)")
+    private static let key = Flag<MessageKey>(
+        "key-field",
+        FlagValueType(placeholder: "N|NAME", allowed: "the number of a word, or the name of a JSON member") {
+            MessageKey($0)
+        }, "with --group: messages with the same Nth word, or the same JSON member such as customer.id, stay in order")
+
+    static let entry = CommandEntry(
+        "consume", ["TOPIC", "CONSUMER"], child: .perhaps,
+        "run a program for each message, and commit when it succeeds",
+        details: """
+            The program gets one message on standard input, or with --batch those that have arrived. With -w json each is a line as `holdfast topic subscribe -w json` prints it.
+            When it exits with 0 the position moves, also after SIGTERM. After any other code the failure is reported, and the message comes again, with pauses from 1 to 30
+            seconds; a batch is halved. No message is skipped, and after a crash the last run is repeated. Its environment has
+              HOLDFAST_OFFSET      the offset of the message, or of the first one
+              HOLDFAST_ATTEMPT     1, and more after each failure of that message in this process
+              HOLDFAST_PARTITION   with --group: the number of the partition
+              HOLDFAST_FENCE       makes the cluster reject writes of `holdfast` commands once
+                                   another process has taken over
+            Of several processes with the same CONSUMER one runs the program, and the others wait to take over. With --group they share the messages, and must have the same
+            --partitions and --key-field. A new consumer starts with the oldest message. The command waits through outages.
+            """,
+        flags: [
+            batch, isGroup, partitions, key, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag,
+            SupervisedProgram.finishFlag,
+        ],
+        examples: [
+            .init("topic consume orders mailer -- ./send-mail", "one message for each run, in order"),
+            .init("topic consume orders loader --batch 1000 -- ./load", "many messages for each run"),
+            .init(
+                "topic consume orders billing --group --key-field customer -- ./bill",
+                "share the work, and keep the order for each customer"),
+        ]
+    ) { line throws(UsageError) in try TopicConsumeCommand(line) }
+
+    private let topic: String
+    private let consumer: String
+    /// Nil for single messages, which are not lines.
+    private let batchMax: Int?
+    /// Nil without a group.
+    private let partitions: Int?
+    private let key: MessageKey?
+    private let program: SupervisedProgram
+
+    var formats: [OutputFormat] { [.simple, .json] }
+
+    init(_ line: ParsedArguments) throws(UsageError) {
+        (topic, consumer, program) = (line.words[0], line.words[1], try SupervisedProgram(line, .repeated))
+        (batchMax, key) = (try line.value(of: Self.batch), try line.value(of: Self.key))
+        let (isGroup, count) = (try line.has(Self.isGroup), try line.value(of: Self.partitions))
+        guard !consumer.isEmpty else { throw line.problem("CONSUMER is empty") }
+        guard isGroup || count == nil && key == nil else {
+            throw line.problem("--\(count == nil ? Self.key.name : Self.partitions.name) needs --group")
+        }
+        partitions = isGroup ? count ?? 8 : nil
+    }
+
+    func run(in context: CommandContext) async throws -> ExitCode {
+        let slots = ProgramSlots()
+        return try await program.serve(in: context) { runner, client in
+            let topic = client.topic(topic)
+            guard let partitions else {
+                return try await topic.withShare(of: consumer, timeToLive: program.timeToLive) {
+                    try await consume($0, runner, context)
+                }
+            }
+            var keyOfMessage: (@Sendable (Message) -> Value)?
+            if let key { keyOfMessage = { Value(key.bytes(in: $0.value.bytes)) } }
+            try await topic.withShares(
+                inGroup: consumer, partitions: partitions, timeToLive: program.timeToLive, key: keyOfMessage,
+                keyName: key?.description
+            ) { share in
+                guard try context.launcher != nil || slots.take() else { throw slots.shortage(partitions: partitions) }
+                defer { slots.release() }
+                try await consume(share, runner, context)
+            }
+        }
+    }
+
+    /// The failures since the last success.
+    private struct Retries {
+        /// The offsets of the first and the last message of the last run, and their number.
+        var run: (first: Int64, last: Int64, count: Int) = (0, 0, 1)
+        var attempt = 1
+        /// Batches stay this small until they have passed the one that failed.
+        var limit: (count: Int, through: Int64)?
+
+        /// It doubles with each attempt, however long the runs take.
+        var pause: Int { min(1 << min(attempt - 1, 5), 30) }
+    }
+
+    /// Each retry begins at the stored position, so that `topic reset` can skip a message meanwhile.
+    private func consume(_ share: ConsumerShare, _ runner: ProgramRunner, _ context: CommandContext) async throws {
+        var retries = Retries()
+        while true {
+            do {
+                try await share.processBatches(atMost: { retries.limit?.count ?? batchMax ?? 1 }) { messages in
+                    let (first, last) = (messages[0].offset, messages[messages.count - 1].offset)
+                    if first != retries.run.first { retries = Retries(limit: retries.limit) }
+                    retries.run = (first, last, messages.count)
+                    var variables = [
+                        "HOLDFAST_OFFSET": "\(first)", "HOLDFAST_ATTEMPT": "\(retries.attempt)",
+                        CommandContext.fenceVariable: context.fenceText(adding: share.token),
+                    ]
+                    variables["HOLDFAST_PARTITION"] = share.partition.map(String.init)
+                    try await runner.runToCompletion(
+                        in: share.session, variables: variables, input: try input(messages, context))
+                    if last >= retries.limit?.through ?? .max { retries.limit = nil }
+                }
+            } catch let failure as ProgramRunner.Failure {
+                let (run, pause) = (retries.run, retries.pause)
+                let subject = run.count == 1 ? "offset \(run.first)" : "offsets \(run.first) to \(run.last)"
+                let advice = run.count == 1 ? ". To skip it: \(reset(share)) --to \(run.first + 1)" : ""
+                runner.note(
+                    "\(subject) of topic \(topic), attempt \(retries.attempt): \(failure); trying again in \(pause) s\(advice)"
+                )
+                (retries.attempt, retries.limit) = (retries.attempt + 1, (max(run.count / 2, 1), run.last))
+                try await share.session.client.clock.sleep(for: .seconds(pause))
+            } catch let error as HoldfastError where error.code == .offsetGone {
+                throw CommandError(
+                    "\(ErrorText(error, changesData: false))\nTo continue with the oldest message: \(reset(share))")
+            }
+        }
+    }
+
+    private func reset(_ share: ConsumerShare) -> String {
+        "holdfast topic reset \(ShellWord.quoted(topic)) \(ShellWord.quoted(share.consumer))"
+    }
+
+    private func input(_ messages: [Message], _ context: CommandContext) throws(CommandError) -> [UInt8] {
+        let isJSON = context.options.format == .json
+        guard batchMax != nil || isJSON else { return messages[0].value.bytes }
+        if !isJSON, let message = messages.first(where: { $0.value.bytes.contains(UInt8(ascii: "\n")) }) {
+            throw CommandError(
+                "the message at offset \(message.offset) has a line break, so the program would take it for several. Add -w json, or leave out --batch"
+            )
+        }
+        var lines = Lines()
+        for message in messages { lines.add(isJSON ? message.json.encoded : message.value.bytes) }
+        return lines.bytes
+    }
+}

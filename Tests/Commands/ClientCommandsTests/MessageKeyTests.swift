@@ -1,0 +1,16 @@
+import Testing
+
+@testable import ClientCommands
+
+@Suite struct MessageKeyTests {
+    @Test(
+        "a key is a word or a JSON member, and empty if that is missing",
+        arguments: [
+            ("1", " ann\tlamp\n", "ann"), ("2", "ann  lamp red", "lamp"), ("3", "ann lamp", ""),
+            ("id", #"{"a": {"id": 1}, "id": 7 }"#, "7"), ("id", #"{"id":"\u0037"}"#, "7"),
+            (".a.id", #"{"id": 7, "a": {"id": "x"}}"#, "x"), ("a.id", #"{"a": 1}"#, ""), ("id", "no JSON", ""),
+        ])
+    func key(field: String, message: String, expected: String) {
+        #expect(MessageKey(field)?.bytes(in: Array(message.utf8)) == Array(expected.utf8))
+    }
+}
