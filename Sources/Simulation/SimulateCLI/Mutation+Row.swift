@@ -349,6 +349,16 @@
                 Row("the retry of a claim is rejected by rules that came later", whole: "name-rules", seeds: 100)
             case .replacementGetsShare:
                 Row("a member that replaces another gets the partitions of third ones", whole: "load", seeds: 100)
+            case .commitsBatchBeforeProgram:
+                Row("`topic consume` commits a message whose program fails", whole: "program", seeds: 100)
+            case .relayRepeatsAppliedMessage:
+                Row("a relay credits a transfer that another relay has credited", whole: "relay", seeds: 40)
+            case .relayIgnoresRestoreOfSource:
+                Row("a relay goes on after its source was restored", whole: "relay", seeds: 40)
+            case .idleRelayMissesRestore:
+                Row(
+                    "a relay without new messages does not repeat those that a restore lost", whole: "relay", seeds: 100
+                )
             case .trustsLaggingLoads: Row("splits never settle if loads are averages", whole: "load", seeds: 100)
             case .splitsAtReportedKeys:
                 Row("a range is split only between its hottest keys", whole: "load", seeds: 100)

@@ -56,11 +56,14 @@ extension Operator {
         try await goOn(with: copy, from: [])
     }
 
-    private func saveBackup(as name: String) async throws -> String {
+    /// - Parameter cluster: nil for the one that serves the workloads.
+    func saveBackup(as name: String, of cluster: HoldfastClient.Configuration? = nil) async throws -> String {
         while true {
             var bytes: [UInt8] = []
             do {
-                try await world.withClient { try await $0.downloadSnapshot { bytes += $0 } }
+                try await HoldfastClient.connected(with: cluster ?? world.configuration()) {
+                    try await $0.downloadSnapshot { bytes += $0 }
+                }
                 try Directory.open("/").open(name, .createNew).write(bytes, at: 0)
                 return "/\(name)"
             } catch let error as HoldfastError where error.isExplainedByFaults {
@@ -124,16 +127,18 @@ extension Operator {
         async throws
     {
         let startStray = world.keepStrayCopy(of: world.memberNames[0])
-        for settings in world.wipeCluster(token: token) {
-            guard let member = settings.memberID else { continue }
-            try RestoreTarget.reserving(settings.dataDirectory) {
-                _ = try stored.restore(
-                    .newHistory(raisedBy: 0, keepsLeases: false), as: member, in: $0, settings,
-                    limits: world.features.limits)
-            }
-        }
+        for settings in world.wipeCluster(token: token) { try restore(stored, with: settings) }
         if token == nil { startStray() }
         world.startCluster()
         try await goOn(with: copy, from: [source])
+    }
+
+    func restore(_ stored: StoredBackup, with settings: ServerSettings) throws {
+        guard let member = settings.memberID else { return }
+        try RestoreTarget.reserving(settings.dataDirectory) {
+            _ = try stored.restore(
+                .newHistory(raisedBy: 0, keepsLeases: false), as: member, in: $0, settings,
+                limits: world.features.limits)
+        }
     }
 }

@@ -19,6 +19,7 @@ struct Operator: Sendable {
         case .mirrorOfRebuiltSite: try await takeOver(after: time, rebuildsFirstSite: true)
         case .migration: try await migrate(within: time)
         case .upgrade: try await upgrade(within: time)
+        case .relay: try await relayTransfers(within: time)
         case .fullStore:
             try await world.injectFaults(for: time * 3 / 4)
             for name in world.memberNames { world.restart(name) { $0.quotaBytes = nil } }

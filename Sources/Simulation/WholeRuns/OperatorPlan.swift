@@ -17,6 +17,8 @@ enum OperatorPlan: String, CaseIterable, Sendable {
     case upgrade
     /// The store has a tiny quota, which the operator raises in the end.
     case fullStore = "full-store"
+    /// Relays move money to and from a second cluster, which may be restored.
+    case relay
 
     static func draw(for options: RunOptions) -> OperatorPlan {
         guard options.profile == .whole else { return .nothing }
@@ -28,12 +30,13 @@ enum OperatorPlan: String, CaseIterable, Sendable {
         case 5: .migration
         case 6: .upgrade
         case 7: .fullStore
+        case 8: .relay
         default: .nothing
         }
     }
 
     /// Whether the clients go on with another cluster.
-    var replacesCluster: Bool { self != .nothing && self != .upgrade && self != .fullStore }
+    var replacesCluster: Bool { ![.nothing, .upgrade, .fullStore, .relay].contains(self) }
 
     var keepsUsers: Bool { !replacesCluster || self == .backup || self == .archive || self == .mirror }
 

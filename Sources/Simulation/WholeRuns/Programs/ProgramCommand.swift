@@ -49,6 +49,7 @@ final class ProgramCommand: ProgramLauncher {
             case .service: [health, "--keep-running"]
             case .partition: ["--rejoin=0s"]
             case .feed, .queue: ["--finish=1s"]
+            case .consume: ["--finish=1s", "--batch=4"]
             }
         let chosen = (choices + ["--grace=2s"]).filter { _ in worker.happens(oneIn: 3) }
         flags = chosen + (chosen.contains(health) ? ["--health-interval=500ms"] : []) + ["--ttl=\(worker.pick([3, 5]))"]
@@ -75,6 +76,7 @@ final class ProgramCommand: ProgramLauncher {
             case .partition: ["partition", "join", name, worker.name, "--metadata", label]
             case .feed: ["feed", "follow", name, "\(name)-source"]
             case .queue: ["queue", "work", "\(name)-queue", "--attempts=1000"]
+            case .consume: ["topic", "consume", name, "\(name)-consumer"] + workload.consumed.flags
             }
         return words + flags + ["--", "program"]
     }
@@ -119,8 +121,10 @@ final class ProgramCommand: ProgramLauncher {
                 start, for: .milliseconds(5), code: record.value.unhealthySince == nil ? 0 : 1, childTime: .zero, worker
             )
         }
-        let longest: Duration = job == .feed || job == .queue ? .seconds(3) : .seconds(15)
-        let (time, fails) = (longest * worker.draw(below: 1_000) / 1_000, start.variables["HOLDFAST_PARTITION"] == "0")
+        let longest: Duration =
+            job == .consume ? .milliseconds(600) : job == .feed || job == .queue ? .seconds(3) : .seconds(15)
+        let time = longest * worker.draw(below: 1_000) / 1_000
+        let fails = job == .consume ? worker.happens(oneIn: 5) : start.variables["HOLDFAST_PARTITION"] == "0"
         let childTime = Duration.seconds(worker.pick([0, 0, 0, 0, 5, 1_000]))
         let program = SimulatedProgram(
             start, for: fails ? .zero : time, code: fails ? Self.failure : 0, childTime: childTime, worker
@@ -129,6 +133,7 @@ final class ProgramCommand: ProgramLauncher {
         }
         record.change { $0.programs.append(program) }
         workload.begin(program, of: self)
+        if job == .consume, !workload.hasRecovered.value { workload.consumed.check(start.input ?? [], of: program) }
         return program
     }
 

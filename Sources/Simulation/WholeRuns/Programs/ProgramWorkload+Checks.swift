@@ -128,8 +128,8 @@ extension ProgramWorkload {
         if !command.wasPausedOrKilled, !record.wasRemoved, let overlap = record.overlaps.first {
             host.violate(.oneHolder, "the program for \(overlap) ran beside that of the next holder")
         }
-        if command.job == .partition, code == ProgramCommand.failure {
-            host.violate(.goesOn, "one partition has ended its member: \(summary)")
+        if [.partition, .consume].contains(command.job), code == ProgramCommand.failure {
+            host.violate(.goesOn, "the failure of one program has ended its command: \(summary)")
         }
         guard command.isUndisturbed, !record.wasRemoved, !Self.shortages.contains(where: { record.errors.contains($0) })
         else { return }
@@ -172,7 +172,7 @@ extension ProgramWorkload {
             return try await client.list(.prefix("\(Self.name)-queue.taken/")).content.first {
                 tokens.contains($0.modified.number)
             }
-        case .partition, .feed: return nil
+        case .partition, .feed, .consume: return nil
         }
     }
 }

@@ -5,7 +5,7 @@ internal import Workloads
 
 /// Runs the commands that run programs, and stops and starts them as deployments do. The programs are simulated.
 final class ProgramWorkload: Workload {
-    enum Job: CaseIterable { case lock, elect, service, partition, feed, queue }
+    enum Job: CaseIterable { case lock, elect, service, partition, feed, queue, consume }
 
     static let survivesRecovery = true
     static let needsNewestLevel = true
@@ -16,6 +16,7 @@ final class ProgramWorkload: Workload {
     let programs = Guarded<[String: [(program: SimulatedProgram, command: ProgramCommand)]]>([:])
     /// Whether the cluster has been replaced, which may repeat items and shorten delays.
     let hasRecovered = Guarded(false)
+    let consumed: ConsumedMessages
     private let jobs: [Job]
     private let commands = Guarded((started: 0, running: 0))
 
@@ -23,9 +24,11 @@ final class ProgramWorkload: Workload {
         self.host = host
         let first = host.choose(below: Job.allCases.count)
         jobs = Job.allCases.enumerated().filter { $0.offset == first || host.choose(below: 3) == 0 }.map(\.element)
+        consumed = ConsumedMessages(host)
     }
 
     func prepare(_ client: HoldfastClient) async throws {
+        if jobs.contains(.consume) { try await client.topic(Self.name).configure() }
         guard jobs.contains(.partition) else { return }
         try await client.partitions(of: Self.name).configure(partitions: 7)
         // The members of the group have a user of their own, with fewer watchers than they need.
@@ -55,6 +58,7 @@ final class ProgramWorkload: Workload {
 
     private func deploy(_ job: Job, _ worker: Worker) async throws {
         if job == .queue { try await produce(worker) }
+        if job == .consume { try await consumed.publish(worker) }
         if job == .feed { _ = try await worker.client.put("\(Self.name)-source", "") }
         let delayEnd = job == .elect && worker.happens(oneIn: 3) ? try await leaveDelay(worker) : nil
         let number = commands.change { commands in

@@ -113,7 +113,8 @@ final class WholeFaults {
     // MARK: Network
 
     private func beginNetworkFault(_ fault: Active) {
-        let (kind, everyone) = (fault.planned.kind, memberNodes.union(clientNodes))
+        let second = NodeSet([world.secondSite?.machine.node].compactMap { world.disturbsSecondSite ? $0 : nil })
+        let (kind, everyone) = (fault.planned.kind, memberNodes.union(clientNodes).union(second))
         switch kind {
         case .cut(let shape):
             guard let links = shape.links(among: memberNodes, leader: leader?.node, &fault.chance) else { return }

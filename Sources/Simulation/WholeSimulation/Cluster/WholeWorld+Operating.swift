@@ -79,6 +79,15 @@ extension WholeWorld {
         return try HoldfastClient.Configuration(endpoints: [member.endpoint])
     }
 
+    /// Empties the data directory of the stopped second site, and returns the settings with which the calling script can fill it.
+    package func wipeSecondSite() -> ServerSettings? {
+        guard let member = secondSite else { return nil }
+        kernel.process?.machine.root.children[member.machine.name] = member.machine.root
+        member.wipe()
+        member.model = makeModel()
+        return member.settings(below: "/\(member.machine.name)")
+    }
+
     package func setSecondSite(isUp: Bool) {
         if isUp { secondSite?.start() } else { secondSite?.losePower() }
     }

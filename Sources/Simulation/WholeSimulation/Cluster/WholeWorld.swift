@@ -14,6 +14,8 @@ package final class WholeWorld: @unchecked Sendable {
     package var user: HoldfastClient.Configuration.User?
     /// Whether faults that damage a disk or replace a member are left out, because the script replaces all disks.
     package var keepsDisks = false
+    /// Whether faults of the network also hit the links of the second site.
+    package var disturbsSecondSite = false
     /// How much of the planned time of faults has passed.
     package private(set) var faultNanoseconds: UInt64 = 0
 
