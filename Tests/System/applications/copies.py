@@ -20,6 +20,7 @@ COMMANDS = {
     "partition": "partition join NAME one --rejoin 0s",
     "feed": "feed follow NAME none",
     "queue": "queue work NAME",
+    "consume": "topic consume NAME one",
 }
 # Where the keys of a copy are, which all have its lease.
 PREFIXES = {
@@ -29,6 +30,7 @@ PREFIXES = {
     "partition": ["\0holdfast/partition/NAME/"],
     "feed": ["\0holdfast/lock/holdfast/feeds/NAME\0"],
     "queue": ["\0holdfast/lock/holdfast/queues/NAME\0", "NAME.taken/"],
+    "consume": ["\0holdfast/lock/holdfast/consumers/NAME/"],
 }
 # All its processes share the lock of the file `alive`. The child of `stray` has neither its parent nor its group.
 PROGRAM = """
@@ -56,6 +58,9 @@ class Resource:
             self.holdfast("partition", "configure", name, "--partitions", "1")
         if kind == "queue":
             self.holdfast("queue", "put", name, "item")
+        if kind == "consume":
+            self.holdfast("topic", "configure", name)
+            self.holdfast("topic", "publish", name, "message")
 
     def holdfast(self, *words: str) -> str:
         return run(self.lab.holdfast, *words, *self.flags, *self.root)

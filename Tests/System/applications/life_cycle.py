@@ -138,6 +138,9 @@ class Play:
         if row.command == "queue" and (code == 0 or row.state == "stopping"):
             status = self.resource.holdfast("queue", "status", self.resource.name)
             check("the item", status, f"{int(code != 0)} waiting, 0 taken, 0 failed\n")
+        if row.command == "consume" and (code == 0 or row.state == "stopping"):
+            status = self.resource.holdfast("topic", "info", self.resource.name)
+            check("the message is committed", status.endswith(" 0 behind\n"), code == 0)
         return None
 
     def is_killed(self) -> None:

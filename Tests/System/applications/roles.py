@@ -5,7 +5,7 @@ import re
 import shlex
 import subprocess
 
-from harness import Lab, attempt, encode, expect, http2, rejection, run
+from harness import Lab, attempt, encode, expect, http2, rejection, run, wait_until
 from harness.checks import DEADLINE_SECONDS
 
 ACCESSES = ["read", "write", "readwrite"]
@@ -237,3 +237,46 @@ def test_keepalive_outlasts_a_new_password(lab: Lab) -> None:
     root("user delete ann")
     expect("it ends when its user is deleted", renews(), False)
     wire.close()
+
+
+def test_holder_outlasts_its_password(lab: Lab) -> None:
+    cluster = lab.cluster(flags=["--bcrypt-cost", "4"]).start()
+    cluster[0].enable_authentication("ann", "secret")
+    at = ["--endpoints", cluster.endpoints, "--timeout", "60s", "--user"]
+    run(lab.holdfast, *at, "root:secret", "user", "grant-role", "ann", "root")
+    holder = lab.start("holder", lab.holdfast, *at, "ann:secret", "lock", "job", "--ttl", "9s", "--", "sh", "-c",
+                       "echo started; exec sleep 600")
+    holder.wait_for_output("started")
+
+    def root(words: str) -> None:
+        run(lab.holdfast, *at, "root:secret", *words.split())
+
+    def renewals() -> float:
+        return cluster[0].metrics()["etcd_debugging_lease_renewed_total"]
+
+    for words in ["user passwd ann --new-user-password changed", "user add cy:secret", "quota clear tokens cy"]:
+        root(words)
+    before = renewals()
+    wait_until("it renews its lease, or ends", lambda: renewals() >= before + 4 or not holder.is_running())
+    expect("neither a new password nor the end of another user's tokens ends a holder", holder.is_running())
+    root("quota clear tokens ann")
+    expect("the end of its own tokens does", holder.exit_code(), 1)
+    expect("it names the cause", "authentication failed" in holder.output())
+
+
+def test_consume(lab: Lab) -> None:
+    users = Users(lab, "topic configure mail", "topic configure mail2", "topic publish mail text")
+    advice = "role grant-permission app readwrite --consume mail"
+    expect("a denial names the permission", advice in users.app("topic consume mail c -- true").stderr)
+    users.root(advice)
+    expect("role get names it", users.root("role get app").count("\tconsumers of topic mail\n"), 2)
+    # The two grants share no range.
+    for words in ["grant-permission app read --topic mail", "revoke-permission app --topic mail"]:
+        users.root(f"role {words}")
+    consumer = lab.start("consumer", *users.holdfast, "app:secret", "topic", "consume", "mail", "c", "--", "cat")
+    wait_until("it commits", lambda: "consumer c: next offset 2" in users.root("topic info mail"))
+    consumer.stop()
+    for words in ["publish mail text", "configure mail --messages 1", "delete mail", "consume mail2 c -- true"]:
+        expect(f"topic {words} is denied", "permission denied" in users.app(f"topic {words}").stderr)
+    users.root("role revoke-permission app --consume mail")
+    expect("nothing is left", users.root("role get app"), "Role app\nKV Read:\nKV Write:\n")

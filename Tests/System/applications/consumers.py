@@ -1,0 +1,95 @@
+"""`topic consume` and `topic publish --lines` with real programs."""
+
+import json
+import subprocess
+from pathlib import Path
+
+from harness import Lab, attempt, expect, run, wait_until
+from harness.processes import Process
+
+
+class Topic:
+    """The topic `orders` on a member of its own."""
+
+    def __init__(self, lab: Lab, *messages: str) -> None:
+        self.lab, self.member = lab, lab.member().start()
+        self.words = [str(lab.holdfast), "--endpoints", self.member.endpoint, "--timeout", "60s", "topic"]
+        self.run("configure")
+        if messages:
+            self.run("publish", "--lines", stdin="\n".join(messages))
+
+    def run(self, command: str, *words: str, stdin: str = "") -> str:
+        return run(*self.words, command, "orders", *words, stdin=stdin)
+
+    def consume(self, name: str, flags: str, script: str) -> Process:
+        return self.lab.start(name, *self.words, "consume", "orders", *flags.split(), "--", "sh", "-c", script)
+
+    def wait_for(self, text: str) -> None:
+        wait_until(text, lambda: text in self.run("info"))
+
+
+def lines(name: str) -> list[str]:
+    return Path(name).read_text(encoding="utf-8").splitlines() if Path(name).exists() else []
+
+
+def test_failing_message(lab: Lab) -> None:
+    topic = Topic(lab, "a", "b", "bad", "c")
+    consumer = topic.consume("consumer", "mailer --batch 4", "cat >input; ! grep -q bad input && cat input >>done")
+    consumer.wait_for_output("offset 3 of topic orders, attempt 2: sh exited with code 1.*reset orders mailer --to 4")
+    expect("the messages before it get through, and it is not skipped", lines("done"), ["a", "b"])
+    busy = attempt(*topic.words, "subscribe", "orders", "--consumer", "mailer", "--no-follow")
+    expect("`subscribe` does not take its messages", (busy.returncode, busy.stdout), (1, ""))
+    topic.run("reset", "mailer", "--to", "4")
+    topic.wait_for("mailer: next offset 5")
+    expect("a reset skips it while the consumer runs", lines("done"), ["a", "b", "c"])
+    consumer.stop()
+    topic.run("publish", "d")
+    expect("`subscribe` continues afterwards", topic.run("subscribe", "--consumer", "mailer", "--no-follow"), "d\n")
+
+
+def test_standby(lab: Lab) -> None:
+    topic = Topic(lab, "a", "b", "c")
+    first = topic.consume("first", "mailer --ttl 3s", '[ "$(cat)" = a ] || { echo hangs; sleep 600; }')
+    first.wait_for_output("hangs")
+    topic.consume("second", "mailer", 'echo "$HOLDFAST_OFFSET $(cat)" >>done')
+    first.kill()
+    topic.wait_for("mailer: next offset 4")
+    expect("the standby repeats only the unfinished message", lines("done"), ["2 b", "3 c"])
+
+
+def test_line_breaks(lab: Lab) -> None:
+    topic = Topic(lab)
+    topic.run("publish", "two\nlines")
+    expect("a batch of lines fails", topic.consume("lines", "mailer --batch 9", "cat >>done").exit_code(), 1)
+    topic.consume("json", "mailer --batch 9 -w json", "cat >>done")
+    topic.wait_for("mailer: next offset 2")
+    expect("JSON has the message", [json.loads(line)["value"] for line in lines("done")], ["dHdvCmxpbmVz"])
+
+
+def test_group(lab: Lab) -> None:
+    messages = [json.dumps({"number": number, "customer": {"id": number % 7}}) for number in range(100)]
+    topic, flags = Topic(lab, *messages), "billing --group --partitions 3 --batch 10 --key-field"
+    for name in ["one", "two"]:
+        topic.consume(name, f"{flags} customer.id", 'cat >>"done$HOLDFAST_PARTITION"')
+
+    def partitions() -> list[list[str]]:
+        return [lines(f"done{number}") for number in range(3)]
+
+    wait_until("all are processed", lambda: {line for part in partitions() for line in part} == set(messages))
+    for customer in range(7):
+        own = messages[customer::7]
+        # A partition that moves may repeat a batch.
+        found = [list(dict.fromkeys(line for line in part if line in own)) for part in partitions()]
+        expect(f"customer {customer} is in one partition, in order", sorted(found), [[], [], own])
+    expect("a process with another key is rejected", topic.consume("other", f"{flags} number", "cat").exit_code(), 1)
+
+
+def test_lines_as_they_come(lab: Lab) -> None:
+    topic = Topic(lab)
+    with subprocess.Popen([*topic.words, "publish", "orders", "--lines"], stdin=subprocess.PIPE, bufsize=0) as publisher:
+        assert publisher.stdin
+        publisher.stdin.write(b"\xef\xbb\xbfa\r\n\nunfin")
+        topic.wait_for("2 messages")
+        publisher.stdin.write(b"ished")
+    stored = topic.run("subscribe", "--from", "oldest", "--no-follow", "--hex").split("\n")
+    expect("each line is a message, without marks", [len(line.replace("\\x", "")) // 2 for line in stored], [1, 0, 10, 0])
