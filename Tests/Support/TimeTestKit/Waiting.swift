@@ -27,17 +27,23 @@ public func waitUntil(_ condition: () throws -> Bool) rethrows -> Bool {
     }
 }
 
-/// While other tests fill the thread pool, a task may get only a few turns in `Duration.testTimeout`.
-private let attemptsMin = 1_000
+/// While other tests fill the thread pool, a task that is ready may wait for minutes, although one that has slept runs in time.
+private let turnsAfterTimeout = 1_000
 
-/// Waits until the condition is true. Fails the test and throws if it is still false after `Duration.testTimeout` and enough attempts.
+/// Waits until the condition is true. Fails the test and throws if it is still false after `Duration.testTimeout`, and
+/// after the other tasks have had enough turns.
 public func eventually(
     isolation: isolated (any Actor)? = #isolation, sourceLocation: SourceLocation = #_sourceLocation,
     _ condition: () async throws -> Bool
 ) async throws {
     let deadline = ContinuousClock.now + .testTimeout
-    for attempt in 1... {
-        let isLate = ContinuousClock.now > deadline && attempt >= attemptsMin
+    var turns = 0
+    while true {
+        if ContinuousClock.now > deadline {
+            await Task.yield()
+            turns += 1
+        }
+        let isLate = turns > turnsAfterTimeout
         if try await condition() { return }
         try #require(!isLate, "the condition is still false after the timeout", sourceLocation: sourceLocation)
         try await Task.sleep(for: .milliseconds(5))
