@@ -13,6 +13,10 @@ public struct LoadBalancer: Sendable {
     /// A plan that waits for approval stays for this many rounds, so that an operator can read it.
     private static let roundsOfProposal = 10
 
+    /// A member says that it knows ranges only after it has seen the settings. Until then a large partition would move whole.
+    private static let roundsToDeclare = 2
+
+    private var roundsWithoutSplits = 0
     /// Members that had to stop shedding because too many keys moved.
     private var shedding: Set<Revision> = []
     /// Follows only large changes of the mean load.
@@ -31,6 +35,8 @@ public struct LoadBalancer: Sendable {
         for group: PartitionGroup, _ loads: GroupLoads, at revision: Revision, bytesMax: Int
     ) -> LoadPlan? {
         defer { revisions = [revisions[1], revision] }
+        roundsWithoutSplits = group.settings.splits && !group.maySplit ? roundsWithoutSplits + 1 : 0
+        guard !(1...Self.roundsToDeclare).contains(roundsWithoutSplits) else { return nil }
         // Moves that wait for approval will change the loads. A member that is about to get partitions would look empty.
         guard group.settings.assignor == .load, !group.settings.isPaused,
             group.settings.approval == .none || group.moves().isEmpty,
