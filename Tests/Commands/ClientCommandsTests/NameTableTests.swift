@@ -139,7 +139,8 @@ import Testing
             "b,1234567890123450000", "Bj?rn,8", "Bj\u{C3}\u{B6}rn,8", "Bj<U+00F6>rn,8", "nick,uid", "CORP\\\\b,8",
             "\\x40b,8", "# of March 3,2024", "#tag,", "b,-8.0", "491511234.0,8", "b,1.008", "b,\"1,008.00\"",
             "b,1.234.567.890", "b,\"1,00,008\"", "'b',8", "b,1 008", "b,1'008",
-            "3/1/24,8", "2026/3/1,8", "3月1日,8", "12:30:00 AM,8", "VRAI,8", "\"bob,2\ncy,3\ndan\",8", "ann ,8",
+            "3/1/24,8", "b,#N/D", "#¡VALOR!,8", "-,8", "b,[8]", "ann Total,8", "2026/3/1,8", "3月1日,8", "12:30:00 AM,8",
+            "VRAI,8", "\"bob,2\ncy,3\ndan\",8", "ann ,8",
             "V1,V2", "('b',8)", "bob\\r,8", "bob     +,8", "b,1.0000001E7", "Jos<e9>,8", "JosĂ©,8", "РђРЅРЅР°,8",
             "b,\"8 \"", "ann_x000D_,8", "'@cid,8",
             "01-mars,8", "2025-03-01,8", "(NULL),8", "Bj√∂rn,8", "Jos├⌐,8", "Bj÷rn,8", "JosÚ,8",
@@ -177,6 +178,11 @@ import Testing
         #expect(try reported(" id | name\n----+-----\n  1 | ann\n  2 |\n") == [false, true])
         let indexed = try entries(Array(",0,1\n0,ann,11\n1,bob,12\n".utf8), columns: ["2", "3"])
         #expect(indexed == ["the row may be a header", "ann=11", "bob=12"])
+        let floats = "name,id\n" + (1...3).map { "n\($0),\(1_234_567_890_123_456_768 + 256 * $0)\n" }.joined()
+        #expect(try reported(floats) == [true, true, true])
+        #expect(try !reported(floats + "n4,1234567890123456789\n").contains(true))
+        #expect(try reported("name,id\nann,7\nbob,8\n\nExported by,9\n") == [false, false, true])
+        #expect(try reported(" id | username | bio\n----+-----+---\n  1 | ann | a +\n    |     | b\n") == [false])
         let wrapped = "| name | id |\n|---|---|\n| ann | \(String(repeating: "a1", count: 30)) |\n| | a1a1 |\n"
         #expect(try reported(wrapped) == [true, true])
         #expect(try reported(" name | id\n---+---\n bob\\r | 7\n do    ra | 8\n") == [true, true])

@@ -11,6 +11,7 @@ struct CSVReader {
         var quoted: [Int] = []
         /// The places of the other fields from which spaces were removed.
         var padded: [Int] = []
+        var followsEmptyRow = false
 
         func field(_ column: Int) -> String { column < fields.count ? fields[column] : "" }
     }
@@ -53,11 +54,12 @@ struct CSVReader {
 
     /// The next row that is not empty; nil at the end.
     mutating func next() throws(CommandError) -> Row? {
+        let first = line
         while place < bytes.count {
             // Each of several files that were joined may have one.
             skipByteOrderMark()
             if underlinesColumns { (isAligned, hasQuotes) = (true, false) }
-            var row = Row(line: line)
+            var row = Row(line: line, followsEmptyRow: line > first)
             repeat { try addField(to: &row) } while take(separator)
             _ = takeLineEnd()
             row.width = row.fields.count

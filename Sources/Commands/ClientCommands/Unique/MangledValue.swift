@@ -5,10 +5,6 @@ enum MangledValue {
         "\\N", "NULL", "null", "NA", "N/A", "<NA>", "NaN", "nan", "NaT", "None",
     ]
     private static let truthValues: Set = ["TRUE", "FALSE", "WAHR", "FALSCH", "VRAI", "FAUX", "VERDADERO", "FALSO"]
-    private static let spreadsheetErrors: Set = [
-        "#N/A", "#NAME?", "#VALUE!", "#REF!", "#DIV/0!", "#NUM!", "#NULL!", "#SPILL!", "#ERROR!", "#NV", "#WERT!",
-        "#BEZUG!", "#CALC!",
-    ]
     /// In English, German, French, Spanish, Italian, Portuguese and Dutch.
     private static let months = Set(
         """
@@ -32,9 +28,16 @@ enum MangledValue {
         let bytes = text.utf8
         // Most values end here.
         if bytes.allSatisfy({ $0 >= 0x61 && $0 <= 0x7A || isDigit($0) }), bytes.count <= digitsKept { return nil }
-        if spreadsheetErrors.contains(text) || bytes.count > 3 && text.allSatisfy({ $0 == "#" }) {
+        // In all languages, such as #N/A, #NV, #NAME? and #¡VALOR!.
+        if text.hasPrefix("#"), !text.contains(where: \.isLowercase),
+            text.count < 3 || UInt64(text.dropFirst(), radix: 16) == nil
+        {
             return "is an error of a spreadsheet"
         }
+        if !isQuoted, bytes.allSatisfy({ $0 < 0x80 && !Character(Unicode.Scalar($0)).isLetter && !isDigit($0) }) {
+            return "may stand for a missing value; put it in quotes if it is none"
+        }
+        if isOwner, ["[]", "{}"].contains("\(text.prefix(1))\(text.suffix(1))"), text.count < 30 { return "is a list" }
         if text.hasPrefix("=\"") && text.hasSuffix("\"") || text.hasPrefix("b'") && text.hasSuffix("'") {
             return "has the quotes of a formula or of Python"
         }

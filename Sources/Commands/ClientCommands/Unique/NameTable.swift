@@ -23,15 +23,17 @@ struct NameTable {
 
     /// If at most this part of the rows has owners that are no IDs, each may be the header of a file that was appended.
     private static let oddRowsPartMax = 0.25
+    /// Above this a `Double` rounds.
+    private static let exactMax: UInt64 = 1 << 53
 
     private static let longID = 12
     private static let shortID = 6
     /// sqlite3 wraps longer values.
     private static let wrappedLength = 60
     /// So many IDs do not all end with 0 by chance.
-    private static let roundedOwnersMin = 4
+    private static let roundedOwnersMin = 3
     private static let totals: Set = [
-        "Total", "Totals", "TOTAL", "Grand Total", "Sum", "Summe", "Gesamt", "Gesamtergebnis",
+        "total", "totals", "grand total", "sum", "all", "count", "summe", "gesamt", "ergebnis", "gesamtergebnis",
     ]
 
     private var reader: CSVReader
@@ -44,6 +46,8 @@ struct NameTable {
     private var previous: CSVReader.Row?
     private var hasOddOwners = false
     private var hasRoundedOwners = false
+    /// Whether all large IDs are numbers that a `Double` has.
+    private var hasFloatOwners = false
     /// The number of fields that most rows have, after the first pass.
     private var usualWidth: Int?
     private var hasEnd = false
@@ -94,7 +98,7 @@ struct NameTable {
         }
         var (rest, owners) = (self, [Likeness: Int]())
         var (padded, long, rounded, widths) = (0, 0, 0, [columns.width: 1])
-        var lengths: Set<Int> = []
+        var (lengths, large, floats) = (Set<Int>(), 0, 0)
         while let entry = try rest.next() {
             (count, lastLine) = (count + 1, entry.line)
             if rest.previous?.padded.contains(rest.columns.name) == true { padded += 1 }
@@ -104,6 +108,7 @@ struct NameTable {
             owners[likeness, default: 0] += 1
             if likeness == .id, entry.owner.utf8.count > MangledValue.digitsKept { long += 1 }
             if MangledValue.mayBeRounded(entry.owner) { rounded += 1 }
+            if let isFloat = Self.isFloat(entry.owner) { (large, floats) = (large + 1, floats + (isFloat ? 1 : 0)) }
             if likeness == .hasDigit || entry.owner.utf8.count >= Self.longID && likeness == .id {
                 lengths.insert(entry.owner.utf8.count)
             }
@@ -117,8 +122,14 @@ struct NameTable {
         )
         usualWidth = widths.max { ($0.value, $0.key) < ($1.value, $1.key) }?.key
         hasRoundedOwners = !isExport && rounded >= Self.roundedOwnersMin && rounded == long
+        hasFloatOwners = !isExport && floats >= Self.roundedOwnersMin && floats == large
         hasOddOwners =
             !isExport && Double(owners[.text] ?? 0) <= Self.oddRowsPartMax * Double(count)
+    }
+
+    /// Nil unless it is a number so large that one in sixteen or fewer intact ones is a `Double`.
+    private static func isFloat(_ owner: String) -> Bool? {
+        UInt64(owner).flatMap { $0 > 8 * exactMax ? UInt64(exactly: Double($0)) == $0 : nil }
     }
 
     var isExport: Bool { columns.header?.fields == NameExport.titles }
@@ -141,6 +152,12 @@ struct NameTable {
             defer { previous = row }
             let isDecoration = Self.isDecoration(row, isAtTop: sample == nil && columns.header == nil)
             guard row.line > columns.header?.line ?? 0, !isDecoration, try !takeHeader(row) else { continue }
+            // Another column of an aligned table goes on in this line.
+            if reader.isAligned, row.field(columns.name).isEmpty, row.field(columns.owner).isEmpty,
+                previous?.fields.contains(where: { $0.hasSuffix("+") }) == true
+            {
+                continue
+            }
             try checkWidth(row)
             var entry = Entry(line: row.line, name: row.field(columns.name), owner: row.field(columns.owner))
             if isExport {
@@ -168,7 +185,7 @@ struct NameTable {
         if first.hasPrefix("#") { return row.width == 1 || first.hasPrefix("# ") && (isAtTop || row.fields.count == 1) }
         guard row.fields.count == 1 else { return false }
         let words = first.split { " ()".contains($0) }
-        guard words.count > 1 else { return ["COMMIT", "\u{1A}"].contains(first) }
+        guard words.count > 1 else { return ["COMMIT", "ROLLBACK", "\u{1A}"].contains(first) }
         if first.hasPrefix("Completion time:") { return true }
         return Int(words[0]) != nil && words[1].hasPrefix("row") || words[0] == "Time:" && words.contains("ms")
     }
@@ -208,7 +225,7 @@ struct NameTable {
         let advice =
             reader.isAligned
             ? "A field contains the separator: export the table as CSV"
-            : "Put quotes around a field that contains the separator, and give a column of row names a title"
+            : "Put quotes around a field that contains the separator, and give a column of row names a title; in R write with row.names=FALSE"
         throw CommandError("line \(row.line) has \(row.width) fields instead of \(columns.width). \(advice)")
     }
 
@@ -219,11 +236,15 @@ struct NameTable {
         if row.quoted.first != 0, row.fields[0].hasPrefix("# ") { return "the row may be a comment" }
         if !isExport, count > 1,
             [row.fields[0], entry.name].contains(where: {
-                Self.totals.contains($0.hasSuffix(":") ? String($0.dropLast()) : $0)
+                Self.totals.contains($0.hasSuffix(":") ? $0.dropLast().lowercased() : $0.lowercased())
             }),
             row.line == lastLine || nextRow.map({ columns.titles(in: $0).count > 1 }) == true
         {
             return "the row may be a total"
+        }
+        if !isExport, [" Total", " Ergebnis"].contains(where: entry.name.hasSuffix) { return "the row may be a total" }
+        if !isExport, row.line == lastLine, row.followsEmptyRow, count > 1, previous?.followsEmptyRow == false {
+            return "the row may be a footer"
         }
         // pandas numbers its columns from 0, after an empty title for its index.
         let numbers = Array(row.fields.drop(while: \.isEmpty))
@@ -242,6 +263,10 @@ struct NameTable {
         if hasRoundedOwners, MangledValue.mayBeRounded(entry.owner) {
             return
                 "the owner \(entry.owner) ends with 0 like all long IDs here, so a spreadsheet has rounded them; export that column as text"
+        }
+        if hasFloatOwners, Self.isFloat(entry.owner) == true {
+            return
+                "the owner \(entry.owner) was rounded as a floating-point number, like all long IDs here; read that column as text"
         }
         for (what, column) in [("name", columns.name), ("owner", columns.owner)] + (isExport ? [("metadata", 5)] : []) {
             let (value, isQuoted) = (row.field(column), row.quoted.contains(column))
