@@ -57,10 +57,34 @@ def test_standby(lab: Lab) -> None:
     expect("the standby repeats only the unfinished message", lines("done"), ["2 b", "3 c"])
 
 
+def test_start_before_first_message(lab: Lab) -> None:
+    topic = Topic(lab)
+    topic.run("configure", "--messages", "5")
+    consumer = topic.consume("first", "mailer", "cat")
+    topic.wait_for("mailer: next offset 1")
+    consumer.stop()
+    topic.run("subscribe", "--consumer", "cron", "--no-follow")
+    topic.wait_for("cron: next offset 1")
+    for _ in range(3):
+        topic.run("publish", "--lines", stdin="line\n" * 20)
+    expect("it does not skip what was deleted meanwhile", topic.consume("second", "mailer", "cat").exit_code(), 1)
+
+
+def test_reset_of_a_running_consumer(lab: Lab) -> None:
+    topic = Topic(lab, "a", "b")
+    topic.consume("consumer", "mailer", 'echo "$(cat)" >>done')
+    topic.wait_for("mailer: next offset 3")
+    topic.run("reset", "mailer", "--to", "oldest")
+    topic.wait_for("mailer: next offset 3")
+    expect("it goes back, also without a new message", lines("done"), ["a", "b", "a", "b"])
+
+
 def test_line_breaks(lab: Lab) -> None:
     topic = Topic(lab)
     topic.run("publish", "two\nlines")
-    expect("a batch of lines fails", topic.consume("lines", "mailer --batch 9", "cat >>done").exit_code(), 1)
+    plain = topic.consume("lines", "mailer --batch 9", "cat >>done")
+    plain.wait_for_output("offset 1 .* has a line break")
+    plain.stop()
     topic.consume("json", "mailer --batch 9 -w json", "cat >>done")
     topic.wait_for("mailer: next offset 2")
     expect("JSON has the message", [json.loads(line)["value"] for line in lines("done")], ["dHdvCmxpbmVz"])
@@ -81,15 +105,22 @@ def test_group(lab: Lab) -> None:
         # A partition that moves may repeat a batch.
         found = [list(dict.fromkeys(line for line in part if line in own)) for part in partitions()]
         expect(f"customer {customer} is in one partition, in order", sorted(found), [[], [], own])
+    busy = attempt(*topic.words, "subscribe", "orders", "--consumer", "billing/0-of-3-by-.customer.id")
+    expect("`subscribe` does not take the messages of a partition", "TAKEN" in busy.stderr)
+    run(*topic.words[:-1], "partition", "configure", "billing", "--note", "another note")
     expect("a process with another key is rejected", topic.consume("other", f"{flags} number", "cat").exit_code(), 1)
 
 
 def test_lines_as_they_come(lab: Lab) -> None:
     topic = Topic(lab)
-    with subprocess.Popen([*topic.words, "publish", "orders", "--lines"], stdin=subprocess.PIPE, bufsize=0) as publisher:
+    with subprocess.Popen(
+        [*topic.words, "publish", "orders", "--lines"], stdin=subprocess.PIPE, bufsize=0
+    ) as publisher:
         assert publisher.stdin
         publisher.stdin.write(b"\xef\xbb\xbfa\r\n\nunfin")
         topic.wait_for("2 messages")
         publisher.stdin.write(b"ished")
     stored = topic.run("subscribe", "--from", "oldest", "--no-follow", "--hex").split("\n")
-    expect("each line is a message, without marks", [len(line.replace("\\x", "")) // 2 for line in stored], [1, 0, 10, 0])
+    expect(
+        "each line is a message, without marks", [len(line.replace("\\x", "")) // 2 for line in stored], [1, 0, 10, 0]
+    )

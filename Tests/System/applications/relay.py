@@ -58,7 +58,7 @@ class Pair:
         return self.lab.start(f"relay{self.started}", *self.words, *flags)
 
     def wait(self, offset: int) -> None:
-        run(*self.words, "--wait", str(offset))
+        run(*self.words, "--wait-for", str(offset))
 
 
 def test_copy(lab: Lab) -> None:
@@ -70,12 +70,27 @@ def test_copy(lab: Lab) -> None:
     pair.wait(pair.publish(10))
     go_back(pair.b, backup)
     wait_until("idle relays repeat what a restore has lost", lambda: messages(pair.b) == pair.sent)
-    wait_until("the source shows the relay", lambda: "relay/orders: next offset 3011" in holdfast(pair.a, "topic info orders"))
-    expect("a relay into another topic cannot share the position", pair.start("--into=x", "--name=orders").exit_code(), 1)
+    wait_until(
+        "the source shows the relay", lambda: "relay/orders: next offset 3011" in holdfast(pair.a, "topic info orders")
+    )
+    expect(
+        "a relay into another topic cannot share the position", pair.start("--into=x", "--name=orders").exit_code(), 1
+    )
+    words = ["relay", "orders", "--name=back"]
     for source, destination in [(pair.b, pair.a), (pair.a, pair.a)]:
-        loop = attempt(lab.holdfast, "relay", "orders", "--from", source.endpoints, "--to", destination.endpoints)
+        loop = attempt(lab.holdfast, *words, "--from", source.endpoints, "--to", destination.endpoints)
         expect("a loop is rejected", "without end" in loop.stderr)
     expect("they stop in order", [relay.stop() for relay in relays], [143, 143])
+
+
+def test_opposite_relays(lab: Lab) -> None:
+    pair = Pair(lab)
+    pair.publish(1)
+    holdfast(pair.b, "topic configure orders")
+    back = [lab.holdfast, "relay", "orders", "--from", pair.b.endpoints, "--to", pair.a.endpoints]
+    relays = [pair.start(), lab.start("back", *back)]
+    wait_until("one of them stops", lambda: not all(relay.is_running() for relay in relays))
+    expect("no copy has come back", messages(pair.a), pair.sent)
 
 
 def test_stops_after_restore(lab: Lab) -> None:
@@ -86,6 +101,10 @@ def test_stops_after_restore(lab: Lab) -> None:
     pair.wait(pair.publish(2))
     go_back(pair.a, backup)
     expect("it stops, and says why", (relay.exit_code(), "was restored" in relay.output()), (1, True))
+    expect(
+        "the jump of the offsets is no lag",
+        holdfast(pair.a, "topic info orders").split(", ")[-1] in ["0 behind\n", "3 behind\n"],
+    )
     last = pair.publish(2)
     expect("it does so at each start", (pair.start().exit_code(), len(messages(pair.b))), (1, 5))
     run(*pair.words, "--reset", "continue")
@@ -105,7 +124,7 @@ def test_stops_at_deleted_messages(lab: Lab) -> None:
     relay = pair.start()
     expect("it stops, and says why", (relay.exit_code(), "were deleted" in relay.output()), (1, True))
     run(*pair.words, "--reset", "continue")
-    expect("a wait for a skipped message fails", attempt(*pair.words, "--wait", "4").returncode, 1)
+    expect("a wait for a skipped message fails", attempt(*pair.words, "--wait-for", "4").returncode, 1)
     relay = pair.start()
     pair.wait(last)
     go_back(pair.b, empty)
@@ -118,8 +137,20 @@ def test_transfers(lab: Lab) -> None:
     for cluster, topic in [(a, "transfers"), (b, "refusals")]:
         holdfast(cluster, f"topic configure {topic}")
         cluster[0].put_all((f"accounts/{number}", str(OPENING)) for number in range(3))
-    commands = {name: [built("TransfersCLI"), name[:-1], a.endpoints, b.endpoints] for name in ["send1", "send2", "relay1", "relay2"]}
-    commands["copy"] = [str(lab.holdfast), "relay", "transfers", "--name=copy", "--from", a.endpoints, "--to", b.endpoints]
+    commands = {
+        name: [built("TransfersCLI"), name[:-1], a.endpoints, b.endpoints]
+        for name in ["send1", "send2", "relay1", "relay2"]
+    }
+    commands["copy"] = [
+        str(lab.holdfast),
+        "relay",
+        "transfers",
+        "--name=copy",
+        "--from",
+        a.endpoints,
+        "--to",
+        b.endpoints,
+    ]
     programs = {name: lab.start(name, *command) for name, command in commands.items()}
     chance, kills = random.Random(1), []
 
@@ -147,7 +178,9 @@ def test_transfers(lab: Lab) -> None:
         programs[name].stop()
 
     def has_passed(source: Cluster, topic: str, destination: Cluster, name: str) -> bool:
-        last = json.loads(holdfast(source, f"topic subscribe {topic} --from oldest --no-follow -w json").splitlines()[-1])
+        last = json.loads(
+            holdfast(source, f"topic subscribe {topic} --from oldest --no-follow -w json").splitlines()[-1]
+        )
         return f"next={last['offset'] + 1} " in (destination[0].get(f"holdfast/relays/{name}") or "")
 
     for relay in [(a, "transfers", b, "transfers"), (a, "transfers", b, "copy"), (b, "refusals", a, "refusals")]:

@@ -18,7 +18,7 @@ def test_speed(lab: Lab) -> None:
         published = time.monotonic()
         words = [str(lab.holdfast), "relay", topic, "--from", a.endpoints, "--to", b.endpoints]
         relay = lab.start(f"relay-{topic}", *words)
-        run(*words, "--wait", str(first + MESSAGES - 1))
+        run(*words, "--wait-for", str(first + MESSAGES - 1))
         rates = [MESSAGES / (published - began), MESSAGES / (time.monotonic() - published)]
         relay.stop()
         ratios.append(rates[1] / rates[0])

@@ -2,6 +2,8 @@
     internal import Mutations
 #endif
 
+internal import HoldfastAPI
+
 /// The messages that this process alone may process for now: all those of a consumer, or those of one partition of a group.
 package struct ConsumerShare: Sendable {
     let topic: Topic
@@ -14,15 +16,32 @@ package struct ConsumerShare: Sendable {
     var isOwn: @Sendable (Message) -> Bool = { _ in true }
     var backlog = OffsetCommitter.Backlog()
 
+    /// Returns once `topic reset` has replaced this process's token, which only its next commit would show. Nil if the task is cancelled.
+    private func reset() async -> HoldfastError? {
+        var pause = Duration.seconds(2)
+        while (try? await topic.client.pause(for: pause)) != nil {
+            guard let positions = try? await topic.description().consumers else { continue }
+            if positions.contains(where: { $0.consumer == consumer && $0.token > token.number }) {
+                return HoldfastError(.staleToken, .notApplied, "consumer \(consumer) was reset")
+            }
+            // Each partition of a group reads the positions of all.
+            pause = .seconds(2) + .milliseconds(50) * positions.count
+        }
+        return nil
+    }
+
     /// Commits in the background.
     func processMessages(
         isolation: isolated (any Actor)? = #isolation, _ process: (Message) async throws -> Void
     ) async throws {
         try await topic.withCommits(of: consumer, backlog: backlog) { commits in
+            var hasPosition = try await topic.storePosition(of: consumer)
             try await topic.withMessages(from: .consumer(consumer)) { messages in
                 for try await message in messages {
                     // Messages that have arrived already are delivered after a cancellation too.
                     try Task.checkCancellation()
+                    if !hasPosition { try await commits.commit(message.offset) }
+                    hasPosition = true
                     guard isOwn(message) else {
                         commits.skipped(message)
                         continue
@@ -45,14 +64,17 @@ package struct ConsumerShare: Sendable {
         _ process: ([Message]) async throws -> Void
     ) async throws {
         try await topic.withCommits(of: consumer, backlog: backlog) { commits in
+            try await topic.storePosition(of: consumer)
             try await topic.withMessages(from: .consumer(consumer)) { stream in
-                var (messages, hasPosition) = (stream.makeAsyncIterator(), false)
+                var (messages, hasToken) = (stream.makeAsyncIterator(), false)
                 while true {
-                    let batch = try await messages.nextBatch(atMost: size(), counting: isOwn)
+                    let batch = try await topic.client.run(
+                        { try await messages.nextBatch(atMost: size(), counting: isOwn) }, until: { await reset() }
+                    ).get()
                     try Task.checkCancellation()
-                    // Without a stored position, a consumer that fails at its first message would have no lag, and would skip deleted ones.
-                    if !hasPosition { try await commits.commit(batch[0].offset) }
-                    hasPosition = true
+                    // The stored token shows that this process runs the consumer, also while its first message fails.
+                    if !hasToken { try await commits.commit(batch[0].offset) }
+                    hasToken = true
                     let (own, end) = (batch.filter(isOwn), batch[batch.count - 1].offset + 1)
                     guard !own.isEmpty else {
                         for message in batch { commits.skipped(message) }

@@ -65,11 +65,6 @@ struct RelayPosition: Equatable, Sendable {
         return history != 0 && current != 0 && history != current
     }
 
-    /// Whether it is a copy of this topic of the cluster with this history.
-    func copies(_ name: String, of source: UInt64) -> Bool {
-        source != 0 && history == source && isOf(topic: name) && target == Self.escaped(name)
-    }
-
     /// Returns false for a message after the gap that a restore or a forced cluster leaves.
     mutating func pass(_ message: Message, history current: UInt64) -> Bool {
         #if Mutations

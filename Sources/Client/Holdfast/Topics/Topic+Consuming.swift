@@ -53,20 +53,31 @@ extension Topic {
 
     /// Runs `body` for each partition of the group that this process gets.
     ///
-    /// - Parameter keyName: describes `key`. Members that divide the messages in different ways would skip some, and are rejected.
+    /// - Parameter division: says how the messages are divided, and ends the names of the positions. A member that divided them in another way
+    ///   would skip some with the same positions, and is rejected.
     package func withShares(
         inGroup group: String, partitions: Int, timeToLive: Duration, key: (@Sendable (Message) -> Value)?,
-        keyName: String? = nil, _ body: @escaping @Sendable (ConsumerShare) async throws -> Void
+        division: String = "", _ body: @escaping @Sendable (ConsumerShare) async throws -> Void
     ) async throws {
         let members = client.partitions(of: group)
         try await client.withRenewedSessions(timeToLive: timeToLive) { session in
             // The topic first, so that a wrong name leaves no group behind.
-            let retention = try await status().retention
-            try await members.require(partitions: partitions, for: name, keyName: keyName)
+            let status = try await status()
+            let retention = status.retention
+            if let other = status.consumers.keys.sorted().first(where: {
+                Self.division(of: $0, in: group) ?? division != division
+            }) {
+                throw HoldfastError(
+                    .failedPrecondition, .notApplied,
+                    "group \(group) has divided topic \(name) in another way, as its position \(other) shows: use the same partitions and key, or another name"
+                )
+            }
+            try await members.require(partitions: partitions, for: name)
             try await session.withPartitions(of: members, as: PartitionMember("consumer-\(session.lease)")) {
                 partition in
                 var share = ConsumerShare(
-                    topic: self, consumer: "\(group)/\(partition.number)", session: session, token: partition.token,
+                    topic: self, consumer: "\(group)/\(partition.number)\(division)", session: session,
+                    token: partition.token,
                     partition: partition.number, backlog: .init(partitions: partitions, retention))
                 share.isOwn = { message in
                     var hash = StableHash()
@@ -76,6 +87,25 @@ extension Topic {
                 try await body(share)
             }
         }
+    }
+
+    /// Without a stored position a consumer has no lag, and skips messages that are deleted meanwhile.
+    ///
+    /// - Returns: whether it has one now. In a topic with messages the subscription has to choose the oldest, which each publish may delete.
+    @discardableResult
+    package func storePosition(of consumer: String) async throws(HoldfastError) -> Bool {
+        let status = try await status()
+        guard status.consumers[consumer] == nil else { return true }
+        if status.messages == 0 { try await commit(status.nextOffset, of: consumer) }
+        return status.messages == 0
+    }
+
+    /// What follows `GROUP/NUMBER` in the name of a position; nil if it is not one of this group.
+    static func division(of consumer: String, in group: String) -> String? {
+        guard consumer.hasPrefix("\(group)/") else { return nil }
+        let name = consumer.dropFirst(group.count + 1)
+        let rest = name.drop(while: \.isNumber)
+        return rest.count < name.count && (rest.isEmpty || rest.hasPrefix("-of-")) ? String(rest) : nil
     }
 
     /// Commits the messages that `body` reports while it continues. One commit runs at a time, and covers all messages until then.
@@ -99,14 +129,14 @@ extension Topic {
 
 extension PartitionGroup {
     /// Creates the group unless it exists. An existing one keeps its settings.
-    fileprivate func require(partitions: Int, for topic: String, keyName: String?) async throws(HoldfastError) {
+    fileprivate func require(partitions: Int, for topic: String) async throws(HoldfastError) {
         guard partitions <= 1_024 else {
             throw HoldfastError(
                 .invalidArgument, .notApplied, "a consumer group has at most 1,024 partitions, not \(partitions)")
         }
         let notePrefix = "consumer group of topic "
         var wanted = PartitionSettings(partitions: partitions)
-        wanted.note = notePrefix + topic + (keyName.map { " with key \($0)" } ?? "")
+        wanted.note = notePrefix + topic
         guard try await !createIfMissing(wanted) else { return }
         let table = try await table()
         guard table.count == partitions else {
@@ -118,7 +148,7 @@ extension PartitionGroup {
         if let note = try? table.settings.note, note.hasPrefix(notePrefix), note != wanted.note {
             throw HoldfastError(
                 .failedPrecondition, .notApplied,
-                "\(name) is the \(note): use another name for topic \(wanted.note.dropFirst(notePrefix.count))")
+                "\(name) is the \(note): use another name for topic \(topic)")
         }
     }
 }

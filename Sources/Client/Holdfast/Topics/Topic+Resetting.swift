@@ -15,11 +15,11 @@ extension Topic {
         )]
     {
         let topic = try await description()
-        var found = topic.consumers.filter { $0.consumer == consumer }
-        if found.isEmpty {
-            found = topic.consumers.filter {
-                $0.consumer.hasPrefix("\(consumer)/") && UInt(String($0.consumer.dropFirst(consumer.count + 1))) != nil
-            }
+        // Beside a consumer `a`, one called `a/1` may be another consumer.
+        let isSingle = topic.consumers.contains { $0.consumer == consumer }
+        let found = topic.consumers.filter {
+            $0.consumer == consumer
+                || Self.division(of: $0.consumer, in: consumer).map { !isSingle || !$0.isEmpty } == true
         }
         guard !found.isEmpty else {
             throw HoldfastError(.notFound, .notApplied, "topic \(name) has no consumer or group \(consumer)")
@@ -41,8 +41,11 @@ extension Topic {
             guard offset != position.offset || forgets else { continue }
             var commit = CommitRequest()
             (commit.topic, commit.consumer, commit.offset) = (name, position.consumer, offset)
-            // The stored token, so that earlier holders stay rejected.
-            (commit.change, commit.token) = (forgets ? .forget : start == nil ? .advance : .reset, position.token)
+            // The stored token keeps earlier holders rejected. The next one also makes a process that runs start again, at the new position.
+            let evicts = try await isRunning(position) == true && !forgets
+            (commit.change, commit.token) = (
+                forgets ? .forget : start == nil ? .advance : .reset, position.token + (evicts ? 1 : 0)
+            )
             _ = try await client.write(.topicsCommit, commit)
             changes.append((position.consumer, position.offset, offset))
             progress(changes.count)
@@ -52,14 +55,34 @@ extension Topic {
 
     /// The token with which a reader without a lock can continue a consumer whose commits were fenced.
     ///
-    /// - Throws: ``HoldfastError/Code/taken`` while a process holds the consumer's lock.
+    /// - Throws: ``HoldfastError/Code/taken`` while a process runs the consumer.
     package func tokenToContinue(_ consumer: String) async throws(HoldfastError) -> Int64 {
         guard FencingContext.current.tokens.isEmpty else { return 0 }
         let topic = try await client.unlessRejected { () throws(HoldfastError) in try await description() }
-        guard let token = topic?.consumers.first(where: { $0.consumer == consumer })?.token, token > 0 else { return 0 }
-        guard try await client.withoutPrefix.lockStatus(lockName(of: consumer)).holders.isEmpty else {
+        guard let position = topic?.consumers.first(where: { $0.consumer == consumer }), position.token > 0,
+            let isRunning = try await isRunning(position)
+        else { return 0 }
+        guard !isRunning else {
             throw HoldfastError(.taken, .notApplied, "another process is running consumer \(consumer) of topic \(name)")
         }
-        return token
+        return position.token
+    }
+
+    /// Whether a process holds the lock or the partition of a consumer; nil if this user may not find out.
+    private func isRunning(_ position: ConsumerPosition) async throws(HoldfastError) -> Bool? {
+        let (consumer, client) = (position.consumer, client.withoutPrefix)
+        guard position.token > 0 else { return false }
+        do throws(HoldfastError) {
+            guard try await client.lockStatus(lockName(of: consumer)).holders.isEmpty else { return true }
+            let group = String(consumer.prefix { $0 != "/" })
+            guard Self.division(of: consumer, in: group) != nil,
+                let number = Int(consumer.dropFirst(group.count + 1).prefix(while: \.isNumber))
+            else { return false }
+            let table = try await client.partitions(of: group).table()
+            return number < table.count && table[number].owner != nil
+        } catch {
+            guard [.permissionDenied, .notFound, .invalid].contains(error.kind) else { throw error }
+            return error.kind == .permissionDenied ? nil : false
+        }
     }
 }

@@ -2,6 +2,7 @@
     internal import Mutations
 #endif
 
+internal import Bytes
 internal import EtcdAPI
 internal import HoldfastAPI
 internal import Synchronization
@@ -60,19 +61,33 @@ extension TopicRelay {
         let target = target ?? topic.name
         try await retrying {
             let (status, history) = try await sourceState()
-            if target == topic.name { try await rejectLoop(from: history) }
             try await destination.topic(target).createIfMissing(keeping: status.retention)
+            if let error = try await loopError(into: target, from: history) { throw error }
             try await relay(into: target, atMost: Topic.publishedMax) { $1.publish($0.value, to: target) }
         }
     }
 
-    private func rejectLoop(from source: UInt64) async throws {
-        let history = try await destination.history() ?? 0
-        let reverse = (try? await topic.client.get(key))?.content.flatMap { RelayPosition($0.value) }
-        guard history != 0, history == source || reverse?.copies(topic.name, of: history) == true else { return }
-        throw HoldfastError(
+    /// Identifies a topic of a cluster. A relay stores that of its target as the token of its consumer in the source.
+    private static func tag(of topic: String, in history: UInt64) -> Int64 {
+        var hash = StableHash()
+        hash.add(history)
+        hash.add(Array(topic.utf8))
+        return history == 0 || topic == RelayPosition.function ? 0 : Int64(hash.value >> 2) + 1
+    }
+
+    /// An error if the target is the source topic, or another relay copies it there.
+    private func loopError(into target: String, from source: UInt64) async throws(HoldfastError) -> HoldfastError? {
+        let own = Self.tag(of: topic.name, in: source)
+        guard own != 0, target != RelayPosition.function else { return nil }
+        let reverse = try await destination.topic(target).description().consumers.first { $0.token == own }
+        let isSource = Self.tag(of: target, in: try await destination.history() ?? 0) == own
+        guard isSource || reverse != nil else { return nil }
+        let advice = reverse.map {
+            " If the relay back has ended, delete its consumer \($0.consumer) in the destination."
+        }
+        return HoldfastError(
             .exists, .notApplied,
-            "the copies would come back to topic \(topic.name), and be copied without end: copy into a topic with another name"
+            "the copies would come back to topic \(topic.name), and be copied without end: copy into another topic.\(advice ?? "")"
         )
     }
 
@@ -80,11 +95,23 @@ extension TopicRelay {
         into target: String, atMost most: Int, isolation: isolated (any Actor)? = #isolation, _ apply: Apply
     ) async throws {
         try await HoldfastClient.$waitsForRate.withValue(true) {
-            let progress = Progress(try await begin(into: target).next)
+            let first = try await begin(into: target).next
+            try await announce(first, into: target)
+            let progress = Progress(first)
             try await destination.run(
-                { try await follow(progress, PartSize(atMost: most), apply) }, until: { await supervise(progress) }
+                { try await follow(progress, PartSize(atMost: most), apply) },
+                until: { await supervise(progress, into: target) }
             ).get()
         }
+    }
+
+    /// Of two opposite relays that start together, at least one finds the other's consumer before it has copied anything.
+    private func announce(_ offset: Int64, into target: String) async throws {
+        // A source that is full can still be read.
+        if let error = await report(offset, into: target), error.kind != .limit { throw SourceError(error: error) }
+        guard let error = try await loopError(into: target, from: sourceHistory()) else { return }
+        _ = try? await topic.reset(consumer, to: nil, forgets: true)
+        throw error
     }
 
     /// Makes the relay start again. Only ``begin(into:)`` decides whether it can go on.
@@ -158,6 +185,10 @@ extension TopicRelay {
                 rest = rest.drop { $0.offset < next }
                 size.succeeded()
             } catch {
+                if part.count == 1, var rejection = error as? HoldfastError, rejection.code == .invalidArgument {
+                    rejection.message = "the message at offset \(part[part.startIndex].offset): \(rejection.message)"
+                    throw rejection
+                }
                 guard part.count > 1, !Task.isCancelled, (error as? HoldfastError)?.isPassing != true else {
                     throw error
                 }
@@ -192,8 +223,8 @@ extension TopicRelay {
     }
 
     /// Returns when the relay has to start again; nil if the task is cancelled.
-    private func supervise(_ progress: Progress) async -> HoldfastError? {
-        var (reported, mayReport) = (Int64(0), true)
+    private func supervise(_ progress: Progress, into target: String) async -> HoldfastError? {
+        var reported = Int64(0)
         repeat {
             let known = progress.next.load(ordering: .relaxed)
             guard let found = try? await destination.get(key) else { continue }
@@ -205,26 +236,26 @@ extension TopicRelay {
             }
             guard let history = try? await sourceHistory() else { continue }
             if position.differs(from: history) { return Self.restart("the source has another history") }
-            guard mayReport, position.next != reported else { continue }
-            if let error = await report(position.next) {
-                mayReport = error.isPassing || error.kind == .cancelled
-                if !mayReport {
-                    destination.configuration.log(
-                        .warning, "the source has no metric of the relay's lag",
-                        ["relay": name, "reason": error.message])
-                }
-            } else {
-                reported = position.next
-            }
+            if let error = try? await loopError(into: target, from: history) { return error }
+            if position.next != reported, await report(position.next, into: target) == nil { reported = position.next }
         } while (try? await destination.pause(for: Self.checkInterval)) != nil
         return nil
     }
 
-    private func report(_ offset: Int64) async -> HoldfastError? {
+    private func report(_ offset: Int64, into target: String) async -> HoldfastError? {
         var request = CommitRequest()
         (request.topic, request.consumer, request.offset, request.change) = (topic.name, consumer, offset, .reset)
         do throws(HoldfastError) {
-            _ = try await topic.client.write(.topicsCommit, request)
+            request.token = Self.tag(of: target, in: try await destination.history() ?? 0)
+            do throws(HoldfastError) {
+                _ = try await topic.client.write(.topicsCommit, request)
+            } catch {
+                // A restored destination has another tag, which may be lower.
+                guard error.code == .staleToken, let token = error.current else { throw error }
+                var deletion = request
+                (deletion.change, deletion.token) = (.forget, token)
+                for request in [deletion, request] { _ = try await topic.client.write(.topicsCommit, request) }
+            }
             return nil
         } catch {
             return error

@@ -22,13 +22,15 @@ public struct TopicRelay: Sendable {
     /// - Throws: ``HoldfastError/Code/offsetGone`` if the relay began or was reset after that offset, and so may have skipped it.
     public func wait(for offset: Int64) async throws {
         try await retrying {
+            // Otherwise it would wait for ever for a topic that does not exist.
+            _ = try await atSource { try await topic.status() }
             while true {
                 let found = try await destination.get(key)
                 if let position = try parse(found.content?.value) {
                     guard try await !position.differs(from: sourceHistory()) else { throw restoredError(position) }
                     guard offset >= position.since else {
                         throw HoldfastError(
-                            .offsetGone, .unknown,
+                            .offsetGone, .notApplied,
                             "relay \(name) may have skipped offset \(offset): it began or was reset at \(position.since)"
                         )
                     }

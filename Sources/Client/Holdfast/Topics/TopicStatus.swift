@@ -48,6 +48,13 @@ extension Topic {
         return found
     }
 
+    /// The number of stored messages from an offset on. Offsets cannot be counted: after a restore they jump.
+    package func countMessages(from offset: Int64) async throws(HoldfastError) -> Int {
+        let messages = KeyRange.prefix(Key("\0holdfast/topic/\(name)\0m"))
+        let start = messages.start + withUnsafeBytes(of: offset.bigEndian, Array.init)
+        return try await client.withoutPrefix.count(KeyRange(start: start, end: messages.end)).content
+    }
+
     /// The offset of the newest message; nil if there is none.
     package func newestOffset() async throws(HoldfastError) -> Int64? {
         let messages = KeyRange.prefix(Key("\0holdfast/topic/\(name)\0m"))

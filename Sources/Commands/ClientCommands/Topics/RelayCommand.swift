@@ -17,7 +17,7 @@ struct RelayCommand: ClientCommand {
     private static let name = Flag(
         "name", .text("NAME"), "identifies the relay and its position (default: the topic in the destination)")
     private static let wait = Flag(
-        "wait", .number(in: 1...Int.max), "copy nothing; exit when the message with offset N is in the destination")
+        "wait-for", .number(in: 1...Int.max), "copy nothing; exit when the message with offset N is in the destination")
     private static let reset = Flag<Goal>(
         "reset",
         FlagValueType(placeholder: "continue|oldest|next|N", allowed: "continue, oldest, next or an offset") { text in
@@ -35,7 +35,8 @@ struct RelayCommand: ClientCommand {
         flags: [from, to, into, name, wait, reset] + DestinationCluster.flags,
         examples: [
             .init("relay orders --from 10.0.0.1:2379 --to 10.1.0.1:2379", "run it as a service"),
-            .init("relay orders --from 10.0.0.1:2379 --to 10.1.0.1:2379 --wait 17", "wait until message 17 is there"),
+            .init(
+                "relay orders --from 10.0.0.1:2379 --to 10.1.0.1:2379 --wait-for 17", "wait until message 17 is there"),
         ]
     ) { line throws(UsageError) in try RelayCommand(line) }
 
@@ -96,7 +97,9 @@ struct RelayCommand: ClientCommand {
                 case .failedPrecondition:
                     "After a restore, run this command once with --reset continue; for a source that was rebuilt empty, with --reset oldest. "
                         + "A relay from another cluster needs another --name."
-                case .exists: "See --name and --into."
+                case .exists: "See --name and --into, and `holdfast topic reset --forget`."
+                case .invalidArgument where error.message.contains("the message at offset"):
+                    "Raise --max-request-bytes in the destination, or skip the message: run this command once with --reset and the next offset."
                 default: "The messages up to its position are copied; the next run continues there."
                 }
             throw CommandError("\(error.codeAndMessage)\n\(advice)")

@@ -51,10 +51,17 @@ struct TopicInfoCommand: ClientCommand {
     let topic: String
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let status = try await context.withClient { try await $0.topic(topic).status() }
-        let consumers = status.consumers.sorted { $0.key < $1.key }
-        // Deleted messages do not count as unread.
-        let rows = consumers.map { ($0.key, $0.value, max(status.nextOffset - max($0.value, status.firstOffset), 0)) }
+        var rows: [(String, Int64, Int)] = []
+        let status = try await context.withClient { client in
+            let status = try await client.topic(topic).status()
+            for (name, offset) in status.consumers.sorted(by: { $0.key < $1.key }) {
+                // Deleted messages do not count as unread, nor do the offsets that a restore has left out.
+                var behind = Int(max(status.nextOffset - max(offset, status.firstOffset), 0))
+                if behind > status.messages { behind = try await client.topic(topic).countMessages(from: offset) }
+                rows.append((name, offset, behind))
+            }
+            return status
+        }
         var lines = Lines(
             "\(status.messages) messages, \(ByteCount.text(Int64(status.bytes)))",
             "oldest \(status.firstOffset), next \(status.nextOffset)", "keeps \(status.retention.text)")

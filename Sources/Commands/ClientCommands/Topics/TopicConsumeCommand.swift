@@ -79,7 +79,7 @@ struct TopicConsumeCommand: SupervisingCommand {
             if let key { keyOfMessage = { Value(key.bytes(in: $0.value.bytes)) } }
             try await topic.withShares(
                 inGroup: consumer, partitions: partitions, timeToLive: program.timeToLive, key: keyOfMessage,
-                keyName: key?.description
+                division: "-of-\(partitions)" + (key.map { "-by-\($0)" } ?? "")
             ) { share in
                 guard try context.launcher != nil || slots.take() else { throw slots.shortage(partitions: partitions) }
                 defer { slots.release() }
@@ -118,10 +118,10 @@ struct TopicConsumeCommand: SupervisingCommand {
                         in: share.session, variables: variables, input: try input(messages, context))
                     if last >= retries.limit?.through ?? .max { retries.limit = nil }
                 }
-            } catch let failure as ProgramRunner.Failure {
+            } catch let failure where failure is ProgramRunner.Failure || failure is LineBreak {
                 let (run, pause) = (retries.run, retries.pause)
                 let subject = run.count == 1 ? "offset \(run.first)" : "offsets \(run.first) to \(run.last)"
-                let advice = run.count == 1 ? ". To skip it: \(reset(share)) --to \(run.first + 1)" : ""
+                let advice = run.count == 1 ? ". To skip it: \(reset(share.consumer)) --to \(run.first + 1)" : ""
                 runner.note(
                     "\(subject) of topic \(topic), attempt \(retries.attempt): \(failure); trying again in \(pause) s\(advice)"
                 )
@@ -129,25 +129,26 @@ struct TopicConsumeCommand: SupervisingCommand {
                 try await share.session.client.clock.sleep(for: .seconds(pause))
             } catch let error as HoldfastError where error.code == .offsetGone {
                 throw CommandError(
-                    "\(ErrorText(error, changesData: false))\nTo continue with the oldest message: \(reset(share))")
+                    "\(ErrorText(error, changesData: false))\nTo continue with the oldest message: \(reset(consumer))")
             }
         }
     }
 
-    private func reset(_ share: ConsumerShare) -> String {
-        "holdfast topic reset \(ShellWord.quoted(topic)) \(ShellWord.quoted(share.consumer))"
+    private func reset(_ consumer: String) -> String {
+        "holdfast topic reset \(ShellWord.quoted(topic)) \(ShellWord.quoted(consumer))"
     }
 
-    private func input(_ messages: [Message], _ context: CommandContext) throws(CommandError) -> [UInt8] {
-        let isJSON = context.options.format == .json
-        guard batchMax != nil || isJSON else { return messages[0].value.bytes }
-        if !isJSON, let message = messages.first(where: { $0.value.bytes.contains(UInt8(ascii: "\n")) }) {
-            throw CommandError(
-                "the message at offset \(message.offset) has a line break, so the program would take it for several. Add -w json, or leave out --batch"
-            )
-        }
+    private struct LineBreak: Error, CustomStringConvertible {
+        let description = "a message has a line break, so a batch of lines cannot have it; add -w json or --base64"
+    }
+
+    private func input(_ messages: [Message], _ context: CommandContext) throws(LineBreak) -> [UInt8] {
+        let (isJSON, notation) = (context.options.format == .json, context.options.notation)
+        let texts = messages.map { isJSON ? $0.json.encoded : notation.write($0.value.bytes) }
+        guard batchMax != nil || isJSON else { return texts[0] }
+        guard !texts.contains(where: { $0.contains(UInt8(ascii: "\n")) }) else { throw LineBreak() }
         var lines = Lines()
-        for message in messages { lines.add(isJSON ? message.json.encoded : message.value.bytes) }
+        for text in texts { lines.add(text) }
         return lines.bytes
     }
 }

@@ -53,6 +53,8 @@ struct TopicSubscribeCommand: ClientCommand {
         try await context.withClient { client in
             let topic = client.topic(topic)
             var end: Int64?
+            // An error that lasts comes again below.
+            if case .consumer(let name) = start { _ = try? await topic.storePosition(of: name) }
             if !mustFollow {
                 let newest = try await topic.newestOffset()
                 if try await isAtEnd(of: topic, newest: newest, isSubscribed: false) { return .done }

@@ -188,6 +188,7 @@ struct NeededPermission {
         if group == "feed", isOf("holdfast/feeds/") || isOf("\0holdfast/lock/holdfast/feeds/") { return whole(.feed) }
         let consumes = line.command == "topic consume" || group == "topic" && line.flags["consumer"] != nil
         if consumes, isOf("\0holdfast/topic/") || isOf("\0holdfast/lock/holdfast/consumers/") { return whole(.consume) }
+        if consumes, isOf("\0holdfast/partition/") { return "readwrite --group \((line.word(1) ?? "").shellWord)" }
         if let resource {
             return
                 "\(word(access)) --\(resource.kind.rawValue) \(String(decoding: resource.name, as: UTF8.self).shellWord)"

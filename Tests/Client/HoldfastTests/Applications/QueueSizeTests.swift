@@ -179,11 +179,13 @@ import TimeTestKit
                     seen.add($0.offset)
                 }
             }) {
-                for number in 1...10 {
+                // Each partition stores its position once, when it is new.
+                try await eventually { try await topic.status().consumers.count == 256 }
+                for number: Int64 in 1...10 {
                     try await topic.publish("message")
-                    try await eventually { try await topic.status().consumers["group/\(number)"] != nil }
+                    try await eventually { try await topic.status().consumers["group/\(number)"] == number + 1 }
                 }
-                #expect(calls.all.count { $0.hasSuffix("/Commit") } <= 10 && seen.all == Array(1...10))
+                #expect(calls.all.count { $0.hasSuffix("/Commit") } <= 256 + 10 && seen.all == Array(1...10))
             }
         }
     }
