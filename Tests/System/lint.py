@@ -11,6 +11,7 @@ from harness.programs import go_environment
 from harness.tools import VENV, install
 
 SYSTEM = Path("Tests/System")
+CLIENT = Path("Sources/Client/Python")
 LINTERS = VENV / "bin"
 SETTINGS = str(SYSTEM / "pyproject.toml")
 SWIFT = ["Package.swift", "Sources", "Tests", "cluster", "chaos"]
@@ -48,7 +49,9 @@ def main() -> int:
         not gone,
         passes("ruff", LINTERS / "ruff", "check", "--quiet", "--no-cache", "--config", SETTINGS, *python),
         passes("mypy", LINTERS / "mypy", "--config-file", SETTINGS, "--cache-dir", ".build/mypy",
-               *(file for file in python if not is_test(file))),
+               *(file for file in python if not is_test(file) and not file.is_relative_to(CLIENT))),
+        passes("mypy, for the oldest Python of the client", LINTERS / "mypy", "--strict", "--python-version", "3.10",
+               "--cache-dir", ".build/mypy", CLIENT / "holdfast_client"),
         passes("shellcheck", LINTERS / "shellcheck", "--external-sources", *filter(is_shell, files)),
     ]
     # `go vet` takes whole packages.

@@ -65,8 +65,8 @@ def environment(programs: Path | None) -> dict[str, str]:
                  if not name.startswith(("HOLDFAST_", "ETCD_", "ETCDCTL_")) and not name.lower().endswith("_proxy")}
     return inherited | {
         "PATH": f"{tools.VENV}/bin:{os.environ['PATH']}", "SYSTEM_PROGRAMS": str(programs or ROOT / ".build/release"),
-        "PYTHONPATH": str(ROOT / "Tests/System"), "PYTHONDONTWRITEBYTECODE": "1", "PYTHONUNBUFFERED": "1",
-        "ETCDCTL_API": "3",
+        "PYTHONPATH": f"{ROOT}/Tests/System:{ROOT}/Sources/Client/Python", "PYTHONDONTWRITEBYTECODE": "1",
+        "PYTHONUNBUFFERED": "1", "ETCDCTL_API": "3",
     }
 
 

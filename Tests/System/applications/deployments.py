@@ -1,6 +1,5 @@
 """The set-ups of the manual's page programs.md and its SQL, with the lines that stand there."""
 
-import contextlib
 import functools
 import itertools
 import os
@@ -9,12 +8,11 @@ import shlex
 import signal
 import subprocess
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from pathlib import Path
 
-from harness import ROOT, Lab, Process, attempt, expect, free_port, run, wait_until
-
-POSTGRES = Path("/usr/lib/postgresql")
+from harness import ROOT, Lab, Process, attempt, expect, run, wait_until
+from harness.postgres import postgres
 
 
 def blocks(page: str, language: str) -> list[str]:
@@ -187,23 +185,6 @@ class Database:
     def run(self, statements: str) -> str:
         self.send(statements)
         return self.result()
-
-
-@contextlib.contextmanager
-def postgres(lab: Lab) -> Iterator[int]:
-    programs, port, folder = max(POSTGRES.glob("*/bin")), free_port(), lab.folder / "database"
-    # It refuses to run as root.
-    user = ["setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups"] if os.geteuid() == 0 else []
-    lab.folder.chmod(0o777)
-    run(*user, programs / "initdb", "--no-sync", "-U", "postgres", "-A", "trust", folder)
-    server = lab.start(
-        "postgres", *user, programs / "postgres", "-D", folder, "-h", "127.0.0.1", "-p", f"{port}", "-k", ""
-    )
-    server.wait_for_output("ready to accept connections")
-    try:
-        yield port
-    finally:
-        server.stop(signal.SIGINT)
 
 
 def test_fenced_database(lab: Lab) -> None:

@@ -4,7 +4,6 @@ import json
 import re
 import shlex
 import shutil
-import sys
 from pathlib import Path
 from signal import SIGKILL
 
@@ -53,15 +52,6 @@ def test_bug_of_the_manual_is_found(lab: Lab) -> None:
         return "failed check: " in output and "given out twice" in output
 
     expect("a number is given out twice", any(is_found() for _ in range(3)))
-
-
-def test_worker_of_the_manual(_: Lab) -> None:
-    Path("worker.py").write_text(example(ROOT / "Sources/Manual/clients.md", "python", "etcd3gw"))
-    Path("verify.py").write_text("""import etcd3gw, os
-value, key = etcd3gw.client(*os.environ["HOLDFAST_ENDPOINTS"].split(",")[0].split(":")).get("count", True)[0]
-assert int(value) == int(key["version"]) > 1, (value, key)""")
-    flags = f"--copies 2 --nemesis pause,partition,kill --time 70 --data run --check '{sys.executable} verify.py'"
-    expect("each write has counted once", verdict(chaos(flags, sys.executable, "worker.py")), (0, "PASS"))
 
 
 def test_lock_command_passes(lab: Lab) -> None:

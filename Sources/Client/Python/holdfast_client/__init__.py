@@ -1,0 +1,43 @@
+"""A client of Holdfast: fenced locks, elections, keys, unique names, topics and partitions.
+
+    with Client() as holdfast:                      # HOLDFAST_ENDPOINTS
+        with holdfast.lock("jobs/nightly") as lock:
+            holdfast.put("jobs/last", "today")      # carries the token
+            lock.check()                            # raises LockLost
+
+`AsyncClient` has the same methods for asyncio.
+
+The modules with a leading underscore are the core. It is written as coroutines that use only a `_runtime.Runtime`
+for sockets, time and tasks. `aio` and `blocking` each provide one.
+"""
+
+from ._holds import Hold, Session
+from ._keys import Condition, Delete, Event, Get, KeyValue, Listing, Put, TransactionResult
+from ._names import Claim
+from ._partitions import Partition
+from ._routing import Member, PartitionTable
+from ._settings import Settings
+from ._topics import Message
+from .aio import AsyncClient
+from .blocking import Client
+from .database import fence_transaction
+from .errors import (
+    Busy,
+    Conflict,
+    HistoryGone,
+    HoldfastError,
+    InvalidRequest,
+    LimitReached,
+    LockLost,
+    NotFound,
+    Outcome,
+    PermissionDenied,
+    Unavailable,
+)
+
+__all__ = [
+    "AsyncClient", "Busy", "Claim", "Client", "Condition", "Conflict", "Delete", "Event", "Get", "HistoryGone", "Hold",
+    "HoldfastError", "InvalidRequest", "KeyValue", "LimitReached", "Listing", "LockLost", "Member", "Message",
+    "NotFound", "Outcome", "Partition", "PartitionTable", "PermissionDenied", "Put", "Session", "Settings",
+    "TransactionResult", "Unavailable", "fence_transaction",
+]

@@ -1,0 +1,425 @@
+"""Calls and streams that go on when a member fails: the choice of a member, retries, the login and request IDs."""
+
+import contextlib
+import logging
+import math
+import threading
+from collections.abc import Awaitable, Callable, Sequence
+from dataclasses import dataclass, field
+
+from . import _wire
+from ._runtime import Backoff, Connection, Runtime, Signal
+from ._settings import Configuration
+from ._wire import JSON
+from .errors import HoldfastError, InvalidRequest, Outcome, PermissionDenied, Unavailable
+
+log = logging.getLogger("holdfast_client")
+
+#: After so much silence a call goes to another member, and a stream asks whether its member is healthy.
+SILENCE_SECONDS = 1.0
+_IDLE_CONNECTIONS_MAX = 32
+_LOGINS_MAX = 10
+_LOGIN = "/v3/auth/authenticate"
+
+
+@dataclass
+class Call:
+    path: str
+    message: JSON
+    is_write: bool = False
+    #: With a request ID the cluster executes a write once. One without must be harmless to repeat.
+    takes_id: bool = True
+    headers: Sequence[str] = ()
+    #: Runs before each attempt and while the call waits. It raises if the call must not go on.
+    check: Callable[[], None] = lambda: None
+    #: By default the timeout of the client, from the start of the call.
+    deadline: float | None = None
+    #: How long a member may be silent. With infinity it must only be healthy.
+    silence: float = SILENCE_SECONDS
+    #: The login to use while the cluster accepts it, and afterwards the one that was used.
+    login: str | None = None
+    request_id: str = ""
+    #: When the attempt that has succeeded was sent.
+    sent_at: float = 0
+    may_be_applied: bool = False
+    #: Why the last attempt has failed.
+    trouble: str = ""
+
+
+@dataclass
+class _State:
+    """What belongs to one process and event loop."""
+
+    member: int
+    lock: threading.Lock = field(default_factory=threading.Lock)
+    idle: dict[int, list[Connection]] = field(default_factory=dict)
+    #: When each member last served a call.
+    heard: dict[int, float] = field(default_factory=dict)
+    #: The login and the client ID, and the requests for them that are under way.
+    known: dict[str, str] = field(default_factory=dict)
+    asking: dict[str, Signal] = field(default_factory=dict)
+    sequence: int = 0
+    #: The sequence numbers of the writes that have not ended, oldest first.
+    open: dict[int, None] = field(default_factory=dict)
+
+
+class _Broken(Unavailable):
+    """The connection has ended."""
+
+
+class Exchange:
+    """A request that was sent to one member, and its response."""
+
+    def __init__(self, member: int, connection: Connection, login: str, is_reused: bool) -> None:
+        self.member, self.connection, self.login, self.is_reused = member, connection, login, is_reused
+        self.response = _wire.Response()
+
+
+class Retries:
+    """Goes from member to member, and pauses after each round."""
+
+    def __init__(self, cluster: "Cluster") -> None:
+        self._cluster, self._backoff, self._failures = cluster, Backoff(cluster.runtime), 0
+        self.member = cluster.state.member
+
+    @property
+    def round(self) -> int:
+        return self._failures // self._cluster.size
+
+    async def next(self, deadline: float) -> None:
+        cluster, failed = self._cluster, self.member
+        self.member, self._failures = (failed + 1) % cluster.size, self._failures + 1
+        if cluster.state.member == failed:
+            cluster.state.member = self.member
+        if self._failures % cluster.size == 0:
+            await self._backoff.pause(deadline - cluster.runtime.now())
+
+
+class Cluster:
+    def __init__(self, configuration: Configuration, runtime: Runtime) -> None:
+        self.configuration, self.runtime, self.size = configuration, runtime, len(configuration.endpoints)
+        self._local = runtime.local()
+
+    @property
+    def state(self) -> _State:
+        """Forks from C run no hooks, so each use compares the process."""
+        states: dict[object, _State] = vars(self._local).setdefault("states", {})
+        identity = self.runtime.identity()
+        if state := states.get(identity):
+            return state
+        for earlier in list(states):
+            if earlier != identity:
+                states.pop(earlier, None)
+        # Threads that begin together must get one state, or their writes would have the same request IDs.
+        return states.setdefault(identity, _State(int(self.runtime.random() * self.size)))
+
+    async def call(self, call: Call) -> JSON:
+        """Repeats a call until it has a result, or its deadline."""
+        state, sequence = self.state, 0
+        deadline = self.runtime.now() + self.configuration.timeout if call.deadline is None else call.deadline
+        retries, logins = Retries(self), 0
+        try:
+            while self.runtime.now() < deadline:
+                call.check()
+                if call.login is None:
+                    call.login = "" if call.path == _LOGIN else await self.login(deadline)
+                if call.is_write and call.takes_id and not call.request_id:
+                    sequence, call.request_id = await self._number(state, deadline, replacing=sequence)
+                try:
+                    return await self._attempt(call, retries, deadline)
+                except Unavailable as error:
+                    call.trouble = f"{self.configuration.endpoints[retries.member]}: {error.message}"
+                    log.debug("retrying %s after %s", call.path, call.trouble)
+                    await retries.next(deadline)
+                except PermissionDenied as error:
+                    logins += 1
+                    if not self.may_log_in_again(error, call.login) or logins > _LOGINS_MAX:
+                        raise
+                    await self._log_in_again(call, retries, deadline)
+                except HoldfastError as error:
+                    if error.code == "OPID_FORGOTTEN":
+                        self._forget("client", call.request_id.split("/")[1])
+                    if error.code != "OPID_FORGOTTEN" or call.may_be_applied:
+                        raise
+                    call.request_id = ""
+            raise Unavailable(f"no member has served the request in time; the last attempt: {call.trouble}")
+        except HoldfastError as error:
+            error.outcome = Outcome.UNKNOWN if call.may_be_applied else Outcome.NOT_APPLIED
+            error.is_of_request = True
+            raise
+        finally:
+            with state.lock:
+                state.open.pop(sequence, None)
+
+    async def _log_in_again(self, call: Call, retries: Retries, deadline: float) -> None:
+        try:
+            call.login = await self.login(deadline)
+        except PermissionDenied:
+            # After a new password, the member that has seen the old login still renews its leases.
+            if not call.path.endswith("/keepalive") or retries.round > 0:
+                raise
+            await retries.next(deadline)
+
+    async def _attempt(self, call: Call, retries: Retries, deadline: float) -> JSON:
+        silence = call.silence * 2 ** min(retries.round, 16) if self.size > 1 or call.deadline else math.inf
+        was_in_doubt, call.sent_at = call.may_be_applied, self.runtime.now()
+        exchange = await self.connect(retries.member, call.login or "", min(silence, deadline - call.sent_at))
+        response = exchange.response
+        try:
+            # Connecting may have taken long.
+            call.check()
+            call.may_be_applied = call.is_write
+            headers = [*call.headers, *([f"Holdfast-Request-Id: {call.request_id}"] if call.request_id else [])]
+            # A member that rejects a large request responds, and closes the connection without reading it.
+            with contextlib.suppress(_Broken):
+                await self.send(exchange, call.path, headers, call.message, retries, deadline)
+            while not response.is_complete and response.status != 413:
+                until = min(deadline, self.runtime.now() + silence)
+                if not await self.listen(exchange, until, call.check, probes=call.silence == math.inf):
+                    raise Unavailable("no response")
+            message = {} if response.status == 413 else response.message()
+        except ValueError as error:
+            raise Unavailable(str(error)) from None
+        finally:
+            self.release(exchange)
+        if response.status == 413:
+            call.may_be_applied = was_in_doubt
+            raise InvalidRequest("the request is too large")
+        if response.status != 200:
+            failure = _wire.error(message)
+            # The header covers all attempts with this request ID.
+            if response.headers.get("holdfast-outcome") == "not-applied" and call.request_id:
+                call.may_be_applied = False
+            elif failure.outcome is Outcome.NOT_APPLIED:
+                call.may_be_applied = was_in_doubt
+            raise failure
+        self.state.heard[exchange.member] = self.runtime.now()
+        return message
+
+    # Connections
+
+    async def connect(self, member: int, login: str, seconds: float) -> Exchange:
+        try:
+            return Exchange(member, self.state.idle.get(member, []).pop(), login, is_reused=True)
+        except IndexError:
+            endpoint = self.configuration.endpoints[member]
+        try:
+            seconds = max(min(seconds, self.configuration.timeout), 0.001)
+            connection = await self.runtime.connect(endpoint.host, endpoint.port, endpoint.tls, seconds)
+        except OSError as error:
+            raise Unavailable(f"cannot connect: {str(error) or 'timed out'}") from None
+        return Exchange(member, connection, login, is_reused=False)
+
+    async def send(
+        self, exchange: Exchange, path: str, headers: list[str], message: JSON, retries: Retries | None, deadline: float
+    ) -> None:
+        headers = [*headers, "Grpc-Metadata-Hasleader: true"]
+        if exchange.login:
+            headers.append(f"Authorization: {exchange.login}")
+        # If every member declines, one of them has to serve nevertheless.
+        if self.size > 1 and (retries is None or retries.round % 2 == 0):
+            headers.append("Holdfast-Failover: 1")
+        request = _wire.request(str(self.configuration.endpoints[exchange.member]), path, headers, message)
+        try:
+            seconds = min(deadline - self.runtime.now(), self.configuration.timeout / min(self.size, 3))
+            await exchange.connection.send(request, max(seconds, 0.001))
+        except OSError as error:
+            if isinstance(error, TimeoutError):
+                raise Unavailable("the member does not read the request") from None
+            raise self._broken(exchange, error) from None
+
+    async def listen(self, exchange: Exchange, until: float, check: Callable[[], None], probes: bool) -> bool:
+        """Waits for more of a response. Returns False if none has come in time."""
+        while True:
+            seconds = min(until - self.runtime.now(), SILENCE_SECONDS)
+            try:
+                received = await exchange.connection.receive(max(seconds, 0.001))
+                if not received:
+                    raise ConnectionError("the member has closed the connection")
+                exchange.response.feed(received)
+                return True
+            except OSError as error:
+                # With a number it is the system's error for a connection that is dead.
+                if not isinstance(error, TimeoutError) or error.errno:
+                    raise self._broken(exchange, error) from None
+            check()
+            if probes and self.size > 1:
+                await self._probe(exchange)
+            if self.runtime.now() >= until:
+                return False
+
+    def _broken(self, exchange: Exchange, error: OSError) -> Unavailable:
+        if exchange.is_reused:
+            for connection in self.state.idle.pop(exchange.member, []):
+                connection.close()
+        is_plain = not (
+            exchange.is_reused or exchange.response.status or self.configuration.endpoints[exchange.member].tls
+        )
+        return _Broken(f"the connection has failed: {error}{'; if it uses TLS, use https://' if is_plain else ''}")
+
+    async def _probe(self, waiting: Exchange) -> None:
+        """Raises Unavailable if the member is sick."""
+        state, now = self.state, self.runtime.now()
+        if now - state.heard.get(waiting.member, -math.inf) < SILENCE_SECONDS:
+            return
+        exchange = await self.connect(waiting.member, waiting.login, SILENCE_SECONDS)
+        try:
+            await self.send(exchange, "/v3/maintenance/status", [], {}, None, now + SILENCE_SECONDS)
+            while not exchange.response.is_complete:
+                if not await self.listen(exchange, self.runtime.now() + SILENCE_SECONDS, lambda: None, probes=False):
+                    raise Unavailable("no response")
+        finally:
+            self.release(exchange)
+        if exchange.response.status >= 500:
+            raise Unavailable("the member is sick")
+        state.heard[waiting.member] = self.runtime.now()
+
+    def release(self, exchange: Exchange) -> None:
+        idle, response = self.state.idle.setdefault(exchange.member, []), exchange.response
+        if response.is_complete and response.headers.get("connection") != "close" and len(idle) < _IDLE_CONNECTIONS_MAX:
+            idle.append(exchange.connection)
+        else:
+            exchange.connection.close()
+
+    async def close(self) -> None:
+        state = self.state
+        try:
+            if not state.open and (client := state.known.pop("client", None)):
+                closing = Call("/holdfast/v1/operations/close", {"client": client})
+                closing.deadline = self.runtime.now() + SILENCE_SECONDS
+                await self.call(closing)
+        except HoldfastError as error:
+            log.debug("the client ID will expire by itself: %s", error)
+        finally:
+            for member in range(self.size):
+                for connection in state.idle.pop(member, []):
+                    connection.close()
+
+    # The login and the client ID
+
+    async def _once(self, name: str, deadline: float, ask: Callable[[], Awaitable[str]]) -> str:
+        """Of many callers one asks the cluster, and the others wait for it."""
+        state = self.state
+        while (value := state.known.get(name)) is None:
+            own = self.runtime.signal()
+            if (running := state.asking.setdefault(name, own)) is own:
+                try:
+                    value = state.known[name] = await ask()
+                    return value
+                finally:
+                    del state.asking[name]
+                    own.set()
+            elif not await running.wait(deadline - self.runtime.now()):
+                raise Unavailable(f"no member has responded to the request for the {name}")
+        return value
+
+    def _forget(self, name: str, value: str | None) -> None:
+        if self.state.known.get(name) == value:
+            self.state.known.pop(name, None)
+
+    async def login(self, deadline: float) -> str:
+        """The token of the user; empty without authentication."""
+
+        async def ask() -> str:
+            user = {"name": self.configuration.user, "password": self.configuration.password}
+            try:
+                return str((await self.call(Call(_LOGIN, user, deadline=deadline))).get("token", ""))
+            except HoldfastError as error:
+                if "authentication is not enabled" not in error.message:
+                    raise
+                return ""
+
+        return await self._once("login", deadline, ask) if self.configuration.user else ""
+
+    async def id(self) -> str:
+        deadline = self.runtime.now() + self.configuration.timeout
+
+        async def ask() -> str:
+            return _wire.cluster_id(await self.call(Call("/v3/maintenance/status", {})))
+
+        return await self._once("cluster ID", deadline, ask)
+
+    def may_log_in_again(self, error: HoldfastError, login: str | None) -> bool:
+        if not _wire.is_stale_login(error.message):
+            return False
+        if not self.configuration.user:
+            raise PermissionDenied("authentication is enabled: set HOLDFAST_USER and HOLDFAST_PASSWORD")
+        self._forget("login", login)
+        return True
+
+    async def _number(self, state: _State, deadline: float, replacing: int) -> tuple[int, str]:
+        async def ask() -> str:
+            return str((await self.call(Call("/holdfast/v1/operations/open", {}, deadline=deadline)))["client"])
+
+        client = await self._once("client", deadline, ask)
+        with state.lock:
+            state.open.pop(replacing, None)
+            state.sequence += 1
+            state.open[state.sequence] = None
+            # The last part lets the cluster drop earlier results, and reject late attempts of writes that have ended.
+            return state.sequence, f"c/{client}/{state.sequence}/{next(iter(state.open)) - 1}"
+
+
+class Stream:
+    """The responses of a streaming call. After a failure it resumes at another member, with a new request."""
+
+    def __init__(self, cluster: Cluster, path: str, request: Callable[[], JSON], check: Callable[[], None]) -> None:
+        self._cluster, self._path, self._request, self._check = cluster, path, request, check
+        self._exchange: Exchange | None = None
+        self._retries, self._identity = Retries(cluster), cluster.runtime.identity()
+
+    async def next(self, until: float) -> JSON | None:
+        """None if nothing has come in time."""
+        cluster = self._cluster
+        if self._identity != cluster.runtime.identity():
+            self._exchange, self._identity = None, cluster.runtime.identity()
+        while True:
+            self._check()
+            try:
+                return await self._receive(self._exchange or await self._open(), until)
+            except (HoldfastError, ValueError) as error:
+                await self.resume(error if isinstance(error, HoldfastError) else Unavailable(str(error)))
+            if cluster.runtime.now() >= until:
+                return None
+
+    async def resume(self, error: HoldfastError) -> None:
+        """Raises the error unless another attempt can succeed."""
+        login = self._exchange.login if self._exchange else None
+        self.close()
+        if not isinstance(error, Unavailable) and not self._cluster.may_log_in_again(error, login):
+            raise error
+        log.debug("resuming %s after: %s", self._path, error.message)
+        await self._retries.next(math.inf)
+
+    async def _open(self) -> Exchange:
+        cluster = self._cluster
+        deadline = cluster.runtime.now() + cluster.configuration.timeout
+        silence = SILENCE_SECONDS * 2 ** min(self._retries.round, 4)
+        exchange = await cluster.connect(self._retries.member, await cluster.login(deadline), silence)
+        try:
+            await cluster.send(exchange, self._path, [], self._request(), self._retries, deadline)
+        except BaseException:
+            exchange.connection.close()
+            raise
+        self._exchange = exchange
+        return exchange
+
+    async def _receive(self, exchange: Exchange, until: float) -> JSON | None:
+        response = exchange.response
+        while not (line := response.next_line() if response.status == 200 else None):
+            if response.is_complete:
+                raise Unavailable("the stream has ended") if response.status == 200 else _wire.error(response.message())
+            if not await self._cluster.listen(exchange, until, self._check, probes=True):
+                return None
+        if "error" in line:
+            raise _wire.error(line["error"])
+        result: JSON = line.get("result", {})
+        if not result.get("created") and not result.get("canceled"):
+            member, self._retries = self._retries.member, Retries(self._cluster)
+            self._retries.member = member
+        return result
+
+    def close(self) -> None:
+        exchange, self._exchange = self._exchange, None
+        if exchange:
+            exchange.connection.close()

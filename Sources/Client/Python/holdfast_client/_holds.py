@@ -1,0 +1,285 @@
+"""Sessions, and the scopes in which code relies on something that it holds."""
+
+import contextlib
+import contextvars
+import copy
+import math
+import threading
+from collections.abc import AsyncIterator, Callable
+from typing import TypeVar
+
+from . import _wire
+from ._cluster import SILENCE_SECONDS, Call, Cluster, log
+from ._runtime import Backoff, Cancelled, Task
+from ._wire import JSON
+from .errors import HoldfastError, LimitReached, LockLost, NotFound, Unavailable
+
+# Clocks differ in speed, and stopping takes time.
+_SAFE_PART = 0.95
+#: Work that goes on until it is stopped waits for the end of these.
+PASSING = (Unavailable, LimitReached)
+#: For a last request of a caller whose time is over. It outlasts a change of leader.
+BRIEF_SECONDS = 4.0
+
+
+class Hold:
+    """Something that this process holds for now: a session, a lock, a leadership or a partition.
+
+    with holdfast.lock("jobs/nightly") as lock:
+        for item in items:
+            lock.check()
+            database.write(item, token=lock.token)
+    """
+
+    def __init__(self, cluster: Cluster, name: str, parent: "Hold | None" = None, resource: str = "", token: int = 0):
+        self.name = name
+        #: The fencing token, which is higher than that of every earlier holder. 0 for a session.
+        self.token = token
+        #: The token as the cluster and HOLDFAST_FENCE take it.
+        self.fence = f"{resource}={token}" if resource else ""
+        #: Set once it is lost or released.
+        self.lost = threading.Event()
+        self._cluster, self._parent, self._process = cluster, parent, cluster.runtime.process()
+        self._cluster_id: str = parent._cluster_id if parent else ""
+        self._deadline = math.inf
+        self._reason = ""
+        self._has_left_block = False
+        self._listeners: list[Callable[[], None]] = []
+        if parent:
+            parent._listeners.append(self._follow_parent)
+
+    @property
+    def valid(self) -> bool:
+        """False from the moment at which another process could have it, by this machine's clock."""
+        return not self._why_lost()
+
+    def check(self) -> None:
+        """Raises LockLost unless it is valid."""
+        if reason := self._why_lost():
+            error = LockLost(f"{self.name} is lost: {reason}")
+            error.is_of_request = False
+            raise error
+
+    def __repr__(self) -> str:
+        return f"<{self.name}, token {self.token}, {'valid' if self.valid else 'lost'}>"
+
+    @property
+    def _is_inherited(self) -> bool:
+        return self._cluster.runtime.process() != self._process
+
+    def _why_lost(self) -> str:
+        if self._is_inherited:
+            return "it belongs to the process before the fork"
+        reason = self._reason or (self._parent._why_lost() if self._parent else "")
+        return reason or (self._why_late() if self._cluster.runtime.now() >= self._deadline else "")
+
+    def _why_late(self) -> str:
+        return "it was held for max_hold"
+
+    def _follow_parent(self) -> None:
+        self._lose(self._why_lost())
+
+    def _lose(self, reason: str, is_expected: bool = False) -> None:
+        if self._reason or self._is_inherited:
+            return
+        self._reason = reason
+        self.lost.set()
+        if self._parent:
+            with contextlib.suppress(ValueError):
+                self._parent._listeners.remove(self._follow_parent)
+        for listener in list(self._listeners):
+            listener()
+        if not is_expected:
+            log.warning("%s is lost: %s", self.name, reason)
+
+
+class Session(Hold):
+    """A lease that the client renews. Its keys and locks go with it."""
+
+    def __init__(self, cluster: Cluster, lease: int, ttl: float) -> None:
+        super().__init__(cluster, f"session {lease:x}")
+        self.lease, self.ttl = lease, ttl
+        #: The locks and elections in which it has an entry, or may have.
+        self._resources: dict[str, object] = {}
+        self._keeper: Task | None = None
+        self._trouble = ""
+        self._renewal: Call | None = None
+
+    def _why_late(self) -> str:
+        trouble = (self._renewal.trouble if self._renewal else "") or self._trouble
+        return f"its lease was not renewed in time: {trouble or 'the cluster is slow, or this process was paused'}"
+
+    def _renewed(self, sent_at: float) -> None:
+        """The lease lasts for its TTL from when the request was sent."""
+        self._deadline, self._trouble, self._renewal = sent_at + _SAFE_PART * self.ttl, "", None
+
+    async def _keep(self, login: str | None) -> None:
+        runtime = self._cluster.runtime
+        pause = self._deadline - runtime.now() - 0.6 * self.ttl
+        try:
+            while self.valid:
+                await runtime.signal().wait(min(max(pause, self.ttl / 20), self._deadline - runtime.now()))
+                renewal = Call("/v3/lease/keepalive", {"ID": self.lease}, check=self.check, login=login)
+                renewal.deadline, renewal.silence = self._deadline, min(self.ttl / 6, SILENCE_SECONDS)
+                self._renewal = renewal
+                try:
+                    response = await self._cluster.call(renewal)
+                except HoldfastError as error:
+                    self._trouble, pause = self._trouble if isinstance(error, LockLost) else error.message, 0
+                    continue
+                if "result" not in response:
+                    self._trouble, pause = _wire.error(response.get("error", {})).message, 0
+                    continue
+                if _wire.number(response["result"], "TTL") <= 0:
+                    return self._lose("its lease has expired, or was revoked")
+                if self.valid:
+                    self._renewed(renewal.sent_at)
+                login, pause = renewal.login, self._deadline - runtime.now() - 0.6 * self.ttl
+        except Exception as error:
+            # Not at a cancellation: asyncio cancels all tasks at its end, and the application's must stay cancelled.
+            self._lose(f"its renewals have failed: {error!r}")
+        self._lose(self._why_lost())
+
+
+SCOPE = contextvars.ContextVar[tuple[Hold, ...]]("holdfast_scope", default=())
+_Client = TypeVar("_Client", bound="Sessions")
+
+
+class Sessions:
+    """The part of the client on which the others build."""
+
+    def __init__(self, cluster: Cluster) -> None:
+        self._cluster, self._runtime = cluster, cluster.runtime
+        self._bound: tuple[Hold, ...] = ()
+
+    def under(self: _Client, hold: Hold) -> _Client:
+        """A client whose writes depend on `hold` in any thread. New threads do not inherit the scope of a lock.
+
+        pool.submit(holdfast.under(lock).put, "jobs/last", "today")
+        """
+        client = copy.copy(self)
+        client._bound = (*self._bound, hold)
+        return client
+
+    def _holds(self) -> list[Hold]:
+        """The child of a fork forgets the scopes of its parent."""
+        return list(dict.fromkeys([*self._bound, *(hold for hold in SCOPE.get() if not hold._is_inherited)]))
+
+    def _check(self) -> Callable[[], None]:
+        holds = self._holds()
+
+        def check() -> None:
+            for hold in holds:
+                hold.check()
+
+        return check
+
+    async def _write_call(self, path: str, message: JSON) -> Call:
+        """Another cluster does not know a token, so only the deadline of its lock applies there."""
+        own = [
+            hold.fence
+            for hold in self._holds()
+            if hold.fence and (hold._cluster is self._cluster or hold._cluster_id == await self._cluster.id())
+        ]
+        headers = [f"Holdfast-Fence: {fence}" for fence in (*self._cluster.configuration.fences, *own)]
+        return Call(path, message, is_write=True, headers=headers, check=self._check())
+
+    async def _write(self, path: str, message: JSON) -> JSON:
+        return await self._cluster.call(await self._write_call(path, message))
+
+    async def _read(self, path: str, message: JSON) -> JSON:
+        return await self._cluster.call(Call(path, message))
+
+    def _until(self, seconds: float | None) -> float:
+        return math.inf if seconds is None else self._runtime.now() + seconds
+
+    @contextlib.asynccontextmanager
+    async def session(self, ttl: float = 10) -> AsyncIterator[Session]:
+        """Renews a lease during the block, and revokes it afterwards. Raises LockLost if it ends before.
+
+            with holdfast.session() as session:
+                holdfast.put("services/web/one", "10.0.0.7:8080", session=session)
+                serve(until=session.lost)
+
+        `ttl` is the time in seconds after which others go on when this process has failed.
+        """
+        async with self._session(ttl) as session, self._inside(session):
+            yield session
+
+    @contextlib.asynccontextmanager
+    async def _session(self, ttl: float) -> AsyncIterator[Session]:
+        if not 0.1 <= ttl <= 1e9:
+            raise ValueError("ttl must be at least 0.1 seconds, and at most 10^9")
+        session = await self._grant(ttl)
+        try:
+            yield session
+        finally:
+            if not session._is_inherited:
+                await self._revoke(session)
+
+    async def _grant(self, ttl: float) -> Session:
+        for _ in range(3):
+            grant = Call("/v3/lease/grant", {"TTL": math.ceil(ttl)}, is_write=True)
+            grant.headers = [f"Holdfast-Lease-Ttl-Milliseconds: {math.ceil(ttl * 1000)}"] if ttl % 1 else []
+            # An earlier attempt than the one that gets the response may have begun the lease.
+            began = self._runtime.now()
+            response = await self._cluster.call(grant)
+            session = Session(self._cluster, int(response["ID"]), ttl)
+            session._cluster_id = _wire.cluster_id(response)
+            session._renewed(began)
+            if session._deadline - self._runtime.now() > ttl / 2:
+                session._keeper = self._runtime.spawn(session._keep(grant.login), f"holdfast {session.name}")
+                return session
+        raise Unavailable("each lease had used up half of its TTL when it was granted")
+
+    async def _revoke(self, session: Session) -> None:
+        """In an outage the caller waits only briefly. Waiters should not have to wait for the TTL after it."""
+        session._lose("it has ended", is_expected=True)
+        if session._keeper:
+            session._keeper.cancel()
+
+        async def revoke(seconds: float) -> None:
+            request = Call("/v3/lease/revoke", {"ID": session.lease}, is_write=True, deadline=self._until(seconds))
+            with contextlib.suppress(NotFound):
+                await self._cluster.call(request)
+
+        async def revoke_later() -> None:
+            with contextlib.suppress(HoldfastError):
+                await revoke(60)
+
+        try:
+            await revoke(min(session.ttl / 2, self._cluster.configuration.timeout, BRIEF_SECONDS))
+        except (HoldfastError, Cancelled) as error:
+            log.info("cannot revoke %s now: %r", session.name, error)
+            self._runtime.spawn(revoke_later(), f"holdfast {session.name}")
+            if isinstance(error, Cancelled):
+                raise
+
+    @contextlib.asynccontextmanager
+    async def _inside(self, hold: Hold) -> AsyncIterator[None]:
+        """Writes in the block carry the token. A loss cancels it if the runtime can, and leaving it then raises."""
+        interrupter = self._runtime.interrupter()
+        hold._listeners.append(interrupter.fire)
+        SCOPE.set((*SCOPE.get(), hold))
+        try:
+            hold.check()
+            yield
+        except Cancelled:
+            if not interrupter.end():
+                raise
+        finally:
+            interrupter.end()
+            hold._has_left_block = True
+            SCOPE.set(tuple(other for other in SCOPE.get() if other is not hold))
+        if not hold._is_inherited:
+            hold.check()
+
+    async def _persist(self, what: str, session: Session, path: str, message: JSON, is_write: bool = False) -> JSON:
+        """Repeats a call through outages, for as long as the session lasts. It carries no fencing token."""
+        backoff = Backoff(self._runtime)
+        while True:
+            try:
+                return await self._cluster.call(Call(path, message, is_write, check=session.check))
+            except PASSING as error:
+                log.info("%s: retrying after: %s", what, error.message)
+                await backoff.pause()

@@ -1,0 +1,293 @@
+"""Keys, transactions and watches."""
+
+import collections
+import contextlib
+from collections.abc import AsyncIterator, Callable, Iterator, Sequence
+from dataclasses import dataclass
+from typing import Generic, TypeVar
+
+from . import _wire
+from ._cluster import Cluster, Stream
+from ._holds import Session, Sessions
+from ._wire import JSON, Bytes
+from .errors import HistoryGone, HoldfastError, InvalidRequest, LimitReached, Outcome, PermissionDenied
+
+_PAGE_KEYS = 1_000
+_Item = TypeVar("_Item")
+
+
+@dataclass(frozen=True)
+class KeyValue:
+    key: bytes
+    value: bytes
+    #: The revisions of its last change, and of its creation.
+    modified: int
+    created: int
+    #: 0 if it has none.
+    lease: int
+
+    @property
+    def text(self) -> str:
+        return self.value.decode()
+
+
+def _key_value(found: JSON) -> KeyValue:
+    numbers = (_wire.number(found, name) for name in ["mod_revision", "create_revision", "lease"])
+    return KeyValue(_wire.data(found, "key"), _wire.data(found, "value"), *numbers)
+
+
+def key_values(response: JSON) -> list[KeyValue]:
+    return [_key_value(found) for found in response.get("kvs", [])]
+
+
+@dataclass(frozen=True)
+class Listing:
+    """Keys in ascending order, as they were at one revision."""
+
+    items: list[KeyValue]
+    revision: int
+
+    def __iter__(self) -> Iterator[KeyValue]:
+        return iter(self.items)
+
+    def __len__(self) -> int:
+        return len(self.items)
+
+
+@dataclass(frozen=True)
+class Event:
+    key: bytes
+    #: None for a deletion.
+    value: bytes | None
+    revision: int
+
+
+@dataclass(frozen=True)
+class Condition:
+    _message: JSON
+
+    @staticmethod
+    def value(key: Bytes, value: Bytes | None) -> "Condition":
+        """The key has this value. With None it is missing."""
+        if value is None:
+            return Condition({"key": _wire.encode(key), "target": "VERSION", "version": 0})
+        return Condition({"key": _wire.encode(key), "target": "VALUE", "value": _wire.encode(value)})
+
+    @staticmethod
+    def exists(key: Bytes) -> "Condition":
+        return Condition({"key": _wire.encode(key), "target": "VERSION", "result": "GREATER", "version": 0})
+
+    @staticmethod
+    def unchanged(read: KeyValue) -> "Condition":
+        """The key has not been written since it was read."""
+        if read is None:
+            raise TypeError("for a key that was missing, use Condition.value(key, None)")
+        return Condition({"key": _wire.encode(read.key), "target": "MOD", "mod_revision": read.modified})
+
+
+@dataclass(frozen=True)
+class Put:
+    key: Bytes
+    value: Bytes
+    session: Session | None = None
+
+    def _message(self) -> JSON:
+        lease = {"lease": self.session.lease} if self.session else {}
+        return {"request_put": {"key": _wire.encode(self.key), "value": _wire.encode(self.value), **lease}}
+
+
+@dataclass(frozen=True)
+class Delete:
+    key: Bytes
+    prefix: bool = False
+
+    def _message(self) -> JSON:
+        return {"request_delete_range": _wire.key_range(self.key, self.prefix)}
+
+
+@dataclass(frozen=True)
+class Get:
+    key: Bytes
+    prefix: bool = False
+
+    def _message(self) -> JSON:
+        return {"request_range": _wire.key_range(self.key, self.prefix)}
+
+
+@dataclass(frozen=True)
+class TransactionResult:
+    """It is true if all conditions were."""
+
+    succeeded: bool
+    revision: int
+    #: The keys that each `Get` of the executed branch has read.
+    reads: list[list[KeyValue]]
+
+    def __bool__(self) -> bool:
+        return self.succeeded
+
+
+class Reader(Generic[_Item]):
+    """Events or messages in order, each once, also when members fail. For one task at a time."""
+
+    def __init__(self, cluster: Cluster, path: str, check: Callable[[], None]) -> None:
+        self._runtime, self._check = cluster.runtime, check
+        self._stream = Stream(cluster, path, self._request, check)
+        self._ready = collections.deque[_Item]()
+        self._is_closed = False
+
+    def _request(self) -> JSON:
+        raise NotImplementedError
+
+    async def _take(self, response: JSON) -> None:
+        raise NotImplementedError
+
+    async def next(self, timeout: float | None = None) -> _Item | None:
+        """Waits for the next one, also through an outage. None if there is none within `timeout` seconds."""
+        until = float("inf") if timeout is None else self._runtime.now() + timeout
+        if self._is_closed:
+            raise InvalidRequest("the block of this watch or subscription has ended")
+        self._check()
+        while not self._ready:
+            if (response := await self._stream.next(until)) is None:
+                return None
+            await self._take(response)
+        return self._ready.popleft()
+
+    def close(self) -> None:
+        self._is_closed = True
+        self._stream.close()
+
+    def __aiter__(self) -> "Reader[_Item]":
+        return self
+
+    async def __anext__(self) -> _Item:
+        while (item := await self.next()) is None:
+            pass
+        return item
+
+
+class _Watch(Reader[Event]):
+    def __init__(self, cluster: Cluster, keys: JSON, after: int, check: Callable[[], None]) -> None:
+        super().__init__(cluster, "/v3/watch", check)
+        self._keys, self._after = keys, after
+
+    def _request(self) -> JSON:
+        return {"create_request": {**self._keys, "start_revision": self._after + 1, "progress_notify": True}}
+
+    async def _take(self, response: JSON) -> None:
+        if oldest := _wire.number(response, "compact_revision"):
+            self._stream.close()
+            raise HistoryGone(
+                f"revision {self._after + 1} was compacted, and the oldest is {oldest}: read the keys again"
+            )
+        if response.get("canceled"):
+            reason = response.get("cancel_reason", "")
+            kind = (
+                PermissionDenied
+                if "permission denied" in reason
+                else LimitReached
+                if "quota" in reason
+                else HoldfastError
+            )
+            return await self._stream.resume(kind(f"the watch has ended: {reason}"))
+        for event in response.get("events", []):
+            changed = _key_value(event["kv"])
+            value = None if event.get("type") == "DELETE" else changed.value
+            self._ready.append(Event(changed.key, value, changed.modified))
+            self._after = changed.modified
+        if not response.get("events") and not response.get("created"):
+            self._after = max(self._after, _wire.revision(response))
+
+
+class Keys(Sessions):
+    """Keys and values are bytes; text is encoded as UTF-8. Reads are linearizable."""
+
+    async def get(self, key: Bytes) -> KeyValue | None:
+        """None if the key does not exist.
+
+        if found := holdfast.get("config/region"):
+            print(found.text)
+        """
+        return next(iter(key_values(await self._read("/v3/kv/range", _wire.key_range(key, False)))), None)
+
+    async def get_prefix(self, prefix: Bytes) -> Listing:
+        """All keys with this prefix. To follow their changes, watch after the revision of the result."""
+        request, items = {**_wire.key_range(prefix, True), "limit": _PAGE_KEYS}, list[KeyValue]()
+        while True:
+            page = await self._read("/v3/kv/range", request)
+            items += key_values(page)
+            revision = request.setdefault("revision", _wire.revision(page))
+            if not page.get("more"):
+                return Listing(items, revision)
+            request["key"] = _wire.encode(items[-1].key + b"\0")
+
+    async def put(self, key: Bytes, value: Bytes, *, session: Session | None = None) -> int:
+        """Returns the revision. With a session the key is deleted when that ends."""
+        return _wire.revision(await self._write("/v3/kv/put", Put(key, value, session)._message()["request_put"]))
+
+    async def delete(self, key: Bytes, *, prefix: bool = False) -> int:
+        """Returns the number of deleted keys."""
+        return _wire.number(await self._write("/v3/kv/deleterange", _wire.key_range(key, prefix)), "deleted")
+
+    async def compare_and_set(self, key: Bytes, expected: Bytes | None, value: Bytes) -> bool:
+        """Writes the value only if the key has the expected one, or with None only if it is missing."""
+        return (await self.transaction([Condition.value(key, expected)], [Put(key, value)])).succeeded
+
+    async def transaction(
+        self,
+        when: Sequence[Condition],
+        then: Sequence[Put | Delete | Get],
+        otherwise: Sequence[Put | Delete | Get] = (),
+    ) -> TransactionResult:
+        """Executes `then` if all conditions are true, and else `otherwise`, in one step.
+
+        ann = holdfast.get("balance/ann")
+        holdfast.transaction([Condition.unchanged(ann)], [Put("balance/ann", "90"), Put("balance/bob", "110")])
+        """
+        request = {
+            "compare": [condition._message for condition in when],
+            "success": [operation._message() for operation in then],
+            "failure": [operation._message() for operation in otherwise],
+        }
+        response = await self._write("/v3/kv/txn", request)
+        ranges = [part["response_range"] for part in response.get("responses", []) if "response_range" in part]
+        result = TransactionResult(
+            bool(response.get("succeeded")), _wire.revision(response), list(map(key_values, ranges))
+        )
+        # The response to a retry lacks keys that were too large to be stored with the request ID.
+        if any(len(keys) < _wire.number(part, "count") for keys, part in zip(result.reads, ranges, strict=True)):
+            branch = "then" if result else "otherwise"
+            message = (
+                f"the branch `{branch}` was executed at revision {result.revision}, but the keys that it read are lost"
+            )
+            raise HoldfastError(message, Outcome.UNKNOWN, "APPLIED")
+        return result
+
+    @contextlib.asynccontextmanager
+    async def watch(
+        self, key: Bytes, *, prefix: bool = False, after: int | None = None
+    ) -> AsyncIterator[Reader[Event]]:
+        """The changes after a revision; by default those from the beginning of the block on.
+
+            with holdfast.watch("config/", prefix=True) as events:
+                for event in events:
+                    print(event.key, event.value)
+
+        Reading raises HistoryGone if the next change was compacted.
+        """
+        keys = _wire.key_range(key, prefix)
+        if after is None:
+            after = _wire.revision(await self._read("/v3/kv/range", {**keys, "count_only": True}))
+        with contextlib.closing(_Watch(self._cluster, keys, after, self._check())) as events:
+            yield events
+
+    async def _wait_for_change(self, keys: JSON, after: int, until: float, check: Callable[[], None]) -> None:
+        """Also returns when the keys may have changed, or at `until`."""
+        with contextlib.closing(_Watch(self._cluster, keys, after, check)) as events:
+            try:
+                await events.next(until - self._runtime.now())
+            except HistoryGone:
+                pass
+            except LimitReached:
+                await self._runtime.signal().wait(min(1, until - self._runtime.now()))

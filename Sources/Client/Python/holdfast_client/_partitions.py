@@ -1,0 +1,276 @@
+"""Members of a partition group, which share work."""
+
+import heapq
+import math
+import threading
+from collections.abc import Awaitable, Callable, Mapping
+
+from . import _wire
+from ._cluster import Call, Cluster, log
+from ._holds import PASSING, SCOPE, Hold, Session
+from ._keys import Keys
+from ._routing import PartitionTable
+from ._runtime import Backoff, Cancelled, Interrupter
+from ._wire import JSON, Bytes
+from .errors import Conflict, HoldfastError, LockLost, NotFound, Unavailable
+
+_PARTITIONS = "/holdfast/v1/partitions"
+_KEYS_REPORTED_MAX, _LOADS_REPORTED_MAX = 16, 512
+#: How often a member looks at its `stop`.
+_POLL_SECONDS = 0.1
+
+
+class Partition(Hold):
+    """A partition that this member owns. Its token is its epoch."""
+
+    def __init__(self, cluster: Cluster, session: Session, group: str, number: int, table: PartitionTable) -> None:
+        resource = f"partition/{_wire.escape(group)}/{number}"
+        super().__init__(cluster, f"partition {number} of {group}", session, resource, table._assignments[number].epoch)
+        self.number = number
+        #: Set when the work has to return: the partition is to move, or is lost. Its writes count until the loss.
+        self.stopped = threading.Event()
+        self._table, self._has_ended = table, False
+        self._interrupter: Interrupter | None = None
+        self._load: JSON | None = None
+        self._listeners.append(self.stopped.set)
+
+    def contains(self, key: Bytes) -> bool:
+        """Its keys stay the same while its work runs."""
+        return self._table.partition_of(key) == self.number
+
+    def report(self, load: float, keys: Mapping[str, float] | Mapping[bytes, float] | None = None) -> None:
+        """For a group that balances by load: a rate, which counts until the next report, and that of the hottest keys.
+
+        partition.report(120, {"customer/42": 80})
+        """
+        loads: list[tuple[Bytes, float]] = list(keys.items()) if keys else []
+        hottest = heapq.nlargest(_KEYS_REPORTED_MAX, loads, key=lambda pair: pair[1])
+        if not all(0 <= value < 1e15 for value in [load, *(value for _, value in hottest)]):
+            raise ValueError("a load must be at least 0, and below 10^15")
+        self._load = {
+            "partition": self.number,
+            "epoch": self.token,
+            "load_milli": round(load * 1000),
+            "keys": [_wire.encode(key) for key, _ in hottest],
+            "key_loads_milli": [round(value * 1000) for _, value in hottest],
+        }
+
+    def _stop(self) -> None:
+        if not self.stopped.is_set():
+            self.stopped.set()
+            if self._interrupter:
+                self._interrupter.fire()
+
+
+Work = Callable[[Partition], Awaitable[None]]
+
+
+class _Member:
+    """A member of a group during one session."""
+
+    def __init__(self, client: "Partitions", session: Session, group: str, name: str, number: int, work: Work) -> None:
+        self._client, self._session, self._group, self._work = client, session, group, work
+        self._name, self._number = name, number
+        #: What the caller of `join` holds.
+        self._outer = client._holds()
+        self._wake = client._runtime.signal()
+        self._table: PartitionTable | None = None
+        self._failure: BaseException | None = None
+        self._running: dict[int, Partition] = {}
+        #: The epoch in which each partition was last released. The table shows that later.
+        self._released: dict[int, int] = {}
+        self._report_due = 0.0
+
+    async def run(self, stop: threading.Event) -> None:
+        follower = self._client._runtime.spawn(self._follow(), f"holdfast group {self._group}")
+        try:
+            while not stop.is_set():
+                for hold in [self._session, *self._outer]:
+                    hold.check()
+                if self._failure:
+                    raise self._failure
+                if await self._wake.wait(_POLL_SECONDS) and self._table:
+                    self._wake.clear()
+                    await self._settle(self._table)
+                await self._report()
+        finally:
+            for partition in self._running.values():
+                partition._stop()
+            try:
+                while not all(partition._has_ended for partition in self._running.values()):
+                    self._wake.clear()
+                    await self._wake.wait(_POLL_SECONDS)
+            finally:
+                follower.cancel()
+                for partition in self._running.values():
+                    partition._lose("its member has left", is_expected=True)
+
+    async def _follow(self) -> None:
+        client, backoff = self._client, Backoff(self._client._runtime)
+        while self._session.valid:
+            try:
+                self._table = table = await client.partition_table(self._group)
+                # Also while the member waits for its work to stop.
+                for partition in list(self._running.values()):
+                    assignment = table._assignments.get(partition.number)
+                    if not assignment or (assignment.owner, assignment.epoch) != (self._number, partition.token):
+                        partition._lose("it has another owner", is_expected=partition._has_ended)
+                self._wake.set()
+                keys = _wire.key_range(table._prefix, True)
+                await client._wait_for_change(keys, table.revision, math.inf, self._session.check)
+            except PASSING:
+                await backoff.pause()
+            except Exception as error:
+                self._failure = self._failure or error
+                return
+
+    async def _settle(self, table: PartitionTable) -> None:
+        """Starts and stops work as the table requires. A partition is released only after its work has returned."""
+        # A member that waits for an earlier one with its name is not in the table yet.
+        if not any(number <= self._number and member.name == self._name for number, member in table._members.items()):
+            raise LockLost(f"member {self._name} was removed from group {self._group}")
+        releases: dict[int, int] = {}
+        for number, assignment in table._assignments.items():
+            is_own, partition = assignment.owner == self._number, self._running.get(number)
+            was_stopped = False
+            if partition:
+                if assignment.is_recalled or not is_own or assignment.epoch != partition.token:
+                    partition._stop()
+                if not partition.stopped.is_set() or not partition._has_ended:
+                    continue
+                # The cluster may have withdrawn the recall, but work that has stopped does not go on.
+                was_stopped = assignment.epoch == partition.token
+                self._running.pop(number)._lose("it was released", is_expected=True)
+            if not is_own or self._released.get(number) == assignment.epoch:
+                continue
+            if assignment.is_recalled or was_stopped:
+                releases[number] = self._released[number] = assignment.epoch
+            else:
+                self._start(Partition(self._client._cluster, self._session, self._group, number, table))
+        if releases:
+            request = {
+                "group": self._group,
+                "member": self._number,
+                "partitions": [*releases],
+                "epochs": [*releases.values()],
+            }
+            await self._client._persist(
+                f"group {self._group}", self._session, f"{_PARTITIONS}/release", request, is_write=True
+            )
+
+    def _start(self, partition: Partition) -> None:
+        async def work() -> None:
+            try:
+                SCOPE.set(tuple(self._outer))
+                partition._interrupter = self._client._runtime.interrupter()
+                if not partition.stopped.is_set():
+                    async with self._client._inside(partition):
+                        await self._work(partition)
+            except BaseException as error:
+                if not partition.stopped.is_set():
+                    self._failure = self._failure or error
+                elif not isinstance(error, Cancelled | LockLost):
+                    log.warning("the work on %s has failed while it stopped", partition.name, exc_info=True)
+            finally:
+                if partition._interrupter:
+                    partition._interrupter.end()
+                partition._interrupter, partition._has_ended = None, True
+                self._wake.set()
+
+        self._running[partition.number] = partition
+        self._client._runtime.spawn(work(), f"holdfast {partition.name}")
+
+    async def _report(self) -> None:
+        client = self._client
+        if not self._table or client._runtime.now() < self._report_due:
+            return
+        loads = [partition._load for partition in self._running.values() if partition._load]
+        for first in range(0, len(loads), _LOADS_REPORTED_MAX):
+            self._report_due = client._until(self._table._round / 3)
+            request = {
+                "group": self._group,
+                "member": self._number,
+                "loads": loads[first : first + _LOADS_REPORTED_MAX],
+            }
+            try:
+                await client._cluster.call(Call(f"{_PARTITIONS}/report", request, deadline=client._until(2)))
+            except HoldfastError as error:
+                log.info("cannot report the load of group %s: %s", self._group, error.message)
+
+
+class Partitions(Keys):
+    async def create_group(self, group: str, partitions: int, *, by_load: bool = False, split: bool = False) -> bool:
+        """Creates it unless it exists, and returns whether it is new.
+
+        by_load: partitions move by the load that members report.
+        split: hot ones are also divided.
+        """
+        record = f"\0holdfast/partition/{group}/settings"
+        if await self.get(record):
+            return False
+        settings = {"partitions": partitions, "assignor": "LOAD" if by_load or split else "STICKY", "split": split}
+        request = {"group": group, "settings": settings, "transaction": _wire.if_missing(record)}
+        return _wire.has_succeeded(await self._write(f"{_PARTITIONS}/configure", request))
+
+    async def partition_table(self, group: str) -> PartitionTable:
+        """The current owners. A router keeps the table, and reads it again when an owner rejects a key."""
+        return PartitionTable(await self._read(f"{_PARTITIONS}/table", {"group": group}))
+
+    async def join(
+        self,
+        group: str,
+        name: str,
+        work: Work,
+        *,
+        stop: threading.Event | None = None,
+        ttl: float = 10,
+        metadata: Bytes = b"",
+        weight: int = 1,
+        zone: str = "",
+    ) -> None:
+        """Runs `work` for each partition that this member gets, until `stop` is set, or an exception.
+
+            def work(partition):
+                while not partition.stopped.wait(1):
+                    holdfast.put(f"progress/{partition.number}", "…")    # carries the token
+
+            holdfast.join("orders", "worker-1", work)
+
+        Each partition has a thread or task. When it has to move, `stopped` is set and a task is cancelled; the next
+        owner begins after `work` has returned. The member joins again after an outage. While another member has the
+        name it waits, and then gets that one's partitions.
+        """
+        member = {
+            "name": name,
+            "weight": weight,
+            "zone": zone,
+            "metadata": _wire.encode(metadata),
+            "knows_ranges": True,
+        }
+        stop, backoff, check = stop or threading.Event(), Backoff(self._runtime), self._check()
+        while not stop.is_set():
+            check()
+            try:
+                async with self._session(ttl) as session:
+                    number = await self._join({"group": group, "member": member, "lease": session.lease})
+                    await _Member(self, session, group, name, number, work).run(stop)
+            except (LockLost, *PASSING) as error:
+                if isinstance(error, LockLost) and error.code and self._cluster.configuration.fences:
+                    raise
+                log.warning("joining group %s again after: %s", group, error.message)
+                await backoff.pause()
+
+    async def _join(self, request: JSON) -> int:
+        try:
+            try:
+                return int((await self._write(f"{_PARTITIONS}/join", request))["member"])
+            except Conflict as error:
+                if error.code != "TAKEN":
+                    raise
+            log.warning("waiting until the other member with the name %s has left", request["member"]["name"])
+            return int((await self._write(f"{_PARTITIONS}/join", {**request, "wait": True}))["member"])
+        except (Conflict, NotFound) as error:
+            # An older cluster cannot queue a successor. A lease may have expired meanwhile.
+            if "needs feature level 6" not in error.message and "lease" not in error.message:
+                raise
+            raise Unavailable(error.message) from None

@@ -1,0 +1,79 @@
+"""The table of a partition group: which partition has a key, and which member has a partition."""
+
+import base64
+import bisect
+import hashlib
+from dataclasses import dataclass
+
+from . import _wire
+from ._wire import JSON, Bytes
+
+
+@dataclass(frozen=True)
+class Member:
+    name: str
+    #: For routers, such as its address.
+    metadata: bytes
+    zone: str
+
+
+@dataclass(frozen=True)
+class Assignment:
+    #: The number of the member; 0 for none.
+    owner: int
+    epoch: int
+    is_recalled: bool
+
+
+class PartitionTable:
+    """A group at one revision. Its methods ask no one.
+
+    address = holdfast.partition_table("orders").owner_of("customer/42").metadata
+    """
+
+    def __init__(self, response: JSON) -> None:
+        settings = response["settings"]
+        self.revision = _wire.revision(response)
+        self._prefix, self._round = _wire.data(response, "prefix"), settings.get("round_seconds") or 30
+        self._initial: int = settings["partitions"]
+        self._boundaries = [base64.b64decode(boundary) for boundary in settings.get("boundaries", [])]
+        self._members = {
+            int(number): Member(member["name"], _wire.data(member, "metadata"), member.get("zone", ""))
+            for number, member in zip(response.get("numbers", []), response.get("members", []), strict=True)
+        }
+        self._assignments: dict[int, Assignment] = {}
+        #: For each initial partition that was split: where each of its parts begins, and its number.
+        self._parts: dict[int, list[tuple[bytes, int]]] = {}
+        for block in response.get("blocks", []):
+            self._add(block)
+        for parts in self._parts.values():
+            parts.sort()
+
+    def _add(self, block: JSON) -> None:
+        lists = [map(int, block.get(name) or [0] * block["count"]) for name in ["owners", "epochs", "recalled"]]
+        for number, (owner, epoch, recalled) in enumerate(zip(*lists, strict=True), block.get("first", 0)):
+            self._assignments[number] = Assignment(owner if owner in self._members else 0, epoch, bool(recalled))
+        for shape in block.get("shapes", []):
+            if not shape.get("unused"):
+                part = (_wire.data(shape, "start"), shape.get("partition", 0))
+                self._parts.setdefault(shape.get("base", 0), []).append(part)
+
+    @property
+    def members(self) -> list[Member]:
+        return list(self._members.values())
+
+    def partition_of(self, key: Bytes) -> int:
+        position = _wire.to_bytes(key)
+        if self._boundaries:
+            base = bisect.bisect_right(self._boundaries, position)
+        else:
+            position = hashlib.sha256(position).digest()[:8]
+            base = int.from_bytes(position, "big") % self._initial
+        parts = self._parts.get(base, [])
+        place = bisect.bisect_right(parts, position, key=lambda part: part[0])
+        return parts[place - 1][1] if place else base
+
+    def owner_of(self, key: Bytes) -> Member | None:
+        """None while the key's partition has no owner."""
+        assignment = self._assignments.get(self.partition_of(key))
+        return self._members.get(assignment.owner) if assignment else None

@@ -1,0 +1,96 @@
+"""All that the core needs from outside. Threads, asyncio and the tests' simulation each provide it."""
+
+import asyncio
+import contextlib
+import socket
+import ssl
+import time
+from collections.abc import Coroutine
+from typing import Any, Protocol
+
+#: Raised once in a task that is cancelled, at its next wait.
+Cancelled = asyncio.CancelledError
+
+
+class Connection(Protocol):
+    """Its methods raise OSError, which includes TimeoutError."""
+
+    async def send(self, data: bytes, seconds: float) -> None: ...
+
+    async def receive(self, seconds: float) -> bytes:
+        """Returns no bytes at the end."""
+
+    def close(self) -> None: ...
+
+
+class Signal(Protocol):
+    def set(self) -> None: ...
+
+    def clear(self) -> None: ...
+
+    async def wait(self, seconds: float) -> bool:
+        """Returns whether it is set."""
+
+
+class Task(Protocol):
+    def cancel(self) -> object: ...
+
+
+class Interrupter(Protocol):
+    """Cancels the application's code in the task that made it, where that is possible."""
+
+    def fire(self) -> None: ...
+
+    def end(self) -> bool:
+        """Stops it from firing. Returns whether a cancellation of the task is due to it alone."""
+
+
+class Runtime(Protocol):
+    def identity(self) -> object:
+        """Changes when connections and tasks cannot be used any more: after a fork, or in another event loop."""
+
+    def local(self) -> Any:
+        """An object for attributes, which are shared by the threads that can share connections."""
+
+    def process(self) -> int: ...
+
+    def now(self) -> float: ...
+
+    def random(self) -> float: ...
+
+    async def connect(self, host: str, port: int, tls: ssl.SSLContext | None, seconds: float) -> Connection: ...
+
+    def signal(self) -> Signal: ...
+
+    def spawn(self, work: Coroutine[Any, Any, None], name: str) -> Task:
+        """The task inherits no context variables."""
+
+    def interrupter(self) -> Interrupter: ...
+
+
+# A lease also runs out while this machine is suspended. On macOS CLOCK_MONOTONIC counts that time.
+_CLOCK: int | None = getattr(time, "CLOCK_BOOTTIME", getattr(time, "CLOCK_MONOTONIC", None))
+
+
+def clock() -> float:
+    return time.monotonic() if _CLOCK is None else time.clock_gettime(_CLOCK)
+
+
+def keep_alive(connection: socket.socket) -> None:
+    """Lets the system notice a silent connection that a firewall has dropped, or whose member is gone."""
+    options = {"TCP_KEEPIDLE": 10, "TCP_KEEPALIVE": 10, "TCP_KEEPINTVL": 3, "TCP_KEEPCNT": 3}
+    with contextlib.suppress(OSError):
+        connection.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
+        for name in options.keys() & vars(socket).keys():
+            connection.setsockopt(socket.IPPROTO_TCP, getattr(socket, name), options[name])
+
+
+class Backoff:
+    """The pauses of a loop that retries: they double from 50 ms to a second, with a random part."""
+
+    def __init__(self, runtime: Runtime) -> None:
+        self._runtime, self._seconds = runtime, 0.05
+
+    async def pause(self, at_most: float = 1) -> None:
+        seconds, self._seconds = self._seconds * (0.75 + self._runtime.random() / 4), min(2 * self._seconds, 1)
+        await self._runtime.signal().wait(min(seconds, at_most))

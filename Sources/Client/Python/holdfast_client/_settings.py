@@ -1,0 +1,117 @@
+"""Where the cluster is, and how to log in."""
+
+import os
+import re
+import ssl
+import urllib.parse
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+
+_UNITS = {"ms": 0.001, "s": 1, "m": 60, "h": 3_600, "d": 86_400}
+_ETCDCTL_NAMES = {"TIMEOUT": "COMMAND_TIMEOUT", "CERT_KEY": "KEY"}
+
+
+@dataclass(frozen=True)
+class Endpoint:
+    host: str
+    port: int
+    tls: ssl.SSLContext | None
+
+    def __str__(self) -> str:
+        return f"[{self.host}]:{self.port}" if ":" in self.host else f"{self.host}:{self.port}"
+
+
+@dataclass(frozen=True)
+class Settings:
+    """What is left out comes from the environment variables of `holdfast`, such as HOLDFAST_ENDPOINTS.
+
+    Client(Settings("10.0.0.1:2379,10.0.0.2:2379", user="app", password=secret, cacert="ca.pem"))
+    """
+
+    endpoints: str | Sequence[str] | None = None
+    #: Seconds for one request, with all its retries. The default is 10.
+    timeout: float | None = None
+    user: str | None = None
+    password: str | None = field(default=None, repr=False)
+    cacert: str | None = None
+    cert: str | None = None
+    cert_key: str | None = None
+    insecure_skip_tls_verify: bool | None = None
+    #: Fencing tokens for all writes, as `holdfast lock` passes them to its program in HOLDFAST_FENCE.
+    fences: Sequence[str] | None = None
+
+
+class Configuration:
+    """Settings that are complete and checked."""
+
+    def __init__(self, settings: Settings, environment: Mapping[str, str] = os.environ) -> None:
+        def variable(name: str) -> str:
+            names = [f"HOLDFAST_{name}", f"ETCDCTL_{_ETCDCTL_NAMES.get(name, name)}"]
+            return next(filter(None, map(environment.get, names)), "")
+
+        def text(name: str) -> str:
+            given: str | os.PathLike[str] | None = getattr(settings, name.lower())
+            return variable(name) if given is None else os.fspath(given)
+
+        self.timeout = _seconds(variable("TIMEOUT") or "10s") if settings.timeout is None else settings.timeout
+        if not self.timeout > 0:
+            raise ValueError("the timeout must be above 0")
+        self.user, self.password = text("USER"), text("PASSWORD")
+        if settings.password is None and ":" in self.user and (settings.user or not self.password):
+            self.user, self.password = self.user.split(":", 1)
+        if self.user and not self.password:
+            raise ValueError(f"missing password of {self.user}: set HOLDFAST_PASSWORD")
+        self.fences = tuple(
+            environment.get("HOLDFAST_FENCE", "").split() if settings.fences is None else settings.fences
+        )
+        for fence in self.fences:
+            if not re.fullmatch(r"\w+/[!-~]*=\d+", fence, re.ASCII):
+                raise ValueError(f"{fence!r} is no fencing token: use one such as held/jobs=42")
+        given = variable("ENDPOINTS") or "127.0.0.1:2379" if settings.endpoints is None else settings.endpoints
+        urls = re.findall(r"[^\s,]+", given if isinstance(given, str) else ",".join(given))
+        skips = settings.insecure_skip_tls_verify
+        if skips is None:
+            word = variable("INSECURE_SKIP_TLS_VERIFY").lower()
+            skips = word in ("1", "t", "true")
+            if not skips and word not in ("", "0", "f", "false"):
+                raise ValueError("HOLDFAST_INSECURE_SKIP_TLS_VERIFY must be true or false")
+        wants_tls = bool(text("CACERT") or text("CERT") or skips)
+        urls = [url if "://" in url else f"{'https' if wants_tls else 'http'}://{url}" for url in urls]
+        has_tls = any(url.lower().startswith("https:") for url in urls)
+        tls = _tls(text("CACERT"), text("CERT"), text("CERT_KEY"), skips) if has_tls else None
+        self.endpoints = [_endpoint(url, tls) for url in dict.fromkeys(urls)]
+        if not self.endpoints:
+            raise ValueError("there are no endpoints: give the members' addresses, such as 10.0.0.1:2379")
+
+
+def _seconds(text: str) -> float:
+    part = r"(\d*\.?\d+)(ms|s|m|h|d)"
+    if not re.fullmatch(f"({part})+", text.strip()):
+        raise ValueError(f"HOLDFAST_TIMEOUT {text!r}: use a duration such as 5s or 500ms")
+    return sum(float(number) * _UNITS[unit] for number, unit in re.findall(part, text))
+
+
+def _endpoint(url: str, tls: ssl.SSLContext | None) -> Endpoint:
+    try:
+        parts = urllib.parse.urlsplit(url)
+        if parts.scheme in ("http", "https") and parts.hostname and parts.path in ("", "/"):
+            host = parts.hostname.encode("idna").decode()
+            return Endpoint(host, parts.port or 2379, tls if parts.scheme == "https" else None)
+    except ValueError:
+        pass
+    raise ValueError(f"endpoint {url!r}: use HOST:PORT, http://HOST:PORT or https://HOST:PORT")
+
+
+def _tls(authorities: str, certificate: str, key: str, skips_verification: bool) -> ssl.SSLContext:
+    try:
+        context = ssl.create_default_context(cafile=authorities or None)
+        if certificate:
+            context.load_cert_chain(certificate, key or None)
+    except OSError as error:
+        files = ", ".join(filter(None, [authorities, certificate, key]))
+        raise ValueError(f"cannot load the certificates in {files}: {error}") from error
+    # Python 3.13 rejects certificates without some extensions, which `holdfast` and etcd accept.
+    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+    if skips_verification:
+        context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+    return context

@@ -1,0 +1,208 @@
+"""The JSON API as bytes: HTTP/1.1 messages, fields and errors."""
+
+import base64
+import json
+import re
+import urllib.parse
+from typing import Any
+
+from . import errors
+
+#: A message of the API. It omits fields with default values, and has 64-bit numbers as strings.
+JSON = dict[str, Any]
+Bytes = str | bytes
+
+_HEAD_BYTES_MAX = 1 << 16
+
+
+def to_bytes(value: Bytes) -> bytes:
+    if not isinstance(value, str | bytes):
+        raise TypeError(f"expected str or bytes, not {type(value).__name__}")
+    return value.encode() if isinstance(value, str) else value
+
+
+def encode(value: Bytes) -> str:
+    return base64.b64encode(to_bytes(value)).decode()
+
+
+def data(message: JSON, name: str) -> bytes:
+    return base64.b64decode(message.get(name, ""))
+
+
+def number(message: JSON, name: str) -> int:
+    return int(message.get(name, 0))
+
+
+def revision(response: JSON) -> int:
+    return number(response.get("header", {}), "revision")
+
+
+def cluster_id(response: JSON) -> str:
+    return str(response.get("header", {}).get("cluster_id", ""))
+
+
+def has_succeeded(response: JSON) -> bool:
+    """Of the encoded TxnResponse in the field `transaction`: a short header, and then this flag."""
+    encoded = data(response, "transaction")
+    return encoded[2 + encoded[1] if encoded.startswith(b"\x0a") else 0 :].startswith(b"\x10\x01")
+
+
+def key_range(key: Bytes, is_prefix: bool) -> JSON:
+    start = to_bytes(key)
+    if not is_prefix:
+        return {"key": encode(start)}
+    stem = start.rstrip(b"\xff")
+    return {"key": encode(start or b"\0"), "range_end": encode(stem[:-1] + bytes([stem[-1] + 1]) if stem else b"\0")}
+
+
+def escape(name: str) -> str:
+    """A name as it stands in a fencing token."""
+    return urllib.parse.quote(name, safe="".join(chr(code) for code in range(0x21, 0x7F) if code != 0x25))
+
+
+def if_missing(key: Bytes) -> str:
+    """The field `transaction` of a write that may only create this key: a TxnRequest for its version 0."""
+
+    def field(tag: int, value: bytes) -> bytes:
+        size = len(value)
+        return bytes([tag, size] if size < 0x80 else [tag, size & 0x7F | 0x80, size >> 7 & 0x7F]) + value
+
+    return encode(field(0x0A, field(0x1A, to_bytes(key)) + b"\x20\x00"))
+
+
+def request(host: str, path: str, headers: list[str], message: JSON) -> bytes:
+    body = json.dumps(message, separators=(",", ":")).encode()
+    lines = [f"POST {path} HTTP/1.1", f"Host: {host}", "Content-Type: application/json", f"Content-Length: {len(body)}"]
+    return "\r\n".join([*lines, *headers, "", ""]).encode() + body
+
+
+class Response:
+    """Parses one response as its bytes arrive. Raises ValueError if it is not HTTP."""
+
+    def __init__(self) -> None:
+        self.status = 0
+        self.headers: dict[str, str] = {}
+        self.body = bytearray()
+        self.is_complete = False
+        self._input = bytearray()
+        self._searched = 0
+
+    def feed(self, received: bytes) -> None:
+        self._input += received
+        if not self.status and not self._take_head():
+            return
+        if self.headers.get("transfer-encoding") == "chunked":
+            while not self.is_complete and self._take_chunk():
+                pass
+        elif len(self._input) >= int(self.headers.get("content-length", 0)):
+            self.body, self.is_complete = self._input, True
+
+    def _take_head(self) -> bool:
+        end = self._input.find(b"\r\n\r\n")
+        if not b"HTTP/1.".startswith(self._input[:7]) or (end < 0 and len(self._input) > _HEAD_BYTES_MAX):
+            raise ValueError("the response is not HTTP; if the member uses TLS, use https://")
+        if end < 0:
+            return False
+        first, *fields = self._input[:end].decode("latin-1").lower().split("\r\n")
+        self.status = int(first[9:12])
+        self.headers = {name: value.strip() for name, _, value in (field.partition(":") for field in fields)}
+        del self._input[: end + 4]
+        return True
+
+    def _take_chunk(self) -> bool:
+        end = self._input.find(b"\r\n")
+        if end < 0:
+            return False
+        size = int(self._input[:end].split(b";")[0], 16)
+        if size < 0:
+            raise ValueError("a chunk of the response has a negative size")
+        if len(self._input) < end + size + 4:
+            return False
+        self.body += self._input[end + 2 : end + 2 + size]
+        del self._input[: end + size + 4]
+        self.is_complete = size == 0
+        return True
+
+    def next_line(self) -> JSON | None:
+        """The next message of a stream: one with the field `result` or `error`."""
+        end = self.body.find(b"\n", self._searched)
+        if end < 0:
+            self._searched = len(self.body)
+            return None
+        line, self._searched = self.body[:end], 0
+        del self.body[: end + 1]
+        return _object(line)
+
+    def message(self) -> JSON:
+        try:
+            return _object(self.body)
+        except ValueError:
+            raise ValueError(f"HTTP status {self.status}: {bytes(self.body[:200])!r}") from None
+
+
+def _object(text: bytearray) -> JSON:
+    message = json.loads(text)
+    if not isinstance(message, dict):
+        raise ValueError("the response is no JSON object")
+    return message
+
+
+_BY_NAME: dict[str, type[errors.HoldfastError]] = {
+    "STALE_TOKEN": errors.LockLost,
+    "NOT_FOUND": errors.NotFound,
+    "EXPIRED": errors.NotFound,
+    "OFFSET_GONE": errors.HistoryGone,
+    "LIMIT": errors.LimitReached,
+    "BUSY": errors.Unavailable,
+    "POLICY_REJECTED": errors.InvalidRequest,
+    **dict.fromkeys(["TAKEN", "NOT_OWNER", "EXISTS", "QUARANTINED", "STALE_PLAN", "STALE_POLICY"], errors.Conflict),
+}
+# By gRPC status code.
+_BY_STATUS: dict[int, type[errors.HoldfastError]] = {
+    1: errors.Unavailable,
+    3: errors.InvalidRequest,
+    4: errors.Unavailable,
+    5: errors.NotFound,
+    6: errors.Conflict,
+    7: errors.PermissionDenied,
+    8: errors.LimitReached,
+    9: errors.Conflict,
+    10: errors.Unavailable,
+    11: errors.InvalidRequest,
+    12: errors.InvalidRequest,
+    14: errors.Unavailable,
+    16: errors.PermissionDenied,
+}
+_STALE_LOGINS = ("invalid auth token", "revision of auth store is old", "user name is empty")
+# Another member, or the same one a moment later, may accept these requests.
+_DECLINED = (
+    "etcdserver: no leader",
+    "etcdserver: too many requests",
+    "etcdserver: rpc not supported for learner",
+    "holdfast: this member cannot serve now: ",
+    "holdfast: this member is slow: ",
+    "holdfast: no space left on this",
+)
+
+
+def is_stale_login(message: str) -> bool:
+    return message.endswith(_STALE_LOGINS)
+
+
+def error(status: JSON) -> errors.HoldfastError:
+    """The error in a response. Its outcome is that of this one attempt."""
+    code, message = status.get("code", 2), str(status.get("message", "invalid response"))
+    if message.startswith(_DECLINED):
+        return errors.Unavailable(message)
+    found = re.match(r"holdfast: ([A-Z_]+): ", message)
+    name = found[1] if found else ""
+    kind = _BY_NAME.get(name) or _BY_STATUS.get(code, errors.HoldfastError)
+    if is_stale_login(message) or "authentication failed" in message:
+        kind = errors.PermissionDenied
+    elif code == 8 and "larger than" in message:
+        kind = errors.InvalidRequest
+    elif "has been compacted" in message:
+        kind = errors.HistoryGone
+    is_full = code == 8 and "was applied" not in message
+    is_rejected = code in (3, 5, 6, 7, 9, 11, 12, 16) or is_full or name == "BUSY"
+    return kind(message, errors.Outcome.NOT_APPLIED if is_rejected else errors.Outcome.UNKNOWN, name)

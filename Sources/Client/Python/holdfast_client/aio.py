@@ -1,0 +1,180 @@
+"""The client for asyncio."""
+
+import asyncio
+import contextvars
+import os
+import random
+import socket
+import ssl
+import threading
+from collections.abc import Coroutine
+from typing import Any, cast
+
+from ._cluster import Cluster, log
+from ._names import Names
+from ._partitions import Partitions
+from ._runtime import clock, keep_alive
+from ._settings import Configuration, Settings
+from ._topics import Topics
+
+_BUFFER_BYTES_MAX = 1 << 20
+
+
+class Core(Topics, Partitions, Names):
+    """All operations, on any runtime."""
+
+    async def close(self) -> None:
+        """Closes idle connections, and frees the client's request IDs in the cluster."""
+        await self._cluster.close()
+
+
+class AsyncClient(Core):
+    """Sessions are renewed by the event loop, so a loop that is blocked for longer than the TTL loses its locks.
+
+    async with AsyncClient() as holdfast:
+        async with holdfast.lock("jobs/nightly"):
+            await holdfast.put("jobs/last", "today")
+    """
+
+    def __init__(self, settings: Settings | str | None = None) -> None:
+        """`settings` may be just the endpoints, separated by commas."""
+        given = settings if isinstance(settings, Settings) else Settings(settings)
+        super().__init__(Cluster(Configuration(given), _Runtime()))
+
+    async def __aenter__(self) -> "AsyncClient":
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        await self.close()
+
+
+class _Signal:
+    def __init__(self) -> None:
+        self._is_set = False
+        self._waiting: set[asyncio.Future[None]] = set()
+
+    def set(self) -> None:
+        self._is_set = True
+        for future in self._waiting:
+            _finish(future)
+
+    def clear(self) -> None:
+        self._is_set = False
+
+    async def wait(self, seconds: float) -> bool:
+        if not self._is_set:
+            loop = asyncio.get_running_loop()
+            self._waiting.add(future := loop.create_future())
+            timer = loop.call_later(seconds, _finish, future)
+            try:
+                await future
+            finally:
+                timer.cancel()
+                self._waiting.remove(future)
+        return self._is_set
+
+
+def _finish(future: "asyncio.Future[None]") -> None:
+    if not future.done():
+        future.set_result(None)
+
+
+class _Connection(asyncio.Protocol):
+    def __init__(self) -> None:
+        self._received, self._arrival = bytearray(), _Signal()
+        self._has_ended = False
+        self._error: Exception | None = None
+
+    def connection_made(self, transport: asyncio.BaseTransport) -> None:
+        self._transport = cast(asyncio.Transport, transport)
+        keep_alive(cast(socket.socket, transport.get_extra_info("socket")))
+
+    def data_received(self, data: bytes) -> None:
+        self._received += data
+        if len(self._received) > _BUFFER_BYTES_MAX:
+            self._transport.pause_reading()
+        self._arrival.set()
+
+    def connection_lost(self, error: Exception | None) -> None:
+        self._has_ended, self._error = True, error
+        self._arrival.set()
+
+    async def send(self, data: bytes, seconds: float) -> None:
+        if not self._has_ended:
+            self._transport.write(data)
+
+    async def receive(self, seconds: float) -> bytes:
+        if not await self._arrival.wait(seconds):
+            raise TimeoutError
+        received, self._received = bytes(self._received), bytearray()
+        if not self._has_ended:
+            self._arrival.clear()
+            if len(received) > _BUFFER_BYTES_MAX:
+                self._transport.resume_reading()
+        elif self._error and not received:
+            raise ConnectionError(self._error)
+        return received
+
+    def close(self) -> None:
+        self._transport.abort()
+
+
+class _Interrupter:
+    def __init__(self) -> None:
+        self._task, self._has_fired = asyncio.current_task(), False
+        # Python 3.10 does not count cancellations.
+        self._earlier: int = getattr(self._task, "cancelling", int)()
+        if self._task:
+            self._task.add_done_callback(self._warn)
+
+    def _warn(self, _: object) -> None:
+        log.error(
+            "the task that entered a lock has ended before the block, so writes in the block carry no token and a loss "
+            "cancels nothing. Enter it in the task that does the work, with wait= for a time limit, or use under()"
+        )
+
+    def fire(self) -> None:
+        if self._task and not self._has_fired:
+            self._has_fired = self._task.cancel()
+
+    def end(self) -> bool:
+        task, self._task = self._task, None
+        if task:
+            task.remove_done_callback(self._warn)
+        return bool(task and self._has_fired and getattr(task, "uncancel", int)() <= self._earlier)
+
+
+class _Runtime:
+    now = staticmethod(clock)
+    random = staticmethod(random.SystemRandom().random)
+    process = staticmethod(os.getpid)
+    local = threading.local
+    signal = _Signal
+    interrupter = _Interrupter
+
+    def __init__(self) -> None:
+        # The loop keeps only weak references.
+        self._tasks: set[asyncio.Task[None]] = set()
+
+    def identity(self) -> object:
+        return os.getpid(), asyncio.get_running_loop()
+
+    async def connect(self, host: str, port: int, tls: ssl.SSLContext | None, seconds: float) -> _Connection:
+        loop = asyncio.get_running_loop()
+        # Before Python 3.12 `wait_for` can swallow a cancellation.
+        connecting = loop.create_task(loop.create_connection(_Connection, host, port, ssl=tls))
+        try:
+            await asyncio.wait([connecting], timeout=seconds)
+        except asyncio.CancelledError:
+            if not connecting.cancel() and not connecting.cancelled() and not connecting.exception():
+                connecting.result()[1].close()
+            raise
+        if connecting.cancel():
+            raise TimeoutError
+        return connecting.result()[1]
+
+    def spawn(self, work: Coroutine[Any, Any, None], name: str) -> "asyncio.Task[None]":
+        task: asyncio.Task[None] = contextvars.Context().run(asyncio.create_task, work, name=name)
+        self._tasks.add(task)
+        task.add_done_callback(self._tasks.discard)
+        return task

@@ -1,0 +1,60 @@
+"""The errors of the client. Each says whether its write was applied."""
+
+import enum
+
+
+class Outcome(enum.Enum):
+    NOT_APPLIED = "not applied"
+    #: The write may have been applied, or may still be.
+    UNKNOWN = "unknown"
+
+
+class HoldfastError(Exception):
+    """`code` is the cluster's name for the error, such as TAKEN; empty if it has none."""
+
+    #: False for a loss that the client has noticed by itself.
+    is_of_request = True
+
+    def __init__(self, message: str, outcome: Outcome = Outcome.NOT_APPLIED, code: str = "") -> None:
+        super().__init__(message)
+        self.message, self.outcome, self.code = message, outcome, code
+
+    def __str__(self) -> str:
+        effect = "not applied" if self.outcome is Outcome.NOT_APPLIED else "unknown: the write may have been applied"
+        return f"{self.message} ({effect})" if self.is_of_request else self.message
+
+
+class Unavailable(HoldfastError):
+    """No member has served the request in time. Retry later."""
+
+
+class Busy(HoldfastError):
+    """The cluster has confirmed that others hold the lock or lead the election, and the wait is over."""
+
+
+class LockLost(HoldfastError):
+    """A session, lock, leadership or partition is lost, or may be. Stop the work that relies on it."""
+
+
+class Conflict(HoldfastError):
+    """The current data does not allow the request, for example because a name is taken."""
+
+
+class NotFound(HoldfastError):
+    """The topic, namespace, claim, group or lease does not exist."""
+
+
+class HistoryGone(HoldfastError):
+    """The revision of a watch was compacted, or the next message of a topic was deleted."""
+
+
+class LimitReached(HoldfastError):
+    """A quota or another limit is reached."""
+
+
+class PermissionDenied(HoldfastError):
+    """The login has failed, or the user lacks a permission."""
+
+
+class InvalidRequest(HoldfastError):
+    """The request cannot succeed as it is."""

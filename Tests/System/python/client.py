@@ -1,0 +1,391 @@
+"""The Python client with real members, beside Swift clients."""
+
+import asyncio
+import contextlib
+import http.client
+import pickle
+import queue
+import sqlite3
+import threading
+import time
+import types
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from unittest import mock
+
+import holdfast_client as client
+from holdfast_client import AsyncClient, Client, Condition, Delete, Get, Outcome, Partition, Put, Settings
+
+from harness import Failure, Lab, Member, attempt, encode, expect, run, wait_until
+from harness.certificates import Authority
+from harness.checks import DEADLINE_SECONDS
+
+
+def connect(member: Member, **settings: str) -> Client:
+    return Client(Settings(member.url, timeout=DEADLINE_SECONDS, **settings))
+
+
+def command(member: Member, *words: str) -> list[str]:
+    return [str(member.cluster.lab.holdfast), "--endpoints", member.endpoint, "--timeout", "60s", *words]
+
+
+@contextlib.contextmanager
+def raises(what: str, kind: type[Exception]) -> Iterator[None]:
+    try:
+        yield
+    except kind:
+        return expect(what, True)
+    raise Failure(f"{what}: {kind.__name__} was not raised")
+
+
+def test_keys(lab: Lab) -> None:
+    member = lab.member().start()
+    with connect(member) as holdfast:
+        holdfast.put(b"a\xff", "é")
+        expect("bytes and text", (holdfast.get(b"a\xff").text, holdfast.get("none")), ("é", None))
+        expect(
+            "compare-and-set",
+            [holdfast.compare_and_set("k", old, "1") for old in [None, None, "1"]],
+            [True, False, True],
+        )
+        read = holdfast.get("k")
+        results = [
+            holdfast.transaction(
+                [Condition.unchanged(read), Condition.exists("k")],
+                [Put("k", "2"), Delete("a", prefix=True)],
+                [Get("k")],
+            )
+            for _ in range(2)
+        ]
+        expect("a transaction takes each branch", (bool(results[0]), results[1].reads[0][0].text), (True, "2"))
+        member.put_all((f"many/{number:04}", "") for number in range(100))
+        with ThreadPoolExecutor(8) as pool:
+            list(pool.map(lambda number: holdfast.put(f"many/{number:04}", ""), range(100, 1_100)))
+        listing = holdfast.get_prefix("many/")
+        expect("threads share a client, and a list has several pages", len(listing), 1_100)
+        with holdfast.watch("many/", prefix=True, after=listing.revision) as events:
+            holdfast.put("many/new", "1")
+            member.kill()
+            member.start()
+            expect("a deletion counts its keys", holdfast.delete("many/new"), 1)
+            expect("a watch resumes", [next(events).value, next(events).value, events.next(0.05)], [b"1", None, None])
+        member.call("kv/compaction", revision=holdfast.put("k", "3"))
+        with raises("a watch reports a compaction", client.HistoryGone), holdfast.watch("k", after=2) as events:
+            next(events)
+        for size in [1_800_000, 2_200_000, 4_000_000, 20_000_000]:
+            with raises(f"a value of {size} bytes is too large", client.InvalidRequest):
+                holdfast.put("k", "x" * size)
+    member.kill()
+    try:
+        Client(Settings(member.url, timeout=0.2)).put("k", "4")
+    except client.Unavailable as error:
+        expect("a write that was never sent", pickle.loads(pickle.dumps(error)).outcome, Outcome.NOT_APPLIED)
+
+
+def test_outcome_header(lab: Lab) -> None:
+    request = {"Holdfast-Fence": "held/none=1"}
+    connection = http.client.HTTPConnection(lab.member().start().endpoint)
+    connection.request("POST", "/v3/kv/put", '{"key": "YQ=="}', request)
+    expect("a JSON error has its outcome", connection.getresponse().getheader("Holdfast-Outcome"), "not-applied")
+
+
+def test_locks(lab: Lab) -> None:
+    member = lab.member().start()
+    holdfast, other = connect(member), connect(member)
+    with holdfast.lock("job é") as lock:
+        expect("Swift is excluded", attempt(*command(member, "lock", "job é", "--wait=0s", "true")).returncode, 75)
+        for wait in [0, 0.1]:
+            with raises("Python is excluded", client.Busy), other.lock("job é", wait=wait):
+                pass
+        with raises("it does not wait for itself", client.InvalidRequest), holdfast.lock("job é"):
+            pass
+        holdfast.put("k", "fenced")
+        run(*command(member, "put", "k", "by a child"), environment={"HOLDFAST_FENCE": lock.fence})
+        elsewhere = connect(lab.member().start())
+        elsewhere.put("k", "in another cluster")
+        call = client.blocking._run(Client(f"localhost:{member.port}")._core._write_call("", {}))
+        expect("a client with another address of the cluster sends the token", lock.fence in call.headers[0])
+    with raises("a released lock cannot write", client.LockLost):
+        holdfast.under(lock).put("k", "late")
+    with raises("the cluster rejects its token", client.LockLost):
+        connect(member, fences=[lock.fence]).put("k", "late")
+    swift = lab.start("swift", *command(member, "lock", "job é", "--", "sh", "-c", "echo held; exec sleep 600"))
+    swift.wait_for_output("held")
+    with raises("Swift excludes Python", client.Busy), holdfast.lock("job é", wait=0):
+        pass
+    threading.Timer(0.2, swift.stop).start()
+    with raises("leaving a lost lock raises", client.LockLost), holdfast.lock("job é") as second:
+        expect("tokens rise", second.token > lock.token)
+        member.call("/holdfast/v1/locks/release", name="job é", token=second.token)
+        expect("it notices a release by an operator", second.lost.wait(DEADLINE_SECONDS))
+    with (
+        holdfast.lock("s", shared=True),
+        other.lock("s", shared=True),
+        holdfast.lock("p", permits=2),
+        other.lock("p", permits=2),
+    ):
+        expect(
+            "shared locks and semaphores",
+            attempt(*command(member, "lock", "p", "--permits=2", "--wait=0s", "true")).returncode,
+            75,
+        )
+    with raises("max_hold ends a lock", client.LockLost), holdfast.lock("hung", ttl=3, max_hold=0.1):
+        run(*command(member, "lock", "hung", "true"))
+    with holdfast.session() as session:
+        holdfast.put("own", "", session=session)
+        for _ in range(2):
+            with holdfast.lock("job", session=session):
+                expect("a session has a key", holdfast.get("own").lease, session.lease)
+    expect("nothing is left", (holdfast.get("own"), member.call("lease/leases").get("leases")), (None, None))
+
+
+def test_threads_begin_together(lab: Lab) -> None:
+    holdfast, barrier = connect(lab.member().start()), threading.Barrier(4)
+    cluster = holdfast._core._cluster
+
+    def random() -> float:
+        """Keeps all threads between the look for a state and its creation."""
+        barrier.wait(DEADLINE_SECONDS)
+        return 0
+
+    with mock.patch.object(cluster.runtime, "random", random), ThreadPoolExecutor(4) as pool:
+        expect("they number their writes together", len(set(pool.map(lambda _: id(cluster.state.open), range(4)))), 1)
+
+
+def test_enclosing_holds(lab: Lab) -> None:
+    holdfast = connect(lab.member().start())
+    with raises("the block raises", client.LockLost), holdfast.lock("job", max_hold=0.05) as lock:
+        lock.lost.wait()
+        with raises("a lost lock cannot be taken again inside its block", client.LockLost), holdfast.lock("job"):
+            pass
+        with raises("its writes stay fenced", client.LockLost):
+            holdfast.put("k", "late")
+    holdfast.create_group("orders", 1)
+    with raises("a member ends with the leadership around it", client.LockLost), holdfast.leadership("boss") as leader:
+
+        def work(partition: Partition) -> None:
+            holdfast.delete("boss/", prefix=True)
+            partition.stopped.wait()
+
+        holdfast.under(leader).join("orders", "a", work)
+
+
+def test_election(lab: Lab) -> None:
+    member = lab.member().start()
+    holdfast = connect(member)
+    with holdfast.leadership("boss/eu", "nested"), holdfast.leadership("boss", "python"):
+        swift = lab.start(
+            "swift",
+            *command(
+                member,
+                "elect",
+                "boss",
+                "swift",
+                "--lock-delay=10m",
+                "--ttl=2s",
+                "--",
+                "sh",
+                "-c",
+                "echo leads; exec sleep 600",
+            ),
+        )
+        wait_until("Swift waits", lambda: len(holdfast.get_prefix("boss/")) == 3)
+        holdfast.put("k", "fenced")
+        expect("Python leads", (holdfast.leader("boss").text, "leads" in swift.output()), ("python", False))
+    swift.wait_for_output("leads")
+    with raises("Swift leads", client.Busy), holdfast.leadership("boss", wait=0.1):
+        pass
+    swift.kill()
+    wait_until("its key expires", lambda: not holdfast.leader("boss"))
+    with raises("its lock delay counts", client.Busy), holdfast.leadership("boss", wait=0.1):
+        pass
+
+
+def test_asyncio(lab: Lab) -> None:
+    member = lab.member().start()
+
+    async def count(holdfast: AsyncClient) -> None:
+        async with holdfast.lock("job", ttl=DEADLINE_SECONDS):
+            await holdfast.put("count", str(int((await holdfast.get("count")).text) + 1))
+
+    async def after_block(holdfast: AsyncClient) -> None:
+        await released.wait()
+        with raises("a task that outlives the block keeps its token", client.LockLost):
+            await holdfast.put("k", "late")
+        async with holdfast.lock("job"):
+            await holdfast.put("k", "under a lock of its own")
+
+    released = asyncio.Event()
+
+    async def main() -> None:
+        async with AsyncClient(Settings(member.url, timeout=DEADLINE_SECONDS)) as holdfast:
+            await holdfast.put("count", "0")
+            await asyncio.gather(*(count(holdfast) for _ in range(40)))
+            expect("tasks exclude each other", (await holdfast.get("count")).text, "40")
+            with raises("a loss cancels the block", client.LockLost):
+                async with holdfast.session() as session, holdfast.lock("job", session=session):
+                    member.call("lease/revoke", ID=session.lease)
+                    await asyncio.sleep(600)
+            async with holdfast.lock("job"):
+                later = asyncio.create_task(after_block(holdfast))
+            released.set()
+            await later
+            with raises("a value that is too large", client.InvalidRequest):
+                await holdfast.put("k", "x" * 20_000_000)
+            async with AsyncClient(member.url).lock("job"):
+                with raises("a waiter can be cancelled", asyncio.TimeoutError):
+                    await asyncio.wait_for(count(holdfast), 0.3)
+            await count(holdfast)
+
+    asyncio.run(main())
+
+
+def test_names_and_topics(lab: Lab) -> None:
+    member = lab.member().start()
+    holdfast = connect(member)
+    for create in [
+        lambda: holdfast.create_namespace("users", ["unicode"]),
+        lambda: holdfast.create_topic("orders"),
+        lambda: holdfast.create_group("g", 2),
+    ]:
+        expect("it is created once", [create(), create()], [True, False])
+    holdfast.claim("users", "Ann", "7", ttl=600, metadata="m")
+    holdfast.confirm_claim("users", "ann", "7")
+    with raises("a name has one owner", client.Conflict):
+        holdfast.claim("users", "ANN", "8")
+    expect("a rename keeps the metadata", holdfast.rename_claim("users", "ann", "Anna", "7").metadata, b"m")
+    expect(
+        "a claim is found",
+        (holdfast.find_claim("users", "ANNA").name, holdfast.find_claim("users", "ann")),
+        ("Anna", None),
+    )
+    holdfast.release_claim("users", "anna", "7")
+    with holdfast.subscribe("orders") as messages:
+        expect("offsets", holdfast.publish("orders", "a", b"", "c"), 1)
+        expect("a subscriber", [next(messages).text for _ in range(3)], ["a", "", "c"])
+    with raises("a consumer fails", KeyError), holdfast.consume("orders", "eu/mailer") as messages:
+        for message in messages:
+            {"a": 1}[message.text]
+    with holdfast.consume("orders", "eu/mailer") as messages:
+        expect("the message that failed comes again", next(messages).offset, 2)
+        messages.commit()
+        subscribe = command(member, "topic", "subscribe", "orders", "--consumer=eu/mailer", "--no-follow")
+        expect("it has the lock of Swift's consumers", attempt(*subscribe).returncode, 1)
+    expect("Swift continues", run(*subscribe), "c\n")
+
+
+@contextlib.contextmanager
+def members(holdfast: Client, group: str, names: str, work: Callable[[Partition], None]) -> Iterator[None]:
+    stop = threading.Event()
+    with ThreadPoolExecutor(len(names)) as pool:
+        joined = [
+            pool.submit(holdfast.join, group, name, work, stop=stop, ttl=DEADLINE_SECONDS, metadata=name)
+            for name in names
+        ]
+        try:
+            yield
+        finally:
+            stop.set()
+            for member in joined:
+                member.result()
+
+
+def test_partitions(lab: Lab) -> None:
+    member = lab.member().start()
+    holdfast, inside, overlaps = connect(member), dict[int, int](), queue.Queue[int]()
+    holdfast.create_group("orders", 6)
+
+    def work(partition: Partition) -> None:
+        if inside.setdefault(partition.number, partition.token) != partition.token:
+            overlaps.put(partition.number)
+        partition.stopped.wait()
+        time.sleep(0.2)
+        holdfast.put(f"last/{partition.number}", "written after the recall")
+        del inside[partition.number]
+
+    def owners() -> list[str]:
+        table = holdfast.partition_table("orders")
+        return sorted({owner.name for key in range(99) if (owner := table.owner_of(str(key)))})
+
+    with members(holdfast, "orders", "a", work):
+        wait_until("one member has all", lambda: len(inside) == 6)
+        with members(holdfast, "orders", "b", work):
+            wait_until("they share", lambda: owners() == ["a", "b"] and len(inside) == 6)
+            expect("work that is recalled can still write", len(holdfast.get_prefix("last/")) > 0)
+        before = dict(inside)
+        for lease in member.call("lease/leases")["leases"]:
+            member.call("lease/revoke", ID=lease["ID"])
+        expect("no partition ran twice", overlaps.empty())
+        wait_until(
+            "it joins again",
+            lambda: owners() == ["a"] and holdfast.partition_table("orders").revision > max(before.values()),
+        )
+    expect("they have left", holdfast.partition_table("orders").members, [])
+    with raises("an error of the work ends the member", ZeroDivisionError):
+        holdfast.join("orders", "a", lambda _: 1 / 0)
+
+
+def test_routing_after_splits(lab: Lab) -> None:
+    """The cluster's own answers, which Swift computes, are the vectors."""
+    member = lab.member().start()
+    holdfast, keys = connect(member), [f"{number:03}" for number in range(300)]
+
+    def work(partition: Partition) -> None:
+        loads = {key: 50.0 if key < "040" else 1.0 for key in keys if partition.contains(key)}
+        partition.report(sum(loads.values()), loads)
+        partition.stopped.wait()
+
+    for group, flags in [("hashes", "--partitions=2"), ("ranges", "--boundaries=150")]:
+        run(*command(member, "partition", "configure", group, flags, "--balance=load", "--split", "--round=1s"))
+        with members(holdfast, group, "abc", work):
+            wait_until(
+                "partitions split",
+                lambda group=group: len(set(map(holdfast.partition_table(group).partition_of, keys))) > 3,
+            )
+            run(*command(member, "partition", "configure", group, "--balance=count", "--split=false"))
+        table = holdfast.partition_table(group)
+        probes = [*keys, "1", "é", "\U0001f600", "150\0"]
+        found = [
+            member.call("/holdfast/v1/partitions/find", group=group, key=encode(key))["places"][0] for key in probes
+        ]
+        expect(
+            f"{group}: Python routes as Swift",
+            list(map(table.partition_of, probes)),
+            [place.get("partition", 0) for place in found],
+        )
+
+
+def test_tls_and_users(lab: Lab) -> None:
+    authority = Authority(lab.folder, "clients")
+    authority.issue("member")
+    flags = ["--cert-file", "member.crt", "--key-file", "member.key", "--bcrypt-cost", "4"]
+    member = lab.cluster(1, tls=authority.client_context(), flags=flags).start()[0]
+    member.enable_authentication("ann", "secret")
+    holdfast = connect(member, cacert="clients.crt", user="root:secret")
+    with holdfast.lock("job"):
+        holdfast.put("k", "1")
+    run(*command(member, "--cacert=clients.crt", "--user=root:secret", "quota", "clear", "tokens"))
+    expect("it logs in again", holdfast.get("k").text, "1")
+    settings = Settings(member.endpoint, cacert="clients.crt", user="root", password="secret", timeout=DEADLINE_SECONDS)
+    expect("asyncio has TLS", asyncio.run(AsyncClient(settings).get("k")).text, "1")
+    for user in ["", "ann:secret", "root:wrong"]:
+        with raises(f"user {user!r} is denied", client.PermissionDenied):
+            connect(member, cacert="clients.crt", user=user).publish("topic", "")
+    with raises("a certificate that it does not trust", client.Unavailable):
+        Client(Settings(member.url, timeout=0.3)).get("k")
+
+
+def test_database(_: Lab) -> None:
+    database = sqlite3.connect(":memory:")
+    database.executescript("CREATE TABLE fences (name text, token bigint); INSERT INTO fences VALUES ('report', 0)")
+    for token in [10**15, 10**15]:
+        client.fence_transaction(database, "report", token)
+        database.commit()
+    with raises("a lower token is rejected", client.LockLost):
+        client.fence_transaction(database, "report", 7)
+    with raises("a missing row is no stale token", LookupError):
+        client.fence_transaction(database, "other", 7)
+    database.isolation_level = None
+    for connection in [database, types.SimpleNamespace(cursor=database.cursor, connection=database)]:
+        with raises("it needs a transaction, also in a framework's wrapper", ValueError):
+            client.fence_transaction(connection, "report", 10**15)

@@ -1,0 +1,157 @@
+"""The Python client as it is deployed: installed, forked, stalled, and under pytest."""
+
+import os
+import re
+import signal
+import sys
+import urllib.request
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from harness import ROOT, Lab, expect, free_port, run, wait_until
+
+PACKAGE = "Sources/Client/Python"
+FORKS = """
+import os
+from holdfast_client import Busy, Client
+
+holdfast = Client()
+with holdfast.lock("job") as lock:
+    holdfast.put("parent", "1")
+    if child := os.fork():
+        assert os.waitpid(child, 0)[1] == 0
+        holdfast.put("parent", "2")
+    else:
+        assert not lock.valid
+        try:
+            with holdfast.lock("job", wait=0):
+                raise AssertionError("the child has got the lock")
+        except Busy:
+            holdfast.put("child", "1")
+holdfast.close()
+"""
+SERVICE = """
+import os
+from holdfast_client import Client
+
+holdfast = Client()
+with holdfast.lock("count"):
+    holdfast.put("count", "0")
+
+def application(environment, start_response):
+    with holdfast.lock("count"):
+        holdfast.put("count", str(int(holdfast.get("count").text) + 1))
+    start_response("200 OK", [])
+    return [str(os.getpid()).encode()]
+"""
+STALLS = """
+import ctypes
+from holdfast_client import Client, LockLost
+
+holdfast = Client()
+try:
+    with holdfast.lock("job", ttl=2) as lock:
+        print("holds")
+        # A function of PyDLL keeps the interpreter's lock, as a regular expression does.
+        ctypes.PyDLL(None).system(b"until [ -e taken ]; do sleep 0.1; done")
+        print(f"valid: {lock.valid}")
+        holdfast.put("result", "late")
+except LockLost as error:
+    print(error)
+"""
+FIXTURES = """
+from holdfast_client import Client
+
+def test_one(holdfast):
+    with holdfast.lock("job", ttl=60):
+        Client().put("key", "1")
+    assert holdfast.get("key").text == "1"
+
+def test_other(holdfast):
+    assert holdfast.get("key") is None
+"""
+
+
+def cluster_variables(endpoints: str) -> dict[str, str]:
+    return {"HOLDFAST_ENDPOINTS": endpoints, "HOLDFAST_TIMEOUT": "60s"}
+
+
+def test_fork(lab: Lab) -> None:
+    member = lab.member().start()
+    run(sys.executable, "-c", FORKS, environment=cluster_variables(member.endpoint))
+    expect(
+        "a child neither has its parent's lock nor releases it", (member.get("parent"), member.get("child")), ("2", "1")
+    )
+
+
+def test_gunicorn(lab: Lab) -> None:
+    cluster, address = lab.cluster().start(), f"127.0.0.1:{free_port()}"
+    Path("service.py").write_text(SERVICE, encoding="utf-8")
+    words = ["gunicorn", "--preload", "--workers=3", "--threads=2", "--max-requests=15", f"--bind={address}", "service"]
+    server = lab.start("gunicorn", sys.executable, "-m", *words, environment=cluster_variables(cluster.endpoints))
+    server.wait_for_output("Listening at")
+    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+
+    def request(_: int) -> bytes | None:
+        try:
+            return bytes(opener.open(f"http://{address}", timeout=120).read())
+        except ConnectionError:
+            # A worker that ends drops requests that it has not begun.
+            return request(0)
+
+    with ThreadPoolExecutor(6) as pool:
+        workers = set(pool.map(request, range(120)))
+    expect(
+        "workers that were forked count each request once", (cluster[0].get("count"), len(workers) > 3), ("120", True)
+    )
+    server.stop(signal.SIGTERM)
+
+
+def test_stall(lab: Lab) -> None:
+    member = lab.member().start()
+    stalled = lab.start("stalled", sys.executable, "-c", STALLS, environment=cluster_variables(member.endpoint))
+    stalled.wait_for_output("holds")
+    run(lab.holdfast, "lock", "job", "--endpoints", member.endpoint, "--timeout", "60s", "--", "touch", "taken")
+    wait_until("it ends", lambda: not stalled.is_running())
+    expect("it knows of its loss at once", "valid: False" in stalled.output() and "not applied" in stalled.output())
+    expect("it has written nothing", member.get("result"), None)
+
+
+def test_fixtures(lab: Lab) -> None:
+    Path("test_job.py").write_text(FIXTURES, encoding="utf-8")
+    words = [sys.executable, "-m", "pytest", "-q", "-p", "holdfast_client.testing", "--basetemp=temporary"]
+    expect(
+        "each test has an empty cluster", "2 passed" in run(*words, environment={"HOLDFAST_PROGRAM": str(lab.holdfast)})
+    )
+
+
+def run_examples(lab: Lab, python: str, environment: dict[str, str]) -> None:
+    member = lab.member().start()
+    for page in ["README.md", "Sources/Manual/python.md"]:
+        blocks = re.findall(
+            r"^```python\n(.*?)^```$", (ROOT / page).read_text(encoding="utf-8"), re.DOTALL | re.MULTILINE
+        )
+        run(python, "-c", "\n".join(blocks), environment=cluster_variables(member.endpoint) | environment)
+        expect(f"the {len(blocks)} examples of {page} run", len(blocks) > 0)
+
+
+def test_examples(lab: Lab) -> None:
+    run_examples(lab, sys.executable, {})
+
+
+def test_installation(lab: Lab) -> None:
+    """PYTHON_INTERPRETER names another Python, such as the oldest that is supported."""
+    run(sys.executable, "-m", "pip", "wheel", "-q", "--no-deps", "-w", "wheels", ROOT / PACKAGE)
+    # The repository may be a shallow clone, or have changes that are not committed.
+    run("mkdir", "-p", f"repository/{os.path.dirname(PACKAGE)}")
+    run("cp", "-r", ROOT / PACKAGE, f"repository/{PACKAGE}")
+    for words in ["init -q", "add .", "-c user.name=test -c user.email=test@example.org commit -q -m test"]:
+        run("git", "-C", "repository", *words.split())
+    sources = {
+        "wheel": str(next(Path("wheels").glob("*.whl"))),
+        "git": f"git+file://{lab.folder}/repository#subdirectory={PACKAGE}",
+    }
+    for name, source in sources.items():
+        run(os.environ.get("PYTHON_INTERPRETER", sys.executable), "-m", "venv", name)
+        run(f"{name}/bin/pip", "install", "-q", source, environment={"PYTHONPATH": ""})
+        run_examples(lab, f"{name}/bin/python", {"PYTHONPATH": ""})

@@ -1,0 +1,341 @@
+"""A runtime for the Python client's core with a test clock, and a model of three members that fail."""
+
+import base64
+import contextlib
+import contextvars
+import functools
+import heapq
+import itertools
+import json
+import random
+import types
+from collections.abc import Callable, Coroutine, Generator
+from typing import Any
+
+from holdfast_client._runtime import Cancelled
+
+JSON = dict[str, Any]
+Reply = Callable[[JSON], None]
+
+
+class World:
+    """Runs tasks and timers one after the other, in the order that the seed decides."""
+
+    def __init__(self, seed: int) -> None:
+        self.chance, self.time = random.Random(seed), 0.0
+        self.current: Task | None = None
+        self._events: list[tuple[float, int, Callable[[], None]]] = []
+        self._numbers = itertools.count()
+
+    def after(self, seconds: float, action: Callable[[], None]) -> None:
+        heapq.heappush(self._events, (self.time + max(seconds, 0), next(self._numbers), action))
+
+    def run(self, until: float, check: Callable[[], None]) -> None:
+        while self._events and self._events[0][0] <= until:
+            self.time, _, action = heapq.heappop(self._events)
+            action()
+            check()
+        self.time = until
+
+
+@types.coroutine
+def _suspend() -> Generator[None, None, None]:
+    yield
+
+
+class Task:
+    def __init__(self, runtime: "Runtime", work: Coroutine[Any, Any, None]) -> None:
+        self.runtime, self.work, self.context = runtime, work, contextvars.Context()
+        self.is_cancelled = False
+        #: Stands for the current wait. Only the first reason to end it counts.
+        self.ticket: object = None
+        self.wake(None)
+
+    def wake(self, ticket: object) -> None:
+        if ticket is self.ticket:
+            self.ticket = object()
+            self.runtime.world.after(0, self._step)
+
+    def cancel(self) -> None:
+        self.is_cancelled = True
+        if isinstance(self.ticket, list):
+            self.wake(self.ticket)
+
+    def _step(self) -> None:
+        world = self.runtime.world
+        if world.time < self.runtime.paused_until:
+            world.after(self.runtime.paused_until - world.time, self._step)
+            return
+        world.current = self
+        with contextlib.suppress(StopIteration, Cancelled):
+            self.context.run(self.work.send, None)
+
+
+class Signal:
+    def __init__(self, world: World) -> None:
+        self.world, self.is_set, self.waiting = world, False, list[Callable[[], None]]()
+
+    def set(self) -> None:
+        self.is_set = True
+        while self.waiting:
+            self.waiting.pop()()
+
+    def clear(self) -> None:
+        self.is_set = False
+
+    async def wait(self, seconds: float) -> bool:
+        task = self.world.current
+        assert task
+        if not self.is_set and not task.is_cancelled:
+            task.ticket = []
+            self.waiting.append(wake := functools.partial(task.wake, task.ticket))
+            self.world.after(max(seconds, 1e-6), wake)
+            await _suspend()
+        if task.is_cancelled:
+            task.is_cancelled = False
+            raise Cancelled
+        return self.is_set
+
+
+class Interrupter:
+    def __init__(self, task: Task | None) -> None:
+        self.task, self.has_fired = task, False
+
+    def fire(self) -> None:
+        if self.task:
+            self.has_fired = True
+            self.task.cancel()
+
+    def end(self) -> bool:
+        self.task = None
+        return self.has_fired
+
+
+class Runtime:
+    """One process, whose clock is up to 2 % off."""
+
+    def __init__(self, world: World, cluster: "Model") -> None:
+        self.world, self.cluster, self.speed = world, cluster, world.chance.uniform(0.98, 1.02)
+        self.random, self.paused_until = world.chance.random, 0.0
+        self.tasks: list[Task] = []
+
+    def process(self) -> int:
+        return 1
+
+    identity = process
+    local = types.SimpleNamespace
+
+    def now(self) -> float:
+        return self.world.time * self.speed
+
+    def signal(self) -> Signal:
+        return Signal(self.world)
+
+    def spawn(self, work: Coroutine[Any, Any, None], name: str = "") -> Task:
+        self.tasks.append(Task(self, work))
+        return self.tasks[-1]
+
+    def interrupter(self) -> Interrupter:
+        return Interrupter(self.world.current)
+
+    async def connect(self, host: str, port: int, tls: object, seconds: float) -> "Connection":
+        await self.signal().wait(0.001)
+        if self.cluster.faults[port] == "dead":
+            raise ConnectionRefusedError
+        return Connection(self.cluster, port)
+
+
+class Connection:
+    def __init__(self, cluster: "Model", member: int) -> None:
+        self.cluster, self.member, self.world = cluster, member, cluster.world
+        self.received, self.arrival, self.is_open = bytearray(), Signal(cluster.world), True
+        cluster.connections.append(self)
+
+    async def send(self, data: bytes, seconds: float) -> None:
+        head, body = data.decode().split("\r\n\r\n")
+        first, *fields = head.split("\r\n")
+        headers = dict(field.split(": ", 1) for field in fields)
+        fault = self.cluster.faults[self.member]
+        # A request that is held up may arrive long after its client has given up.
+        delay = self.world.chance.uniform(0, 25) if fault in ("late", "frozen") else self.world.chance.expovariate(300)
+        if self.is_open:
+            self.world.after(delay, lambda: self.cluster.serve(self, first.split()[1], headers, json.loads(body)))
+
+    def write(self, data: bytes) -> None:
+        if self.cluster.faults[self.member] in ("frozen", "mute"):
+            # A stream has no gaps, so nothing follows what is lost.
+            self.member = 0
+        elif self.is_open:
+            self.received += data
+            self.world.after(self.world.chance.expovariate(300), self.arrival.set)
+
+    async def receive(self, seconds: float) -> bytes:
+        if not await self.arrival.wait(seconds):
+            raise TimeoutError
+        size = self.world.chance.choice([7, 100, 1 << 16, 1 << 16])
+        data, self.received = bytes(self.received[:size]), self.received[size:]
+        if self.is_open and not self.received:
+            self.arrival.clear()
+            if not data:
+                return await self.receive(seconds)
+        return data
+
+    def close(self) -> None:
+        self.is_open = False
+        self.arrival.set()
+
+
+def failure(code: int, message: str) -> JSON:
+    return {"code": code, "message": message}
+
+
+class Model:
+    """Keys, leases, one exclusive lock and request IDs. Members 1 to 3 share them, and 0 stands for a lost link."""
+
+    def __init__(self, world: World) -> None:
+        self.world, self.faults, self.connections = world, {0: "mute", 1: "", 2: "", 3: ""}, list[Connection]()
+        self.revision, self.keys, self.history = 1, dict[str, JSON](), list[JSON]()
+        self.leases: dict[int, tuple[float, float]] = {}
+        #: The tokens in the lock's queue, and their leases.
+        self.queue: dict[int, int] = {}
+        self.results: dict[tuple[int, int], JSON] = {}
+        self.acknowledged: dict[int, int] = {}
+        self.listeners: list[Callable[[], bool]] = []
+
+    def set_fault(self, member: int, fault: str) -> None:
+        self.faults[member] = fault
+        for connection in self.connections if fault == "dead" else []:
+            if connection.member == member:
+                connection.close()
+
+    def serve(self, connection: Connection, path: str, headers: dict[str, str], request: JSON) -> None:
+        def reply(message: JSON) -> None:
+            body = json.dumps(message if "code" in message else {"header": {"revision": self.revision}, **message})
+            status = 200 if "code" not in message else 503 if message["code"] == 14 else 400
+            connection.write(f"HTTP/1.1 {status} -\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
+
+        method = path.split("/", 2)[2].removeprefix("v1/").replace("/", "_")
+        if self.faults[connection.member] == "no leader":
+            reply(failure(14, "etcdserver: no leader"))
+        elif method == "watch":
+            self.watch(request["create_request"], connection)
+        elif method == "locks_wait":
+            self.wait(request["token"], reply)
+        else:
+            result = self.once(headers, lambda: getattr(self, method)(request))
+            reply(
+                failure(14, "etcdserver: request timed out") if self.faults[connection.member] == "unsure" else result
+            )
+        self.notify()
+
+    def notify(self) -> None:
+        self.listeners = [listener for listener in self.listeners if listener()]
+
+    def once(self, headers: dict[str, str], execute: Callable[[], JSON]) -> JSON:
+        if "Holdfast-Request-Id" not in headers:
+            return execute()
+        client, sequence, done = map(int, headers["Holdfast-Request-Id"].split("/")[1:])
+        self.acknowledged[client] = max(self.acknowledged[client], done)
+        if sequence <= self.acknowledged[client]:
+            return failure(9, "holdfast: OPID_FORGOTTEN: the result is no longer kept")
+        if (client, sequence) not in self.results:
+            fence = headers.get("Holdfast-Fence")
+            is_stale = fence and int(fence.split("=")[1]) != next(iter(self.queue), 0)
+            self.results[client, sequence] = failure(9, "holdfast: STALE_TOKEN: -") if is_stale else execute()
+        return self.results[client, sequence]
+
+    def operations_open(self, _: JSON) -> JSON:
+        self.acknowledged[len(self.acknowledged) + 1] = 0
+        return {"client": len(self.acknowledged)}
+
+    def operations_outcome(self, request: JSON) -> JSON:
+        client, sequence, _ = map(int, request["id"].split("/")[1:])
+        self.results.setdefault((client, sequence), failure(9, "holdfast: OPID_ABANDONED: -"))
+        return {}
+
+    def maintenance_status(self, _: JSON) -> JSON:
+        return {}
+
+    def change(self, key: str, value: str | None) -> int:
+        self.revision += 1
+        self.keys[key] = {"key": key, "value": value or "", "mod_revision": self.revision}
+        self.history.append(
+            {"kv": self.keys[key]} if value is not None else {"type": "DELETE", "kv": self.keys.pop(key)}
+        )
+        return self.revision
+
+    def kv_put(self, request: JSON) -> JSON:
+        return {"header": {"revision": self.change(request["key"], request["value"])}}
+
+    def kv_range(self, request: JSON) -> JSON:
+        return {"kvs": [self.keys[request["key"]]]} if request["key"] in self.keys else {}
+
+    def watch(self, request: JSON, connection: Connection) -> None:
+        def send(result: JSON) -> None:
+            line = json.dumps({"result": {"header": {"revision": self.revision}, **result}}) + "\n"
+            connection.write(f"{len(line):x}\r\n{line}\r\n".encode())
+
+        def listener() -> bool:
+            for event in self.history[request["start_revision"] - 2 :]:
+                if event["kv"]["key"] == request["key"]:
+                    send({"events": [event]})
+            request["start_revision"] = self.revision + 1
+            return connection.is_open
+
+        connection.write(b"HTTP/1.1 200 -\r\nTransfer-Encoding: chunked\r\n\r\n")
+        send({"created": True})
+        self.listeners.append(listener)
+
+    def lease_grant(self, request: JSON) -> JSON:
+        lease = self.world.chance.getrandbits(62)
+        self.leases[lease] = (request["TTL"], 0)
+        self.lease_keepalive({"ID": lease})
+        return {"ID": lease}
+
+    def lease_keepalive(self, request: JSON) -> JSON:
+        def expire() -> None:
+            if self.leases.get(request["ID"]) == renewed:
+                self.lease_revoke(request)
+                self.notify()
+
+        if request["ID"] not in self.leases:
+            return {"result": {}}
+        renewed = self.leases[request["ID"]] = (self.leases[request["ID"]][0], self.world.time)
+        self.world.after(renewed[0], expire)
+        return {"result": {"TTL": renewed[0]}}
+
+    def lease_revoke(self, request: JSON) -> JSON:
+        for token in [token for token, lease in self.queue.items() if lease == request["ID"]]:
+            self.locks_release({"token": token})
+        return {} if self.leases.pop(request["ID"], None) else failure(5, "etcdserver: requested lease not found")
+
+    @staticmethod
+    def entry(token: int) -> str:
+        return base64.b64encode(b"\0holdfast/lock/job\0" + token.to_bytes(8, "big")).decode()
+
+    def locks_acquire(self, request: JSON) -> JSON:
+        if request["lease"] not in self.leases:
+            return failure(5, "etcdserver: requested lease not found")
+        token = next((token for token, lease in self.queue.items() if lease == request["lease"]), 0)
+        if not token and self.queue and request["try_only"]:
+            return failure(9, "holdfast: TAKEN: -")
+        token = token or self.change(self.entry(self.revision + 1), "")
+        self.queue[token] = request["lease"]
+        return {"token": token, "held": token == next(iter(self.queue))}
+
+    def wait(self, token: int, reply: Reply) -> None:
+        def listener() -> bool:
+            if token in self.queue and token != next(iter(self.queue)):
+                return True
+            reply({} if token in self.queue else failure(9, "holdfast: STALE_TOKEN: -"))
+            return False
+
+        self.listeners.append(listener)
+
+    def locks_describe(self, _: JSON) -> JSON:
+        return {"places": [{"token": token, "held": place == 0} for place, token in enumerate(self.queue)]}
+
+    def locks_release(self, request: JSON) -> JSON:
+        if self.queue.pop(request["token"], None):
+            self.change(self.entry(request["token"]), None)
+        return {}
