@@ -240,6 +240,27 @@ def test_asyncio(lab: Lab) -> None:
     asyncio.run(main())
 
 
+def test_asyncio_habits(lab: Lab) -> None:
+    holdfast, tokens = AsyncClient(Settings(lab.member().start().url, timeout=DEADLINE_SECONDS)), list[int]()
+
+    @holdfast.lock("job", ttl=DEADLINE_SECONDS)
+    async def job() -> None:
+        tokens.append(holdfast._holds()[0].token)
+        await holdfast.put("k", "fenced")
+
+    async def main() -> None:
+        await asyncio.gather(job(), job(), job())
+        expect("each call of a decorated function has a token of its own", len(set(tokens)), 3)
+        with raises("a block whose renewals are cancelled loses its lock", client.LockLost):
+            async with holdfast.lock("job", ttl=3):
+                await asyncio.sleep(0.01)
+                for task in asyncio.all_tasks() - {asyncio.current_task()}:
+                    task.cancel()
+                await asyncio.sleep(600)
+
+    asyncio.run(main())
+
+
 def test_names_and_topics(lab: Lab) -> None:
     member = lab.member().start()
     holdfast = connect(member)
@@ -371,6 +392,11 @@ def test_tls_and_users(lab: Lab) -> None:
     for user in ["", "ann:secret", "root:wrong"]:
         with raises(f"user {user!r} is denied", client.PermissionDenied):
             connect(member, cacert="clients.crt", user=user).publish("topic", "")
+    with raises("a session ends if it cannot release", client.LockLost), holdfast.session() as session:
+        with holdfast.lock("job", session=session):
+            change = ["user", "passwd", "root", "--new-user-password=changed"]
+            run(*command(member, "--cacert=clients.crt", "--user=root:secret", *change))
+        session.lost.wait(DEADLINE_SECONDS)
     with raises("a certificate that it does not trust", client.Unavailable):
         Client(Settings(member.url, timeout=0.3)).get("k")
 

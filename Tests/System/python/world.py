@@ -135,6 +135,9 @@ class Runtime:
         self.tasks.append(Task(self, work))
         return self.tasks[-1]
 
+    def call_later(self, seconds: float, action: Callable[[], None]) -> None:
+        self.world.after(seconds, action)
+
     def interrupter(self) -> Interrupter:
         return Interrupter(self.world.current)
 

@@ -297,9 +297,8 @@ class Cluster:
 
     # The login and the client ID
 
-    async def _once(self, name: str, deadline: float, ask: Callable[[], Awaitable[str]]) -> str:
+    async def _once(self, state: _State, name: str, deadline: float, ask: Callable[[], Awaitable[str]]) -> str:
         """Of many callers one asks the cluster, and the others wait for it."""
-        state = self.state
         while (value := state.known.get(name)) is None:
             own = self.runtime.signal()
             if (running := state.asking.setdefault(name, own)) is own:
@@ -329,7 +328,7 @@ class Cluster:
                     raise
                 return ""
 
-        return await self._once("login", deadline, ask) if self.configuration.user else ""
+        return await self._once(self.state, "login", deadline, ask) if self.configuration.user else ""
 
     async def id(self) -> str:
         deadline = self.runtime.now() + self.configuration.timeout
@@ -337,7 +336,7 @@ class Cluster:
         async def ask() -> str:
             return _wire.cluster_id(await self.call(Call("/v3/maintenance/status", {})))
 
-        return await self._once("cluster ID", deadline, ask)
+        return await self._once(self.state, "cluster ID", deadline, ask)
 
     def may_log_in_again(self, error: HoldfastError, login: str | None) -> bool:
         if not _wire.is_stale_login(error.message):
@@ -351,7 +350,7 @@ class Cluster:
         async def ask() -> str:
             return str((await self.call(Call("/holdfast/v1/operations/open", {}, deadline=deadline)))["client"])
 
-        client = await self._once("client", deadline, ask)
+        client = await self._once(state, "client", deadline, ask)
         with state.lock:
             state.open.pop(replacing, None)
             state.sequence += 1
@@ -366,13 +365,13 @@ class Stream:
     def __init__(self, cluster: Cluster, path: str, request: Callable[[], JSON], check: Callable[[], None]) -> None:
         self._cluster, self._path, self._request, self._check = cluster, path, request, check
         self._exchange: Exchange | None = None
-        self._retries, self._identity = Retries(cluster), cluster.runtime.identity()
+        self._retries, self._process = Retries(cluster), cluster.runtime.process()
 
     async def next(self, until: float) -> JSON | None:
         """None if nothing has come in time."""
         cluster = self._cluster
-        if self._identity != cluster.runtime.identity():
-            self._exchange, self._identity = None, cluster.runtime.identity()
+        if self._process != cluster.runtime.process():
+            self._exchange, self._process = None, cluster.runtime.process()
         while True:
             self._check()
             try:
@@ -421,5 +420,6 @@ class Stream:
 
     def close(self) -> None:
         exchange, self._exchange = self._exchange, None
-        if exchange:
+        # After a fork the connection is the parent's.
+        if exchange and self._process == self._cluster.runtime.process():
             exchange.connection.close()

@@ -135,8 +135,12 @@ class Session(Hold):
                 if self.valid:
                     self._renewed(renewal.sent_at)
                 login, pause = renewal.login, self._deadline - runtime.now() - 0.6 * self.ttl
+        except Cancelled:
+            # Not at once: asyncio cancels all tasks at its end, and the application's must stay cancelled.
+            if not self._reason:
+                runtime.call_later(self._deadline - runtime.now(), lambda: self._lose("its renewals were cancelled"))
+            raise
         except Exception as error:
-            # Not at a cancellation: asyncio cancels all tasks at its end, and the application's must stay cancelled.
             self._lose(f"its renewals have failed: {error!r}")
         self._lose(self._why_lost())
 

@@ -2,7 +2,6 @@
 
 import contextlib
 import copy
-import logging
 import math
 import os
 import socket
@@ -211,7 +210,8 @@ class Locks(Keys):
     async def _holding(
         self, entry: _Entry, wait: float | None, ttl: float, max_hold: float | None, given: Session | None
     ) -> AsyncIterator[Hold]:
-        until = self._until(wait)
+        # As a decorator it is entered several times.
+        entry, until = copy.copy(entry), self._until(wait)
         held = [hold.fence for hold in self._holds() if hold.valid and hold._cluster is self._cluster]
         if any(fence.rpartition("=")[0] == entry.resource for fence in (*held, *self._cluster.configuration.fences)):
             raise InvalidRequest(f"this code holds the {entry.title} already, and could wait for itself")
@@ -292,14 +292,11 @@ class Locks(Keys):
                 await self._persist(entry.title, session, "/holdfast/v1/operations/outcome", asking)
             if entry.token or (entry.request and entry.request.may_be_applied):
                 await entry.leave(session)
+        except (LockLost, NotFound) as error:
+            log.debug("the entry of the %s is gone, or goes with its session: %s", entry.title, error.message)
         except HoldfastError as error:
-            # The entry is gone already, or goes with the session.
-            log.log(
-                logging.DEBUG if isinstance(error, LockLost | NotFound) else logging.WARNING,
-                "cannot release the %s: %s",
-                entry.title,
-                error.message,
-            )
+            # Otherwise the entry would block others for as long as the session is renewed.
+            session._lose(f"the {entry.title} cannot be released: {error.message}")
 
     async def _watch_entry(self, hold: Hold, entry: _Entry) -> None:
         """An operator may delete the entry."""

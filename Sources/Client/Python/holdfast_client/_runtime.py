@@ -5,7 +5,7 @@ import contextlib
 import socket
 import ssl
 import time
-from collections.abc import Coroutine
+from collections.abc import Callable, Coroutine
 from typing import Any, Protocol
 
 #: Raised once in a task that is cancelled, at its next wait.
@@ -64,6 +64,9 @@ class Runtime(Protocol):
 
     def spawn(self, work: Coroutine[Any, Any, None], name: str) -> Task:
         """The task inherits no context variables."""
+
+    def call_later(self, seconds: float, action: Callable[[], None]) -> None:
+        """No cancellation of tasks prevents it."""
 
     def interrupter(self) -> Interrupter: ...
 

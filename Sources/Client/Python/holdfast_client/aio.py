@@ -7,7 +7,7 @@ import random
 import socket
 import ssl
 import threading
-from collections.abc import Coroutine
+from collections.abc import Callable, Coroutine
 from typing import Any, cast
 
 from ._cluster import Cluster, log
@@ -172,6 +172,9 @@ class _Runtime:
         if connecting.cancel():
             raise TimeoutError
         return connecting.result()[1]
+
+    def call_later(self, seconds: float, action: Callable[[], None]) -> None:
+        asyncio.get_running_loop().call_later(seconds, action)
 
     def spawn(self, work: Coroutine[Any, Any, None], name: str) -> "asyncio.Task[None]":
         task: asyncio.Task[None] = contextvars.Context().run(asyncio.create_task, work, name=name)

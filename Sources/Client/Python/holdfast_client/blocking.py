@@ -219,12 +219,23 @@ def _wait(block: Callable[[], _Result], wake: Callable[[], object]) -> _Result:
 
 class _Signal:
     def __init__(self) -> None:
-        self._event = threading.Event()
-        self.set, self.clear = self._event.set, self._event.clear
+        self._is_set = False
+        self._waiting: list[threading.Event] = []
+
+    def set(self) -> None:
+        self._is_set = True
+        for event in list(self._waiting):
+            event.set()
+
+    def clear(self) -> None:
+        self._is_set = False
 
     async def wait(self, seconds: float) -> bool:
-        """A cancellation sets it, so all who wait for one look at their condition again."""
-        return _wait(lambda: self._event.wait(min(max(seconds, 0), _WAIT_SECONDS_MAX)), self._event.set)
+        self._waiting.append(own := threading.Event())
+        try:
+            return _wait(lambda: self._is_set or own.wait(min(max(seconds, 0), _WAIT_SECONDS_MAX)), own.set)
+        finally:
+            self._waiting.remove(own)
 
 
 class _Connection:
@@ -273,6 +284,11 @@ class _Runtime:
         connected.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         keep_alive(connected)
         return _Connection(tls.wrap_socket(connected, server_hostname=host) if tls else connected)
+
+    def call_later(self, seconds: float, action: Callable[[], None]) -> None:
+        timer = threading.Timer(seconds, action)
+        timer.daemon = True
+        timer.start()
 
     def spawn(self, work: Coroutine[Any, Any, None], name: str) -> _Task:
         task = _Task()
