@@ -160,6 +160,22 @@ def test_enclosing_holds(lab: Lab) -> None:
             pass
         with raises("its writes stay fenced", client.LockLost):
             holdfast.put("k", "late")
+    with holdfast.lock("other"), ThreadPoolExecutor() as pool:
+
+        def wait_inside() -> None:
+            with holdfast.lock("job", max_hold=1), holdfast.lock("other"):
+                pass
+
+        error = pool.submit(wait_inside).exception(DEADLINE_SECONDS)
+        expect("a wait ends with the lock around it", isinstance(error, client.LockLost))
+    hanging = threading.Event()
+    with (
+        mock.patch.object(client.Session, "_keep", mock.AsyncMock(side_effect=lambda _: hanging.wait())),
+        raises("its block raises", client.LockLost),
+        holdfast.lock("job", ttl=3) as lock,
+    ):
+        expect("a loss is shown while the renewal hangs", lock.lost.wait(DEADLINE_SECONDS))
+    hanging.set()
     holdfast.create_group("orders", 1)
     with raises("a member ends with the leadership around it", client.LockLost), holdfast.leadership("boss") as leader:
 
@@ -257,6 +273,15 @@ def test_asyncio_habits(lab: Lab) -> None:
                 for task in asyncio.all_tasks() - {asyncio.current_task()}:
                     task.cancel()
                 await asyncio.sleep(600)
+        has_gone_on = False
+        with raises("the outer block raises", client.LockLost):
+            async with holdfast.session(ttl=DEADLINE_SECONDS) as session:
+                with contextlib.suppress(client.LockLost):
+                    async with holdfast.lock("inner", session=session):
+                        session._lose("the test ends it")
+                        await asyncio.sleep(600)
+                has_gone_on = True
+        expect("an inner block does not swallow the cancellation of the outer one", has_gone_on, False)
 
     asyncio.run(main())
 

@@ -22,7 +22,7 @@ with holdfast.lock("job") as lock:
         assert os.waitpid(child, 0)[1] == 0
         holdfast.put("parent", "2")
     else:
-        assert not lock.valid
+        assert not lock.valid and lock.lost.wait()
         try:
             with holdfast.lock("job", wait=0):
                 raise AssertionError("the child has got the lock")

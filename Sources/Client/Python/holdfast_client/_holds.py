@@ -20,6 +20,26 @@ _SAFE_PART = 0.95
 PASSING = (Unavailable, LimitReached)
 #: For a last request of a caller whose time is over. It outlasts a change of leader.
 BRIEF_SECONDS = 4.0
+# A wait does not count the time in which the machine is suspended.
+_WAIT_SECONDS_MAX = 1.0
+
+
+class LossEvent(threading.Event):
+    """Also set once its hold is not valid. Nothing may be there to set it: renewals can hang, and a fork ends them."""
+
+    def __init__(self, hold: "Hold") -> None:
+        super().__init__()
+        self._hold = hold
+
+    def is_set(self) -> bool:
+        return super().is_set() or not self._hold.valid
+
+    def wait(self, timeout: float | None = None) -> bool:
+        now = self._hold._cluster.runtime.now
+        until = math.inf if timeout is None else now() + timeout
+        while not self.is_set() and now() < until:
+            super().wait(min(until, self._hold._valid_until(), now() + _WAIT_SECONDS_MAX) - now())
+        return self.is_set()
 
 
 class Hold:
@@ -38,7 +58,7 @@ class Hold:
         #: The token as the cluster and HOLDFAST_FENCE take it.
         self.fence = f"{resource}={token}" if resource else ""
         #: Set once it is lost or released.
-        self.lost = threading.Event()
+        self.lost: threading.Event = LossEvent(self)
         self._cluster, self._parent, self._process = cluster, parent, cluster.runtime.process()
         self._cluster_id: str = parent._cluster_id if parent else ""
         self._deadline = math.inf
@@ -66,6 +86,9 @@ class Hold:
     @property
     def _is_inherited(self) -> bool:
         return self._cluster.runtime.process() != self._process
+
+    def _valid_until(self) -> float:
+        return min(self._deadline, self._parent._valid_until() if self._parent else math.inf)
 
     def _why_lost(self) -> str:
         if self._is_inherited:

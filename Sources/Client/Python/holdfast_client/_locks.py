@@ -5,7 +5,7 @@ import copy
 import math
 import os
 import socket
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Callable
 
 from . import _wire
 from ._cluster import Call, log
@@ -28,6 +28,12 @@ class _Entry:
         self.token, self.key = 0, b""
         #: The write that creates it.
         self.request: Call | None = None
+        self.check_scope: Callable[[], None] = lambda: None
+
+    def check(self, session: Session) -> None:
+        """A wait also ends with the holds around it."""
+        session.check()
+        self.check_scope()
 
     async def enter(self, path: str, message: JSON, session: Session) -> JSON:
         self.request = await self.client._write_call(path, message)
@@ -64,10 +70,8 @@ class _LockEntry(_Entry):
         self.key = f"\0holdfast/lock/{self.name}\0".encode() + self.token.to_bytes(8, "big")
         if response.get("held"):
             return
-        waiting = Call(
-            f"{_LOCKS}/wait", {"name": self.name, "token": self.token}, check=session.check, silence=math.inf
-        )
-        waiting.deadline = until
+        waiting = Call(f"{_LOCKS}/wait", {"name": self.name, "token": self.token}, check=lambda: self.check(session))
+        waiting.deadline, waiting.silence = until, math.inf
         with contextlib.suppress(Unavailable):
             await client._cluster.call(waiting)
             return
@@ -101,7 +105,7 @@ class _Candidate(_Entry):
         self.token = _wire.revision(await self.enter("/v3/kv/put", put, session))
         backoff = Backoff(client._runtime)
         while True:
-            session.check()
+            self.check(session)
             try:
                 if await self._wait_for_turn(session, until, backoff):
                     return
@@ -123,7 +127,8 @@ class _Candidate(_Entry):
         if client._runtime.now() >= until:
             raise self.busy()
         if ahead:
-            await client._wait_for_change(_wire.key_range(ahead[-1].key, False), revision, until, session.check)
+            keys = _wire.key_range(ahead[-1].key, False)
+            await client._wait_for_change(keys, revision, until, lambda: self.check(session))
         else:
             await backoff.pause(until - client._runtime.now())
         return False
@@ -218,6 +223,7 @@ class Locks(Keys):
         # A task that has outlived the block of this lock no longer depends on that hold.
         earlier = [hold for hold in SCOPE.get() if hold._has_left_block and hold.fence.startswith(f"{entry.resource}=")]
         SCOPE.set(tuple(hold for hold in SCOPE.get() if hold not in earlier))
+        entry.check_scope = self._check()
         async with contextlib.AsyncExitStack() as scopes:
             backoff = Backoff(self._runtime)
             while not (session := await self._acquire(entry, given, ttl, until, scopes)):
@@ -248,7 +254,7 @@ class Locks(Keys):
                 self._place(entry, given, until) if given else self._session(ttl)
             )
             await entry.acquire(session, until)
-            session.check()
+            entry.check(session)
             return session
         except (LockLost, Unavailable) as error:
             # A token of an enclosing scope may be the stale one.
@@ -265,7 +271,7 @@ class Locks(Keys):
         """A lease has one entry in a queue. The next use waits until that is certain to be gone."""
         backoff = Backoff(self._runtime)
         while session._resources.setdefault(entry.resource, entry) is not entry:
-            session.check()
+            entry.check(session)
             if self._runtime.now() >= until:
                 raise Busy(f"the {entry.title} is in use in this session")
             await backoff.pause(0.05)

@@ -7,7 +7,7 @@ from collections.abc import Awaitable, Callable, Mapping
 
 from . import _wire
 from ._cluster import Call, Cluster, log
-from ._holds import PASSING, SCOPE, Hold, Session
+from ._holds import PASSING, SCOPE, Hold, LossEvent, Session
 from ._keys import Keys
 from ._routing import PartitionTable
 from ._runtime import Backoff, Cancelled, Interrupter
@@ -28,7 +28,7 @@ class Partition(Hold):
         super().__init__(cluster, f"partition {number} of {group}", session, resource, table._assignments[number].epoch)
         self.number = number
         #: Set when the work has to return: the partition is to move, or is lost. Its writes count until the loss.
-        self.stopped = threading.Event()
+        self.stopped: threading.Event = LossEvent(self)
         self._table, self._has_ended = table, False
         self._interrupter: Interrupter | None = None
         self._load: JSON | None = None

@@ -136,6 +136,10 @@ class Topics(Locks):
         """
         async with self.lock(f"holdfast/consumers/{topic}/{consumer.replace('/', '%2F')}", wait=wait, ttl=ttl) as lock:
             status = await self._describe(topic)
+            if any(known["consumer"] == consumer for known in status.get("consumers", [])):
+                # The token is stored before the position is read, or the first commit could undo a reset.
+                await self._write(f"{_TOPICS}/commit", {"topic": topic, "consumer": consumer, "token": lock.token})
+                status = await self._describe(topic)
             offsets = {known["consumer"]: _wire.number(known, "offset") for known in status.get("consumers", [])}
             offset = offsets.get(consumer) or int(status["first"])
             with contextlib.closing(Consumer(self, topic, consumer, offset, lock)) as messages:

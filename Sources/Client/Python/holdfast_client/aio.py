@@ -7,6 +7,7 @@ import random
 import socket
 import ssl
 import threading
+from collections import Counter
 from collections.abc import Callable, Coroutine
 from typing import Any, cast
 
@@ -29,7 +30,7 @@ class Core(Topics, Partitions, Names):
 
 
 class AsyncClient(Core):
-    """Sessions are renewed by the event loop, so a loop that is blocked for longer than the TTL loses its locks.
+    """Sessions are renewed by the event loop, so code that blocks it for a second or more can lose the locks.
 
     async with AsyncClient() as holdfast:
         async with holdfast.lock("jobs/nightly"):
@@ -119,13 +120,20 @@ class _Connection(asyncio.Protocol):
         self._transport.abort()
 
 
+# Python 3.10 does not count cancellations, and merges those of nested blocks.
+_FIRED = Counter[object]()
+
+
 class _Interrupter:
     def __init__(self) -> None:
         self._task, self._has_fired = asyncio.current_task(), False
-        # Python 3.10 does not count cancellations.
-        self._earlier: int = getattr(self._task, "cancelling", int)()
+        self._earlier = self._cancellations(self._task)
         if self._task:
             self._task.add_done_callback(self._warn)
+
+    @staticmethod
+    def _cancellations(task: object) -> int:
+        return int(task.cancelling()) if hasattr(task, "cancelling") else _FIRED[task]
 
     def _warn(self, _: object) -> None:
         log.error(
@@ -136,12 +144,20 @@ class _Interrupter:
     def fire(self) -> None:
         if self._task and not self._has_fired:
             self._has_fired = self._task.cancel()
+            if self._has_fired:
+                _FIRED[self._task] += 1
 
     def end(self) -> bool:
         task, self._task = self._task, None
         if task:
             task.remove_done_callback(self._warn)
-        return bool(task and self._has_fired and getattr(task, "uncancel", int)() <= self._earlier)
+        if not (task and self._has_fired):
+            return False
+        _FIRED[task] -= 1
+        if not _FIRED[task]:
+            del _FIRED[task]
+        getattr(task, "uncancel", int)()
+        return self._cancellations(task) <= self._earlier
 
 
 class _Runtime:
