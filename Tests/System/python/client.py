@@ -320,6 +320,35 @@ def test_names_and_topics(lab: Lab) -> None:
     expect("Swift continues", run(*subscribe), "c\n")
 
 
+def test_reset_of_a_consumer(lab: Lab) -> None:
+    member = lab.member().start()
+    holdfast, reset = connect(member), command(member, "topic", "reset", "orders", "mailer", "--to", "oldest")
+    holdfast.create_topic("orders")
+    holdfast.publish("orders", "a", "b", "c")
+    with holdfast.consume("orders", "mailer", ttl=DEADLINE_SECONDS) as messages:
+        expect("the first messages", [next(messages).text for _ in range(2)], ["a", "b"])
+        run(*reset)
+        expect("a busy consumer goes back", [next(messages).text for _ in range(3)], ["a", "b", "c"])
+        messages.commit()
+        run(*reset)
+        expect("so does one without messages", next(messages).text, "a")
+    with (
+        mock.patch.object(client._locks.Locks, "_watch_entry", mock.AsyncMock()),
+        raises("a takeover is no reset", client.LockLost),
+        holdfast.consume("orders", "mailer", ttl=DEADLINE_SECONDS) as messages,
+        ThreadPoolExecutor() as pool,
+    ):
+
+        def take_over() -> None:
+            with holdfast.consume("orders", "mailer"):
+                pass
+
+        next(messages)
+        member.call("lease/revoke", ID=member.call("lease/leases")["leases"][0]["ID"])
+        pool.submit(take_over).result()
+        next(messages)
+
+
 @contextlib.contextmanager
 def members(holdfast: Client, group: str, names: str, work: Callable[[Partition], None]) -> Iterator[None]:
     stop = threading.Event()

@@ -7,15 +7,17 @@ from dataclasses import dataclass
 from typing import Literal
 
 from . import _wire
-from ._cluster import SILENCE_SECONDS, Cluster, log
+from ._cluster import SILENCE_SECONDS, Call, Cluster, log
 from ._holds import PASSING, Hold
 from ._keys import Reader
 from ._locks import Locks
 from ._runtime import Backoff
 from ._wire import JSON, Bytes
-from .errors import HistoryGone
+from .errors import HistoryGone, LockLost
 
 _TOPICS = "/holdfast/v1/topics"
+# How often a consumer without messages looks for a reset.
+_RESET_SECONDS = 2.0
 
 
 @dataclass(frozen=True)
@@ -47,44 +49,89 @@ class _Subscription(Reader[Message]):
 class Consumer(_Subscription):
     """Asking for the next message commits the one before it."""
 
-    def __init__(self, client: "Topics", topic: str, name: str, offset: int, lock: Hold) -> None:
-        super().__init__(client._cluster, topic, offset, lock.check)
+    def __init__(self, client: "Topics", topic: str, name: str, lock: Hold) -> None:
+        self._client, self._name = client.under(lock), name
+        super().__init__(client._cluster, topic, 0, self._client._check())
         #: Has the fencing token.
         self.lock = lock
-        self._client, self._name = client.under(lock), name
-        self._committed, self._delivered = 0, offset
+        # `topic reset` replaces the stored token. Commits also carry the fence of the lock, so its holder can adopt it.
+        self._token, self._committed, self._delivered = lock.token, -1, 0
+        self._look_at = client._until(_RESET_SECONDS)
+
+    async def _start(self) -> None:
+        """The token is stored before the position is read, or the first commit could undo a reset."""
+        token, offset = await self._stored()
+        # Without a stored position it would skip messages that are deleted before its first commit.
+        self._delivered = offset if token is None else 0
+        await self.commit()
+        self._move_to(*await self._stored())
+
+    async def _stored(self, deadline: float | None = None) -> tuple[int | None, int]:
+        """The token and the offset. A new consumer has no token."""
+        status = await self._client._describe(self._topic, deadline)
+        for known in status.get("consumers", []):
+            if known["consumer"] == self._name:
+                return _wire.number(known, "token"), _wire.number(known, "offset") or int(status["first"])
+        return None, int(status["first"])
+
+    def _move_to(self, token: int | None, offset: int) -> None:
+        self._stream.close()
+        self._ready.clear()
+        self._token, self._committed, self._delivered, self._offset = max(token or 0, self._token), -1, offset, offset
+
+    async def _follow_reset(self, deadline: float | None = None) -> bool:
+        token, offset = await self._stored(deadline)
+        is_reset = token is not None and token > self._token
+        if is_reset:
+            self._move_to(token, offset)
+        return is_reset
 
     async def next(self, timeout: float | None = None) -> Message | None:
         until = self._client._until(timeout)
-        if not await self._commit(until):
-            return None
-        try:
-            message = await super().next(None if timeout is None else until - self._runtime.now())
-        except HistoryGone as error:
-            error.message += f". To continue without those messages: holdfast topic reset {self._topic} {self._name}"
-            raise
-        self._delivered = message.offset + 1 if message else self._delivered
-        return message
+        while await self._commit(until):
+            try:
+                message = await super().next(min(until, self._look_at) - self._runtime.now())
+            except HistoryGone as error:
+                reset = f"holdfast topic reset {self._topic} {self._name}"
+                error.message += f". To continue without those messages: {reset}"
+                raise
+            if message:
+                self._delivered, self._look_at = message.offset + 1, self._client._until(_RESET_SECONDS)
+                return message
+            if self._runtime.now() >= self._look_at:
+                with contextlib.suppress(*PASSING):
+                    await self._follow_reset(self._client._until(SILENCE_SECONDS))
+                self._look_at = self._client._until(_RESET_SECONDS)
+            if self._runtime.now() >= until:
+                break
+        return None
 
     async def commit(self) -> None:
         """Marks the messages so far as processed. It waits through an outage, until the lock is lost."""
         await self._commit(math.inf)
 
     async def _commit(self, until: float) -> bool:
-        request = {"topic": self._topic, "consumer": self._name, "offset": self._delivered, "token": self.lock.token}
         backoff = Backoff(self._runtime)
         while self._committed < self._delivered:
-            commit = await self._client._write_call(f"{_TOPICS}/commit", request)
-            commit.deadline = max(until, self._client._until(SILENCE_SECONDS))
             try:
-                await self._client._cluster.call(commit)
-                self._committed = self._delivered
+                await self._try_commit(max(until, self._client._until(SILENCE_SECONDS)))
             except PASSING as error:
                 log.warning("consumer %s cannot commit yet: %s", self._name, error.message)
                 if self._runtime.now() >= until:
                     return False
                 await backoff.pause()
         return True
+
+    async def _try_commit(self, deadline: float) -> None:
+        request = {"topic": self._topic, "consumer": self._name, "offset": self._delivered, "token": self._token}
+        commit = await self._client._write_call(f"{_TOPICS}/commit", request)
+        commit.deadline = deadline
+        try:
+            await self._client._cluster.call(commit)
+            self._committed = self._delivered
+        except LockLost as error:
+            if error.code != "STALE_TOKEN" or not await self._follow_reset():
+                raise
 
 
 class Topics(Locks):
@@ -135,20 +182,13 @@ class Topics(Locks):
         Of several processes one holds the consumer's lock, and the others wait as in `lock`.
         """
         async with self.lock(f"holdfast/consumers/{topic}/{consumer.replace('/', '%2F')}", wait=wait, ttl=ttl) as lock:
-            status = await self._describe(topic)
-            if any(known["consumer"] == consumer for known in status.get("consumers", [])):
-                # The token is stored before the position is read, or the first commit could undo a reset.
-                await self._write(f"{_TOPICS}/commit", {"topic": topic, "consumer": consumer, "token": lock.token})
-                status = await self._describe(topic)
-            offsets = {known["consumer"]: _wire.number(known, "offset") for known in status.get("consumers", [])}
-            offset = offsets.get(consumer) or int(status["first"])
-            with contextlib.closing(Consumer(self, topic, consumer, offset, lock)) as messages:
-                # Without a stored position it would skip messages that are deleted before its first commit.
-                await messages.commit()
+            with contextlib.closing(Consumer(self, topic, consumer, lock)) as messages:
+                await messages._start()
                 yield messages
 
-    async def _describe(self, topic: str) -> JSON:
+    async def _describe(self, topic: str, deadline: float | None = None) -> JSON:
         if not topic:
             raise ValueError("the name of the topic is empty")
-        status: JSON = (await self._read(f"{_TOPICS}/describe", {"topic": topic}))["topics"][0]
+        request = Call(f"{_TOPICS}/describe", {"topic": topic}, deadline=deadline)
+        status: JSON = (await self._cluster.call(request))["topics"][0]
         return status
