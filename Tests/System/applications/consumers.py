@@ -79,6 +79,49 @@ def test_reset_of_a_running_consumer(lab: Lab) -> None:
     expect("it goes back, also without a new message", lines("done"), ["a", "b", "a", "b"])
 
 
+def test_reset_before_the_first_message_of_a_process(lab: Lab) -> None:
+    topic = Topic(lab, "a", "b")
+    first = topic.consume("first", "mailer", "cat")
+    topic.wait_for("mailer: next offset 3")
+    first.stop()
+
+    def state() -> object:
+        return topic.member.call("/holdfast/v1/topics/describe", topic="orders")["topics"]
+
+    earlier = state()
+    topic.consume("second", "mailer", 'echo "$(cat)" >>done')
+    wait_until("it stores its token", lambda: state() != earlier)
+    topic.run("reset", "mailer", "--to", "oldest")
+    topic.wait_for("mailer: next offset 3")
+    expect("the new process goes back", lines("done"), ["a", "b"])
+
+
+def test_reset_of_a_large_group(lab: Lab) -> None:
+    topic = Topic(lab, *["m"] * 128)
+    topic.consume("group", "billing --group --partitions 128", 'echo "$HOLDFAST_OFFSET" >>done')
+    for _ in range(2):
+        wait_until("all are processed", lambda: len(set(lines("done"))) == 128)
+        wait_until("all are committed", lambda: "next offset 1," not in topic.run("info"))
+        expect("each has run", set(lines("done")), {str(offset) for offset in range(1, 129)})
+        Path("done").unlink()
+        topic.run("reset", "billing", "--to", "oldest")
+
+
+def test_overtaken_partition(lab: Lab) -> None:
+    topic = Topic(lab, "fails")
+    topic.run("configure", "--messages", "20")
+    group = topic.consume("group", "billing --group --partitions 2", "! grep -qx fails")
+    group.wait_for_output("offset 1 .*attempt 1")
+    for offset in range(2, 42, 4):
+        topic.run("publish", "--lines", stdin="a\nb\nc\nd")
+        topic.wait_for(f"billing/0-of-2: next offset {offset + 4},")
+    group.wait_for_output("partition 1 waits")
+    topic.run("publish", "last")
+    topic.wait_for("billing/0-of-2: next offset 43,")
+    topic.run("reset", "billing")
+    topic.wait_for("billing/1-of-2: next offset 43,")
+
+
 def test_line_breaks(lab: Lab) -> None:
     topic = Topic(lab)
     topic.run("publish", "two\nlines")

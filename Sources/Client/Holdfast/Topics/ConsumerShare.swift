@@ -30,12 +30,25 @@ package struct ConsumerShare: Sendable {
         return nil
     }
 
+    /// Waits before another attempt. A reset ends the wait with an error that makes the consumer start again.
+    package func pause(for duration: Duration) async throws {
+        try await topic.client.run({ try await topic.client.clock.sleep(for: duration) }, until: { await reset() })
+            .get()
+    }
+
+    /// Stores this process's token before it reads the position, so that `topic reset` can replace the token from then on.
+    ///
+    /// - Returns: false if there is no position yet, which then has to be committed with the first message.
+    private func claimPosition() async throws(HoldfastError) -> Bool {
+        try await topic.storePosition(of: consumer, storesToken: true)
+    }
+
     /// Commits in the background.
     func processMessages(
         isolation: isolated (any Actor)? = #isolation, _ process: (Message) async throws -> Void
     ) async throws {
         try await topic.withCommits(of: consumer, backlog: backlog) { commits in
-            var hasPosition = try await topic.storePosition(of: consumer)
+            var hasPosition = try await claimPosition()
             try await topic.withMessages(from: .consumer(consumer)) { messages in
                 for try await message in messages {
                     // Messages that have arrived already are delivered after a cancellation too.
@@ -64,17 +77,16 @@ package struct ConsumerShare: Sendable {
         _ process: ([Message]) async throws -> Void
     ) async throws {
         try await topic.withCommits(of: consumer, backlog: backlog) { commits in
-            try await topic.storePosition(of: consumer)
+            var hasPosition = try await claimPosition()
             try await topic.withMessages(from: .consumer(consumer)) { stream in
-                var (messages, hasToken) = (stream.makeAsyncIterator(), false)
+                var messages = stream.makeAsyncIterator()
                 while true {
                     let batch = try await topic.client.run(
                         { try await messages.nextBatch(atMost: size(), counting: isOwn) }, until: { await reset() }
                     ).get()
                     try Task.checkCancellation()
-                    // The stored token shows that this process runs the consumer, also while its first message fails.
-                    if !hasToken { try await commits.commit(batch[0].offset) }
-                    hasToken = true
+                    if !hasPosition { try await commits.commit(batch[0].offset) }
+                    hasPosition = true
                     let (own, end) = (batch.filter(isOwn), batch[batch.count - 1].offset + 1)
                     guard !own.isEmpty else {
                         for message in batch { commits.skipped(message) }

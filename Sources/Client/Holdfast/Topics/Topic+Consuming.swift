@@ -91,11 +91,16 @@ extension Topic {
 
     /// Without a stored position a consumer has no lag, and skips messages that are deleted meanwhile.
     ///
+    /// - Parameter storesToken: whether an existing position gets the fencing token of this task.
     /// - Returns: whether it has one now. In a topic with messages the subscription has to choose the oldest, which each publish may delete.
     @discardableResult
-    package func storePosition(of consumer: String) async throws(HoldfastError) -> Bool {
+    package func storePosition(of consumer: String, storesToken: Bool = false) async throws(HoldfastError) -> Bool {
         let status = try await status()
-        guard status.consumers[consumer] == nil else { return true }
+        guard status.consumers[consumer] == nil else {
+            // A commit of a lower offset does not move the position.
+            if storesToken { try await commit(0, of: consumer) }
+            return true
+        }
         if status.messages == 0 { try await commit(status.nextOffset, of: consumer) }
         return status.messages == 0
     }

@@ -42,15 +42,31 @@ extension Topic {
             var commit = CommitRequest()
             (commit.topic, commit.consumer, commit.offset) = (name, position.consumer, offset)
             // The stored token keeps earlier holders rejected. The next one also makes a process that runs start again, at the new position.
-            let evicts = try await isRunning(position) == true && !forgets
+            let evicts = try await isRunning(position) != false && !forgets
             (commit.change, commit.token) = (
                 forgets ? .forget : start == nil ? .advance : .reset, position.token + (evicts ? 1 : 0)
             )
-            _ = try await client.write(.topicsCommit, commit)
+            try await overwrite(commit)
             changes.append((position.consumer, position.offset, offset))
             progress(changes.count)
         }
         return changes
+    }
+
+    /// A process that starts again after the reset of one partition stores new tokens for all of its partitions.
+    private func overwrite(_ request: CommitRequest) async throws(HoldfastError) {
+        var (request, retries) = (request, 8)
+        while true {
+            do throws(HoldfastError) {
+                _ = try await client.write(.topicsCommit, request)
+                return
+            } catch {
+                guard error.code == .staleToken, request.change != .forget, retries > 0, let token = error.current,
+                    token > request.token
+                else { throw error }
+                (request.token, retries) = (token + 1, retries - 1)
+            }
+        }
     }
 
     /// The token with which a reader without a lock can continue a consumer whose commits were fenced.

@@ -126,10 +126,15 @@ struct TopicConsumeCommand: SupervisingCommand {
                     "\(subject) of topic \(topic), attempt \(retries.attempt): \(failure); trying again in \(pause) s\(advice)"
                 )
                 (retries.attempt, retries.limit) = (retries.attempt + 1, (max(run.count / 2, 1), run.last))
-                try await share.session.client.clock.sleep(for: .seconds(pause))
+                try await share.pause(for: .seconds(pause))
             } catch let error as HoldfastError where error.code == .offsetGone {
-                throw CommandError(
-                    "\(ErrorText(error, changesData: false))\nTo continue with the oldest message: \(reset(consumer))")
+                let text = "\(ErrorText(error, changesData: false))"
+                let advice = "To continue with the oldest message: \(reset(consumer))"
+                // The other partitions go on, or they would be overtaken too.
+                guard let partition = share.partition else { throw CommandError("\(text)\n\(advice)") }
+                runner.note("partition \(partition) waits: \(text). \(advice)")
+                try await share.pause(for: .seconds(retries.pause))
+                retries.attempt += 1
             }
         }
     }
