@@ -129,6 +129,21 @@ def test_stops_at_deleted_messages(lab: Lab) -> None:
     pair.wait(last)
     go_back(pair.b, empty)
     expect("a destination that has lost its position is not taken for a new one", relay.exit_code(), 1)
+    holdfast(pair.a, "topic configure orders --messages 0")
+    expect("also when the topic no longer has limits", pair.start().exit_code(), 1)
+
+
+def test_gap_is_no_loss(lab: Lab) -> None:
+    pair = Pair(lab)
+    pair.publish(3)
+    go_back(pair.a, pair.a.save_backup())
+    run(*pair.words, "--reset", "4")
+    holdfast(pair.a, "topic configure orders --messages 1")
+    last = pair.publish(1)
+    expect("the messages before the restore are deleted", messages(pair.a), ["3"])
+    pair.start()
+    pair.wait(last)
+    expect("it continues after the gap of the restore", messages(pair.b), ["3"])
 
 
 def test_transfers(lab: Lab) -> None:

@@ -117,21 +117,35 @@ extension TopicRelay {
     /// Makes the relay start again. Only ``begin(into:)`` decides whether it can go on.
     private static func restart(_ reason: String) -> HoldfastError { HoldfastError(.conflict, .notApplied, reason) }
 
+    /// Whether only the gap that a restore leaves lies between an offset and the oldest message.
+    private func isInGap(_ offset: Int64, _ status: TopicStatus) async throws -> Bool {
+        guard status.messages > 0 else { return false }
+        do {
+            return try await topic.withMessages(from: .offset(offset)) {
+                var messages = $0.makeAsyncIterator()
+                return try await !messages.nextBatch(atMost: 1).isEmpty
+            }
+        } catch let error as HoldfastError {
+            guard error.code == .offsetGone else { throw SourceError(error: error) }
+            return false
+        }
+    }
+
     /// The stored position, if the source has all messages from there on.
     private func begin(into target: String) async throws -> RelayPosition {
         let known = try await stored()
         let (status, history) = try await sourceState()
         var position = known ?? RelayPosition(at: status.firstOffset, of: status, history: history)
         guard position.claim(for: target) else { throw takenError }
-        let hasDeleted = status.firstOffset > 1 && status.retention != Topic.Retention()
-        if known == nil, hasDeleted, status.consumers[consumer] != nil, try await stored() == nil {
+        // The limits that have deleted messages may have been removed since.
+        if known == nil, status.firstOffset > 1, status.consumers[consumer] != nil, try await stored() == nil {
             throw HoldfastError(
                 .offsetGone, .notApplied,
-                "relay \(name) has run before, but this destination has no position, and the messages before offset \(status.firstOffset) are deleted"
+                "relay \(name) has run before, but this destination has no position, and the source has no messages before offset \(status.firstOffset)"
             )
         }
         if position.differs(from: history) || position.next > status.nextOffset { throw restoredError(position) }
-        guard position.next >= status.firstOffset else {
+        if position.next < status.firstOffset, try await !isInGap(position.next, status) {
             guard try await stored() == known else { throw Self.restart("another process has moved the position") }
             throw HoldfastError(
                 .offsetGone, .notApplied,
