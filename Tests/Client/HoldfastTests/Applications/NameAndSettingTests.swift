@@ -47,18 +47,19 @@ import TimeTestKit
     @Test func `a member of a group joins again after its session`() async throws {
         try await TestServer.run { server in
             try await server.withClient { client in
-                let (group, epochs) = (client.partitions(of: "g"), Record<Int64>())
+                let (group, epochs) = (client.partitions(of: "g"), AsyncStream.makeStream(of: Int64.self))
                 try await group.createIfMissing(partitions: 1)
                 try await during({
                     try await group.join(as: PartitionMember("one", metadata: "host"), timeToLive: .forever) {
-                        epochs.add($0.token.number)
+                        epochs.continuation.yield($0.token.number)
                     }
                 }) {
-                    try await eventually { !epochs.all.isEmpty }
-                    try await eventually { try await group.table().owner(of: "customer/42")?.metadata == "host" }
-                    let count = epochs.all.count
+                    // No timeout: the member's new tasks may wait for a thread until most other tests have ended.
+                    var starts = epochs.stream.makeAsyncIterator()
+                    let first = try #require(await starts.next())
+                    #expect(try await group.table().owner(of: "customer/42")?.metadata == "host")
                     await server.expireAllSessions()
-                    try await eventually { epochs.all.count > count }
+                    #expect(try #require(await starts.next()) > first)
                 }
             }
         }
