@@ -20,12 +20,32 @@ from harness import Failure, Lab, Member, attempt, encode, expect, run, wait_unt
 from harness.certificates import Authority
 from harness.checks import DEADLINE_SECONDS
 
+# No lease may run out because the machine is slow. A short one needs `stopped_clock`, and a member with LONG_LEASES.
+TTL = 600
+LONG_LEASES = f"--lease-min-ttl={TTL}s"
+# Nor may a block end before its release. simulated.py has the real limit.
+client._holds.BRIEF_SECONDS = client._locks.BRIEF_SECONDS = DEADLINE_SECONDS
+
+
+@contextlib.contextmanager
+def stopped_clock() -> Iterator[Callable[[float], None]]:
+    """The clock of all clients moves only by the seconds that are passed to the function."""
+    steps = [client._runtime.clock()]
+    with mock.patch.object(client._runtime, "time", types.SimpleNamespace(clock_gettime=lambda _: sum(steps))):
+        yield steps.append
+
+
+def wait_for_waiter(member: Member, name: str) -> None:
+    wait_until("a client waits", lambda: len(member.call("/holdfast/v1/locks/describe", name=name)["places"]) == 2)
+
 
 def connect(member: Member, **settings: str) -> Client:
     return Client(Settings(member.url, timeout=DEADLINE_SECONDS, **settings))
 
 
 def command(member: Member, *words: str) -> list[str]:
+    if words[0] in ("lock", "elect"):
+        words = (words[0], f"--ttl={TTL}s", *words[1:])
     return [str(member.cluster.lab.holdfast), "--endpoints", member.endpoint, "--timeout", "60s", *words]
 
 
@@ -90,20 +110,21 @@ def test_outcome_header(lab: Lab) -> None:
 
 
 def test_locks(lab: Lab) -> None:
-    member = lab.member().start()
+    member = lab.member(LONG_LEASES).start()
     holdfast, other = connect(member), connect(member)
-    with holdfast.lock("job é") as lock:
+    with holdfast.lock("job é", ttl=TTL) as lock:
         expect("Swift is excluded", attempt(*command(member, "lock", "job é", "--wait=0s", "true")).returncode, 75)
         for wait in [0, 0.1]:
-            with raises("Python is excluded", client.Busy), other.lock("job é", wait=wait):
+            with raises("Python is excluded", client.Busy), other.lock("job é", wait=wait, ttl=TTL):
                 pass
-        with raises("it does not wait for itself", client.InvalidRequest), holdfast.lock("job é"):
+        with raises("it does not wait for itself", client.InvalidRequest), holdfast.lock("job é", ttl=TTL):
             pass
         holdfast.put("k", "fenced")
         run(*command(member, "put", "k", "by a child"), environment={"HOLDFAST_FENCE": lock.fence})
         elsewhere = connect(lab.member().start())
         elsewhere.put("k", "in another cluster")
-        call = client.blocking._run(Client(f"localhost:{member.port}")._core._write_call("", {}))
+        renamed = Client(Settings(f"localhost:{member.port}", timeout=DEADLINE_SECONDS))
+        call = client.blocking._run(renamed._core._write_call("", {}))
         expect("a client with another address of the cluster sends the token", lock.fence in call.headers[0])
     with raises("a released lock cannot write", client.LockLost):
         holdfast.under(lock).put("k", "late")
@@ -111,27 +132,32 @@ def test_locks(lab: Lab) -> None:
         connect(member, fences=[lock.fence]).put("k", "late")
     swift = lab.start("swift", *command(member, "lock", "job é", "--", "sh", "-c", "echo held; exec sleep 600"))
     swift.wait_for_output("held")
-    with raises("Swift excludes Python", client.Busy), holdfast.lock("job é", wait=0):
+    with raises("Swift excludes Python", client.Busy), holdfast.lock("job é", wait=0, ttl=TTL):
         pass
-    threading.Timer(0.2, swift.stop).start()
-    with raises("leaving a lost lock raises", client.LockLost), holdfast.lock("job é") as second:
+    threading.Thread(target=lambda: (wait_for_waiter(member, "job é"), swift.stop())).start()
+    with raises("leaving a lost lock raises", client.LockLost), holdfast.lock("job é", ttl=TTL) as second:
         expect("tokens rise", second.token > lock.token)
         member.call("/holdfast/v1/locks/release", name="job é", token=second.token)
         expect("it notices a release by an operator", second.lost.wait(DEADLINE_SECONDS))
     with (
-        holdfast.lock("s", shared=True),
-        other.lock("s", shared=True),
-        holdfast.lock("p", permits=2),
-        other.lock("p", permits=2),
+        holdfast.lock("s", shared=True, ttl=TTL),
+        other.lock("s", shared=True, ttl=TTL),
+        holdfast.lock("p", permits=2, ttl=TTL),
+        other.lock("p", permits=2, ttl=TTL),
     ):
         expect(
             "shared locks and semaphores",
             attempt(*command(member, "lock", "p", "--permits=2", "--wait=0s", "true")).returncode,
             75,
         )
-    with raises("max_hold ends a lock", client.LockLost), holdfast.lock("hung", ttl=3, max_hold=0.1):
-        run(*command(member, "lock", "hung", "true"))
-    with holdfast.session() as session:
+    with (
+        stopped_clock() as advance,
+        raises("max_hold ends a lock", client.LockLost),
+        holdfast.lock("hung", ttl=1, max_hold=0.1),
+    ):
+        advance(0.2)
+        run(*command(member, "lock", "hung", f"--wait={DEADLINE_SECONDS}s", "true"))
+    with holdfast.session(ttl=TTL) as session:
         holdfast.put("own", "", session=session)
         for _ in range(2):
             with holdfast.lock("job", session=session):
@@ -153,43 +179,60 @@ def test_threads_begin_together(lab: Lab) -> None:
 
 
 def test_enclosing_holds(lab: Lab) -> None:
-    holdfast = connect(lab.member().start())
-    with raises("the block raises", client.LockLost), holdfast.lock("job", max_hold=0.05) as lock:
+    member = lab.member(LONG_LEASES).start()
+    holdfast = connect(member)
+    with (
+        stopped_clock() as advance,
+        raises("the block raises", client.LockLost),
+        holdfast.lock("job", max_hold=0.05, ttl=TTL) as lock,
+    ):
+        advance(1)
         lock.lost.wait()
-        with raises("a lost lock cannot be taken again inside its block", client.LockLost), holdfast.lock("job"):
+        with (
+            raises("a lost lock cannot be taken again inside its block", client.LockLost),
+            holdfast.lock("job", ttl=TTL),
+        ):
             pass
         with raises("its writes stay fenced", client.LockLost):
             holdfast.put("k", "late")
-    with holdfast.lock("other"), ThreadPoolExecutor() as pool:
+    with stopped_clock() as advance, holdfast.lock("other", ttl=TTL), ThreadPoolExecutor() as pool:
 
         def wait_inside() -> None:
-            with holdfast.lock("job", max_hold=1), holdfast.lock("other"):
+            with holdfast.lock("job", max_hold=1, ttl=TTL), holdfast.lock("other", ttl=TTL):
                 pass
 
-        error = pool.submit(wait_inside).exception(DEADLINE_SECONDS)
+        waiting = pool.submit(wait_inside)
+        wait_for_waiter(member, "other")
+        advance(2)
+        error = waiting.exception(DEADLINE_SECONDS)
         expect("a wait ends with the lock around it", isinstance(error, client.LockLost))
     hanging = threading.Event()
     with (
+        stopped_clock() as advance,
         mock.patch.object(client.Session, "_keep", mock.AsyncMock(side_effect=lambda _: hanging.wait())),
         raises("its block raises", client.LockLost),
-        holdfast.lock("job", ttl=3) as lock,
+        holdfast.lock("job", ttl=0.2) as lock,
     ):
+        threading.Timer(0.1, advance, [0.2]).start()
         expect("a loss is shown while the renewal hangs", lock.lost.wait(DEADLINE_SECONDS))
     hanging.set()
     holdfast.create_group("orders", 1)
-    with raises("a member ends with the leadership around it", client.LockLost), holdfast.leadership("boss") as leader:
+    with (
+        raises("a member ends with the leadership around it", client.LockLost),
+        holdfast.leadership("boss", ttl=TTL) as leader,
+    ):
 
         def work(partition: Partition) -> None:
             holdfast.delete("boss/", prefix=True)
             partition.stopped.wait()
 
-        holdfast.under(leader).join("orders", "a", work)
+        holdfast.under(leader).join("orders", "a", work, ttl=TTL)
 
 
 def test_election(lab: Lab) -> None:
     member = lab.member().start()
     holdfast = connect(member)
-    with holdfast.leadership("boss/eu", "nested"), holdfast.leadership("boss", "python"):
+    with holdfast.leadership("boss/eu", "nested", ttl=TTL), holdfast.leadership("boss", "python", ttl=TTL):
         swift = lab.start(
             "swift",
             *command(
@@ -198,7 +241,6 @@ def test_election(lab: Lab) -> None:
                 "boss",
                 "swift",
                 "--lock-delay=10m",
-                "--ttl=2s",
                 "--",
                 "sh",
                 "-c",
@@ -209,11 +251,12 @@ def test_election(lab: Lab) -> None:
         holdfast.put("k", "fenced")
         expect("Python leads", (holdfast.leader("boss").text, "leads" in swift.output()), ("python", False))
     swift.wait_for_output("leads")
-    with raises("Swift leads", client.Busy), holdfast.leadership("boss", wait=0.1):
+    with raises("Swift leads", client.Busy), holdfast.leadership("boss", wait=0.1, ttl=TTL):
         pass
     swift.kill()
-    wait_until("its key expires", lambda: not holdfast.leader("boss"))
-    with raises("its lock delay counts", client.Busy), holdfast.leadership("boss", wait=0.1):
+    member.call("lease/revoke", ID=holdfast.leader("boss").lease)
+    wait_until("its key is gone", lambda: not holdfast.leader("boss"))
+    with raises("its lock delay counts", client.Busy), holdfast.leadership("boss", wait=0.1, ttl=TTL):
         pass
 
 
@@ -221,14 +264,14 @@ def test_asyncio(lab: Lab) -> None:
     member = lab.member().start()
 
     async def count(holdfast: AsyncClient) -> None:
-        async with holdfast.lock("job", ttl=DEADLINE_SECONDS):
+        async with holdfast.lock("job", ttl=TTL):
             await holdfast.put("count", str(int((await holdfast.get("count")).text) + 1))
 
     async def after_block(holdfast: AsyncClient) -> None:
         await released.wait()
         with raises("a task that outlives the block keeps its token", client.LockLost):
             await holdfast.put("k", "late")
-        async with holdfast.lock("job"):
+        async with holdfast.lock("job", ttl=TTL):
             await holdfast.put("k", "under a lock of its own")
 
     released = asyncio.Event()
@@ -239,27 +282,30 @@ def test_asyncio(lab: Lab) -> None:
             await asyncio.gather(*(count(holdfast) for _ in range(40)))
             expect("tasks exclude each other", (await holdfast.get("count")).text, "40")
             with raises("a loss cancels the block", client.LockLost):
-                async with holdfast.session() as session, holdfast.lock("job", session=session):
+                async with holdfast.session(ttl=TTL) as session, holdfast.lock("job", session=session):
                     member.call("lease/revoke", ID=session.lease)
                     await asyncio.sleep(600)
-            async with holdfast.lock("job"):
+            async with holdfast.lock("job", ttl=TTL):
                 later = asyncio.create_task(after_block(holdfast))
             released.set()
             await later
             with raises("a value that is too large", client.InvalidRequest):
                 await holdfast.put("k", "x" * 20_000_000)
-            async with AsyncClient(member.url).lock("job"):
+            async with AsyncClient(Settings(member.url, timeout=DEADLINE_SECONDS)).lock("job", ttl=TTL):
+                waiter = asyncio.create_task(count(holdfast))
+                await asyncio.to_thread(wait_for_waiter, member, "job")
                 with raises("a waiter can be cancelled", asyncio.TimeoutError):
-                    await asyncio.wait_for(count(holdfast), 0.3)
+                    await asyncio.wait_for(waiter, 0.01)
             await count(holdfast)
 
     asyncio.run(main())
 
 
 def test_asyncio_habits(lab: Lab) -> None:
-    holdfast, tokens = AsyncClient(Settings(lab.member().start().url, timeout=DEADLINE_SECONDS)), list[int]()
+    member = lab.member(LONG_LEASES).start()
+    holdfast, tokens = AsyncClient(Settings(member.url, timeout=DEADLINE_SECONDS)), list[int]()
 
-    @holdfast.lock("job", ttl=DEADLINE_SECONDS)
+    @holdfast.lock("job", ttl=TTL)
     async def job() -> None:
         tokens.append(holdfast._holds()[0].token)
         await holdfast.put("k", "fenced")
@@ -267,15 +313,15 @@ def test_asyncio_habits(lab: Lab) -> None:
     async def main() -> None:
         await asyncio.gather(job(), job(), job())
         expect("each call of a decorated function has a token of its own", len(set(tokens)), 3)
-        with raises("a block whose renewals are cancelled loses its lock", client.LockLost):
-            async with holdfast.lock("job", ttl=3):
+        with stopped_clock(), raises("a block whose renewals are cancelled loses its lock", client.LockLost):
+            async with holdfast.lock("job", ttl=0.2):
                 await asyncio.sleep(0.01)
                 for task in asyncio.all_tasks() - {asyncio.current_task()}:
                     task.cancel()
                 await asyncio.sleep(600)
         has_gone_on = False
         with raises("the outer block raises", client.LockLost):
-            async with holdfast.session(ttl=DEADLINE_SECONDS) as session:
+            async with holdfast.session(ttl=TTL) as session:
                 with contextlib.suppress(client.LockLost):
                     async with holdfast.lock("inner", session=session):
                         session._lose("the test ends it")
@@ -309,10 +355,10 @@ def test_names_and_topics(lab: Lab) -> None:
     with holdfast.subscribe("orders") as messages:
         expect("offsets", holdfast.publish("orders", "a", b"", "c"), 1)
         expect("a subscriber", [next(messages).text for _ in range(3)], ["a", "", "c"])
-    with raises("a consumer fails", KeyError), holdfast.consume("orders", "eu/mailer") as messages:
+    with raises("a consumer fails", KeyError), holdfast.consume("orders", "eu/mailer", ttl=TTL) as messages:
         for message in messages:
             {"a": 1}[message.text]
-    with holdfast.consume("orders", "eu/mailer") as messages:
+    with holdfast.consume("orders", "eu/mailer", ttl=TTL) as messages:
         expect("the message that failed comes again", next(messages).offset, 2)
         messages.commit()
         subscribe = command(member, "topic", "subscribe", "orders", "--consumer=eu/mailer", "--no-follow")
@@ -325,7 +371,7 @@ def test_reset_of_a_consumer(lab: Lab) -> None:
     holdfast, reset = connect(member), command(member, "topic", "reset", "orders", "mailer", "--to", "oldest")
     holdfast.create_topic("orders")
     holdfast.publish("orders", "a", "b", "c")
-    with holdfast.consume("orders", "mailer", ttl=DEADLINE_SECONDS) as messages:
+    with holdfast.consume("orders", "mailer", ttl=TTL) as messages:
         expect("the first messages", [next(messages).text for _ in range(2)], ["a", "b"])
         run(*reset)
         expect("a busy consumer goes back", [next(messages).text for _ in range(3)], ["a", "b", "c"])
@@ -335,12 +381,12 @@ def test_reset_of_a_consumer(lab: Lab) -> None:
     with (
         mock.patch.object(client._locks.Locks, "_watch_entry", mock.AsyncMock()),
         raises("a takeover is no reset", client.LockLost),
-        holdfast.consume("orders", "mailer", ttl=DEADLINE_SECONDS) as messages,
+        holdfast.consume("orders", "mailer", ttl=TTL) as messages,
         ThreadPoolExecutor() as pool,
     ):
 
         def take_over() -> None:
-            with holdfast.consume("orders", "mailer"):
+            with holdfast.consume("orders", "mailer", ttl=TTL):
                 pass
 
         next(messages)
@@ -353,10 +399,7 @@ def test_reset_of_a_consumer(lab: Lab) -> None:
 def members(holdfast: Client, group: str, names: str, work: Callable[[Partition], None]) -> Iterator[None]:
     stop = threading.Event()
     with ThreadPoolExecutor(len(names)) as pool:
-        joined = [
-            pool.submit(holdfast.join, group, name, work, stop=stop, ttl=DEADLINE_SECONDS, metadata=name)
-            for name in names
-        ]
+        joined = [pool.submit(holdfast.join, group, name, work, stop=stop, ttl=TTL, metadata=name) for name in names]
         try:
             yield
         finally:
@@ -387,17 +430,19 @@ def test_partitions(lab: Lab) -> None:
         with members(holdfast, "orders", "b", work):
             wait_until("they share", lambda: owners() == ["a", "b"] and len(inside) == 6)
             expect("work that is recalled can still write", len(holdfast.get_prefix("last/")) > 0)
+        wait_until("the first has all again", lambda: len(inside) == 6)
+        # Work that loses its lease fails, and stays in `inside`.
+        expect("no partition ran twice", overlaps.empty())
         before = dict(inside)
         for lease in member.call("lease/leases")["leases"]:
             member.call("lease/revoke", ID=lease["ID"])
-        expect("no partition ran twice", overlaps.empty())
         wait_until(
             "it joins again",
             lambda: owners() == ["a"] and holdfast.partition_table("orders").revision > max(before.values()),
         )
     expect("they have left", holdfast.partition_table("orders").members, [])
     with raises("an error of the work ends the member", ZeroDivisionError):
-        holdfast.join("orders", "a", lambda _: 1 / 0)
+        holdfast.join("orders", "a", lambda _: 1 / 0, ttl=TTL)
 
 
 def test_routing_after_splits(lab: Lab) -> None:
@@ -437,7 +482,7 @@ def test_tls_and_users(lab: Lab) -> None:
     member = lab.cluster(1, tls=authority.client_context(), flags=flags).start()[0]
     member.enable_authentication("ann", "secret")
     holdfast = connect(member, cacert="clients.crt", user="root:secret")
-    with holdfast.lock("job"):
+    with holdfast.lock("job", ttl=TTL):
         holdfast.put("k", "1")
     run(*command(member, "--cacert=clients.crt", "--user=root:secret", "quota", "clear", "tokens"))
     expect("it logs in again", holdfast.get("k").text, "1")
@@ -446,13 +491,20 @@ def test_tls_and_users(lab: Lab) -> None:
     for user in ["", "ann:secret", "root:wrong"]:
         with raises(f"user {user!r} is denied", client.PermissionDenied):
             connect(member, cacert="clients.crt", user=user).publish("topic", "")
-    with raises("a session ends if it cannot release", client.LockLost), holdfast.session() as session:
+    with raises("a session ends if it cannot release", client.LockLost), holdfast.session(ttl=TTL) as session:
         with holdfast.lock("job", session=session):
             change = ["user", "passwd", "root", "--new-user-password=changed"]
             run(*command(member, "--cacert=clients.crt", "--user=root:secret", *change))
         session.lost.wait(DEADLINE_SECONDS)
-    with raises("a certificate that it does not trust", client.Unavailable):
-        Client(Settings(member.url, timeout=0.3)).get("k")
+
+    def is_distrusted() -> bool:
+        try:
+            Client(Settings(member.url, timeout=0.3)).get("k")
+        except client.Unavailable as error:
+            return "CERTIFICATE_VERIFY_FAILED" in error.message
+        raise Failure("it accepts a certificate that it does not trust")
+
+    expect("a certificate that it does not trust", wait_until("a handshake ends in time", is_distrusted))
 
 
 def test_database(_: Lab) -> None:

@@ -11,6 +11,12 @@ from pathlib import Path
 from harness import ROOT, Lab, expect, free_port, run, wait_until
 
 PACKAGE = "Sources/Client/Python"
+# With these two, programs that have the default TTL keep their locks on a machine that stalls.
+LONG_LEASES = "--lease-min-ttl=200s"
+SLOW_CLOCK = """
+import time
+time.clock_gettime = lambda clock, read=time.clock_gettime: read(clock) / 20
+"""
 FORKS = """
 import os
 from holdfast_client import Busy, Client
@@ -46,24 +52,26 @@ def application(environment, start_response):
 """
 STALLS = """
 import ctypes
-from holdfast_client import Client, LockLost
+from holdfast_client import Client, HoldfastError
 
-holdfast = Client()
-try:
-    with holdfast.lock("job", ttl=2) as lock:
-        print("holds")
-        # A function of PyDLL keeps the interpreter's lock, as a regular expression does.
-        ctypes.PyDLL(None).system(b"until [ -e taken ]; do sleep 0.1; done")
-        print(f"valid: {lock.valid}")
-        holdfast.put("result", "late")
-except LockLost as error:
-    print(error)
+holdfast, lock, ttl = Client(), None, 2
+while not lock:
+    try:
+        with holdfast.lock("job", ttl=ttl, wait=ttl) as lock:
+            print("holds")
+            # A function of PyDLL keeps the interpreter's lock, as a regular expression does.
+            ctypes.PyDLL(None).system(b"until [ -e taken ]; do sleep 0.1; done")
+            print(f"valid: {lock.valid}")
+            holdfast.put("result", "late")
+    except HoldfastError as error:
+        print(f"{type(error).__name__}: {error}" if lock else "the machine is too slow for this TTL")
+        ttl *= 2
 """
 FIXTURES = """
 from holdfast_client import Client
 
 def test_one(holdfast):
-    with holdfast.lock("job", ttl=60):
+    with holdfast.lock("job", ttl=600):
         Client().put("key", "1")
     assert holdfast.get("key").text == "1"
 
@@ -77,17 +85,18 @@ def cluster_variables(endpoints: str) -> dict[str, str]:
 
 
 def test_fork(lab: Lab) -> None:
-    member = lab.member().start()
-    run(sys.executable, "-c", FORKS, environment=cluster_variables(member.endpoint))
+    member = lab.member(LONG_LEASES).start()
+    run(sys.executable, "-c", SLOW_CLOCK + FORKS, environment=cluster_variables(member.endpoint))
     expect(
         "a child neither has its parent's lock nor releases it", (member.get("parent"), member.get("child")), ("2", "1")
     )
 
 
 def test_gunicorn(lab: Lab) -> None:
-    cluster, address = lab.cluster().start(), f"127.0.0.1:{free_port()}"
-    Path("service.py").write_text(SERVICE, encoding="utf-8")
-    words = ["gunicorn", "--preload", "--workers=3", "--threads=2", "--max-requests=15", f"--bind={address}", "service"]
+    cluster, address = lab.cluster(flags=[LONG_LEASES]).start(), f"127.0.0.1:{free_port()}"
+    Path("service.py").write_text(SLOW_CLOCK + SERVICE, encoding="utf-8")
+    words = ["gunicorn", "--preload", "--workers=3", "--threads=2", "--max-requests=15", f"--bind={address}"]
+    words += ["--timeout=0", "service"]
     server = lab.start("gunicorn", sys.executable, "-m", *words, environment=cluster_variables(cluster.endpoints))
     server.wait_for_output("Listening at")
     opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
@@ -111,14 +120,29 @@ def test_stall(lab: Lab) -> None:
     member = lab.member().start()
     stalled = lab.start("stalled", sys.executable, "-c", STALLS, environment=cluster_variables(member.endpoint))
     stalled.wait_for_output("holds")
-    run(lab.holdfast, "lock", "job", "--endpoints", member.endpoint, "--timeout", "60s", "--", "touch", "taken")
+    run(
+        lab.holdfast,
+        "lock",
+        "job",
+        "--ttl=10m",
+        "--endpoints",
+        member.endpoint,
+        "--timeout=60s",
+        "--",
+        "touch",
+        "taken",
+    )
     wait_until("it ends", lambda: not stalled.is_running())
-    expect("it knows of its loss at once", "valid: False" in stalled.output() and "not applied" in stalled.output())
+    expect(
+        "it knows of its loss at once", bool(re.search("(?s)valid: False.*LockLost: .*not applied", stalled.output()))
+    )
     expect("it has written nothing", member.get("result"), None)
 
 
 def test_fixtures(lab: Lab) -> None:
-    Path("test_job.py").write_text(FIXTURES, encoding="utf-8")
+    Path("test_job.py").write_text(SLOW_CLOCK + FIXTURES, encoding="utf-8")
+    # Otherwise pytest looks for settings in the folders above.
+    Path("pytest.ini").touch()
     words = [sys.executable, "-m", "pytest", "-q", "-p", "holdfast_client.testing", "--basetemp=temporary"]
     expect(
         "each test has an empty cluster", "2 passed" in run(*words, environment={"HOLDFAST_PROGRAM": str(lab.holdfast)})
@@ -126,12 +150,14 @@ def test_fixtures(lab: Lab) -> None:
 
 
 def run_examples(lab: Lab, python: str, environment: dict[str, str]) -> None:
-    member = lab.member().start()
+    member = lab.member(LONG_LEASES).start()
     for page in ["README.md", "Sources/Manual/python.md"]:
         blocks = re.findall(
             r"^```python\n(.*?)^```$", (ROOT / page).read_text(encoding="utf-8"), re.DOTALL | re.MULTILINE
         )
-        run(python, "-c", "\n".join(blocks), environment=cluster_variables(member.endpoint) | environment)
+        run(
+            python, "-c", "\n".join([SLOW_CLOCK, *blocks]), environment=cluster_variables(member.endpoint) | environment
+        )
         expect(f"the {len(blocks)} examples of {page} run", len(blocks) > 0)
 
 
@@ -149,7 +175,7 @@ def test_installation(lab: Lab) -> None:
         run("git", "-C", "repository", *words.split())
     sources = {
         "wheel": str(next(Path("wheels").glob("*.whl"))),
-        "git": f"git+file://{lab.folder}/repository#subdirectory={PACKAGE}",
+        "git": f"git+{lab.folder.as_uri()}/repository#subdirectory={PACKAGE}",
     }
     for name, source in sources.items():
         run(os.environ.get("PYTHON_INTERPRETER", sys.executable), "-m", "venv", name)
