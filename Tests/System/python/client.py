@@ -229,6 +229,29 @@ def test_enclosing_holds(lab: Lab) -> None:
         holdfast.under(leader).join("orders", "a", work, ttl=TTL)
 
 
+def test_max_hold_in_a_session(lab: Lab) -> None:
+    holdfast = connect(lab.member(LONG_LEASES).start())
+
+    def follow(take: Callable[..., contextlib.AbstractContextManager[object]], session: client.Session) -> None:
+        with take("job", session=session):
+            steps.wait()
+            steps.wait()
+            holdfast.put("k", "fenced")
+
+    steps = threading.Barrier(2, timeout=DEADLINE_SECONDS)
+    for take in [holdfast.lock, holdfast.leadership]:
+        with stopped_clock() as advance, ThreadPoolExecutor() as pool, holdfast.session(ttl=0.5) as session:
+            with (
+                raises("another thread follows one that hangs", client.LockLost),
+                take("job", session=session, max_hold=0.05),
+            ):
+                follower = pool.submit(follow, take, session)
+                advance(0.1)
+                steps.wait()
+            steps.wait()
+            expect("the end of the first block leaves the new entry alone", follower.exception(), None)
+
+
 def test_election(lab: Lab) -> None:
     member = lab.member().start()
     holdfast = connect(member)

@@ -5,6 +5,7 @@ import copy
 import math
 import os
 import socket
+import threading
 from collections.abc import AsyncIterator, Callable
 
 from . import _wire
@@ -29,6 +30,8 @@ class _Entry:
         #: The write that creates it.
         self.request: Call | None = None
         self.check_scope: Callable[[], None] = lambda: None
+        #: In a shared session: begins to remove it and to free its place, unless that has begun.
+        self.give_up: Callable[[], None] | None = None
 
     def check(self, session: Session) -> None:
         """A wait also ends with the holds around it."""
@@ -275,19 +278,25 @@ class Locks(Keys):
             if self._runtime.now() >= until:
                 raise Busy(f"the {entry.title} is in use in this session")
             await backoff.pause(0.05)
-        done = self._runtime.signal()
+        done, once = self._runtime.signal(), threading.Lock()
 
         async def clean_up() -> None:
             await self._leave(entry, session)
             del session._resources[entry.resource]
             done.set()
 
+        def give_up() -> None:
+            # A second cleanup could remove the session's next entry.
+            if once.acquire(blocking=False):
+                self._runtime.spawn(clean_up(), f"holdfast {entry.title}")
+
+        entry.give_up = give_up
         try:
             session.check()
             yield session
         finally:
             if not session._is_inherited:
-                self._runtime.spawn(clean_up(), f"holdfast {entry.title}")
+                give_up()
                 await done.wait(self._cluster.configuration.timeout)
 
     async def _leave(self, entry: _Entry, session: Session) -> None:
@@ -327,4 +336,7 @@ class Locks(Keys):
             await self._runtime.signal().wait(hold._deadline - self._runtime.now())
         hold._lose(hold._why_lost())
         await self._runtime.signal().wait(session.ttl / 3)
-        await self._leave(entry, session)
+        if entry.give_up:
+            entry.give_up()
+        else:
+            await self._leave(entry, session)
