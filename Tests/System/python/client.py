@@ -50,7 +50,7 @@ def command(member: Member, *words: str) -> list[str]:
 
 
 @contextlib.contextmanager
-def raises(what: str, kind: type[Exception]) -> Iterator[None]:
+def raises(what: str, kind: type[BaseException]) -> Iterator[None]:
     try:
         yield
     except kind:
@@ -466,6 +466,24 @@ def test_partitions(lab: Lab) -> None:
     expect("they have left", holdfast.partition_table("orders").members, [])
     with raises("an error of the work ends the member", ZeroDivisionError):
         holdfast.join("orders", "a", lambda _: 1 / 0, ttl=TTL)
+
+
+def test_second_interrupt(lab: Lab) -> None:
+    holdfast, running, may_return = connect(lab.member().start()), threading.Event(), threading.Event()
+    holdfast.create_group("orders", 1)
+    signal = holdfast._core._runtime.signal
+    wait, interrupts = signal.wait, [KeyboardInterrupt, KeyboardInterrupt]
+
+    def interrupted(*arguments: object) -> object:
+        if running.is_set() and interrupts and threading.current_thread() is threading.main_thread():
+            raise interrupts.pop()
+        return wait(*arguments)
+
+    with mock.patch.object(signal, "wait", interrupted), raises("a second Ctrl-C ends the wait", KeyboardInterrupt):
+        holdfast.join("orders", "a", lambda _: (running.set(), may_return.wait()), ttl=TTL)
+    expect("work that runs keeps its partition", bool(holdfast.partition_table("orders").owner_of("k")))
+    may_return.set()
+    wait_until("the member leaves after its work", lambda: not holdfast.partition_table("orders").members)
 
 
 def test_routing_after_splits(lab: Lab) -> None:

@@ -125,6 +125,8 @@ class Session(Hold):
         #: The locks and elections in which it has an entry, or may have.
         self._resources: dict[str, object] = {}
         self._keeper: Task | None = None
+        #: Whether work in other tasks relies on it. That can outlast its block, as after a second Ctrl-C.
+        self._has_work: Callable[[], bool] = lambda: False
         self._trouble = ""
         self._renewal: Call | None = None
 
@@ -241,7 +243,9 @@ class Sessions:
         try:
             yield session
         finally:
-            if not session._is_inherited:
+            if session.valid and session._has_work():
+                self._runtime.spawn(self._revoke_after_work(session), f"holdfast {session.name}")
+            elif not session._is_inherited:
                 await self._revoke(session)
 
     async def _grant(self, ttl: float) -> Session:
@@ -258,6 +262,12 @@ class Sessions:
                 session._keeper = self._runtime.spawn(session._keep(grant.login), f"holdfast {session.name}")
                 return session
         raise Unavailable("each lease had used up half of its TTL when it was granted")
+
+    async def _revoke_after_work(self, session: Session) -> None:
+        backoff = Backoff(self._runtime)
+        while session._has_work():
+            await backoff.pause()
+        await self._revoke(session)
 
     async def _revoke(self, session: Session) -> None:
         """In an outage the caller waits only briefly. Waiters should not have to wait for the TTL after it."""

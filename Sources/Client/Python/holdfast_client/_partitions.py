@@ -80,6 +80,10 @@ class _Member:
         #: The epoch in which each partition was last released. The table shows that later.
         self._released: dict[int, int] = {}
         self._report_due = 0.0
+        session._has_work = self._has_work
+
+    def _has_work(self) -> bool:
+        return not all(partition._has_ended for partition in self._running.values())
 
     async def run(self, stop: threading.Event) -> None:
         follower = self._client._runtime.spawn(self._follow(), f"holdfast group {self._group}")
@@ -97,7 +101,7 @@ class _Member:
             for partition in self._running.values():
                 partition._stop()
             try:
-                while not all(partition._has_ended for partition in self._running.values()):
+                while self._has_work():
                     self._wake.clear()
                     await self._wake.wait(_POLL_SECONDS)
             finally:
