@@ -6,15 +6,28 @@ PYTHON_SEEDS  the number of seeds for each kind of run (15)
 import base64
 import collections
 import contextlib
+import itertools
 import logging
 import os
 from collections.abc import Callable
 from unittest import mock
 
-from holdfast_client import Busy, Hold, HoldfastError, Outcome, Session, Settings, _cluster, _holds, _keys, _locks
+from holdfast_client import (
+    Busy,
+    Hold,
+    HoldfastError,
+    LockLost,
+    Outcome,
+    Session,
+    Settings,
+    _cluster,
+    _holds,
+    _keys,
+    _locks,
+)
 from holdfast_client._settings import Configuration
 from holdfast_client.aio import Core
-from world import Model, Runtime, World
+from world import Interrupter, Model, Runtime, World
 
 from harness import Failure, Lab, expect
 
@@ -161,6 +174,51 @@ def test_all_faults(_: Lab) -> None:
 
 def test_one_sick_member(_: Lab) -> None:
     expect("no call fails", play(is_minority=True) > 10 * len(SEEDS))
+
+
+def delay_of_inner_wait(kind: str, fault: str, outage_at: float) -> float:
+    """The seconds from the loss of a session to the end of a wait in its block, which begins after one second."""
+    world, delays = World(0), list[float]()
+    model = Model(world)
+    runtime = Runtime(world, model)
+    runtime.speed = 1
+    # As with threads, a loss cancels nothing.
+    runtime.interrupter = lambda: Interrupter(None)
+    client, new = (Core(_cluster.Cluster(Configuration(Settings("m:1,m:2,m:3", 30), {}), runtime)) for _ in range(2))
+
+    async def wait() -> None:
+        model.locks_acquire({"lease": model.lease_grant({"TTL": 600})["ID"]})
+        with contextlib.suppress(LockLost):
+            async with client.session(100) as longer, client.session() as outer, contextlib.AsyncExitStack() as blocks:
+                enter = blocks.enter_async_context
+                waits = {
+                    "lock": lambda: enter(client.lock("job", ttl=100)),
+                    "lock with a limit": lambda: enter(client.lock("job", wait=8)),
+                    "lock of a session": lambda: enter(client.lock("job", session=longer)),
+                    "lock of a new client": lambda: enter(new.lock("job")),
+                    "leadership": lambda: enter(client.leadership("boss")),
+                    "session": lambda: enter(client.session()),
+                    "watch": lambda: enter(client.watch("key")),
+                    "subscription": lambda: enter(client.subscribe("orders")),
+                    "member": lambda: client.join("orders", "a", mock.AsyncMock()),
+                }
+                await runtime.signal().wait(1)
+                with contextlib.suppress(HoldfastError):
+                    await waits[kind]()
+                delays.append(runtime.now() - outer._deadline)
+
+    runtime.spawn(wait())
+    world.after(outage_at, lambda: [model.set_fault(member, fault) for member in [1, 2, 3]])
+    world.run(300, lambda: None)
+    return delays[0]
+
+
+def test_inner_waits(_: Lab) -> None:
+    locks = ["lock", "lock with a limit", "lock of a session", "lock of a new client"]
+    for kind in [*locks, "leadership", "session", "watch", "subscription", "member"]:
+        cases = itertools.product(["dead", "mute", "no leader", "unreachable"], [0.5, 2] if kind in locks else [0.5])
+        wrong = {case: delay for case in cases if not 0 <= (delay := delay_of_inner_wait(kind, *case)) < 0.3}
+        expect(f"in an outage the wait for a {kind} ends with the hold around it", wrong, {})
 
 
 def test_mutations(_: Lab) -> None:

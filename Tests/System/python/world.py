@@ -142,6 +142,9 @@ class Runtime:
         return Interrupter(self.world.current)
 
     async def connect(self, host: str, port: int, tls: object, seconds: float) -> "Connection":
+        if self.cluster.faults[port] == "unreachable":
+            await self.signal().wait(seconds)
+            raise TimeoutError
         await self.signal().wait(0.001)
         if self.cluster.faults[port] == "dead":
             raise ConnectionRefusedError
@@ -207,7 +210,7 @@ class Model:
 
     def set_fault(self, member: int, fault: str) -> None:
         self.faults[member] = fault
-        for connection in self.connections if fault == "dead" else []:
+        for connection in self.connections if fault in ("dead", "unreachable") else []:
             if connection.member == member:
                 connection.close()
 
@@ -255,6 +258,9 @@ class Model:
         client, sequence, _ = map(int, request["id"].split("/")[1:])
         self.results.setdefault((client, sequence), failure(9, "holdfast: OPID_ABANDONED: -"))
         return {}
+
+    def topics_describe(self, _: JSON) -> JSON:
+        return failure(5, "holdfast: NOT_FOUND: -")
 
     def maintenance_status(self, _: JSON) -> JSON:
         return {}

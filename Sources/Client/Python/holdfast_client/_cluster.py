@@ -21,6 +21,20 @@ _IDLE_CONNECTIONS_MAX = 32
 _LOGINS_MAX = 10
 _LOGIN = "/v3/auth/authenticate"
 
+#: Raises if a wait must not go on. Otherwise it returns the seconds after which it will, unless a lease is renewed.
+Check = Callable[[], float]
+
+
+def unchecked() -> float:
+    return math.inf
+
+
+def seconds_left(check: Check) -> float:
+    try:
+        return check()
+    except HoldfastError:
+        return 0
+
 
 @dataclass
 class Call:
@@ -30,8 +44,8 @@ class Call:
     #: With a request ID the cluster executes a write once. One without must be harmless to repeat.
     takes_id: bool = True
     headers: Sequence[str] = ()
-    #: Runs before each attempt and while the call waits. It raises if the call must not go on.
-    check: Callable[[], None] = lambda: None
+    #: Runs before each attempt and while the call waits.
+    check: Check = unchecked
     #: By default the timeout of the client, from the start of the call.
     deadline: float | None = None
     #: How long a member may be silent. With infinity it must only be healthy.
@@ -78,9 +92,9 @@ class Exchange:
 class Retries:
     """Goes from member to member, and pauses after each round."""
 
-    def __init__(self, cluster: "Cluster") -> None:
+    def __init__(self, cluster: "Cluster", check: Check) -> None:
         self._cluster, self._backoff, self._failures = cluster, Backoff(cluster.runtime), 0
-        self.member = cluster.state.member
+        self.member, self._check = cluster.state.member, check
 
     @property
     def round(self) -> int:
@@ -92,7 +106,7 @@ class Retries:
         if cluster.state.member == failed:
             cluster.state.member = self.member
         if self._failures % cluster.size == 0:
-            await self._backoff.pause(deadline - cluster.runtime.now())
+            await self._backoff.pause(min(deadline - cluster.runtime.now(), self._check()))
 
 
 class Cluster:
@@ -117,14 +131,14 @@ class Cluster:
         """Repeats a call until it has a result, or its deadline."""
         state, sequence = self.state, 0
         deadline = self.runtime.now() + self.configuration.timeout if call.deadline is None else call.deadline
-        retries, logins = Retries(self), 0
+        retries, logins = Retries(self, call.check), 0
         try:
             while self.runtime.now() < deadline:
                 call.check()
                 if call.login is None:
-                    call.login = "" if call.path == _LOGIN else await self.login(deadline)
+                    call.login = "" if call.path == _LOGIN else await self.login(deadline, call.check)
                 if call.is_write and call.takes_id and not call.request_id:
-                    sequence, call.request_id = await self._number(state, deadline, replacing=sequence)
+                    sequence, call.request_id = await self._number(state, deadline, call.check, replacing=sequence)
                 try:
                     return await self._attempt(call, retries, deadline)
                 except Unavailable as error:
@@ -153,7 +167,7 @@ class Cluster:
 
     async def _log_in_again(self, call: Call, retries: Retries, deadline: float) -> None:
         try:
-            call.login = await self.login(deadline)
+            call.login = await self.login(deadline, call.check)
         except PermissionDenied:
             # After a new password, the member that has seen the old login still renews its leases.
             if not call.path.endswith("/keepalive") or retries.round > 0:
@@ -163,7 +177,8 @@ class Cluster:
     async def _attempt(self, call: Call, retries: Retries, deadline: float) -> JSON:
         silence = call.silence * 2 ** min(retries.round, 16) if self.size > 1 or call.deadline else math.inf
         was_in_doubt, call.sent_at = call.may_be_applied, self.runtime.now()
-        exchange = await self.connect(retries.member, call.login or "", min(silence, deadline - call.sent_at))
+        seconds = min(silence, deadline - call.sent_at, call.check())
+        exchange = await self.connect(retries.member, call.login or "", seconds)
         response = exchange.response
         try:
             # Connecting may have taken long.
@@ -228,10 +243,11 @@ class Cluster:
                 raise Unavailable("the member does not read the request") from None
             raise self._broken(exchange, error) from None
 
-    async def listen(self, exchange: Exchange, until: float, check: Callable[[], None], probes: bool) -> bool:
+    async def listen(self, exchange: Exchange, until: float, check: Check, probes: bool) -> bool:
         """Waits for more of a response. Returns False if none has come in time."""
         while True:
-            seconds = min(until - self.runtime.now(), SILENCE_SECONDS)
+            # A response that has arrived counts also after a loss.
+            seconds = min(until - self.runtime.now(), SILENCE_SECONDS, seconds_left(check))
             try:
                 received = await exchange.connection.receive(max(seconds, 0.001))
                 if not received:
@@ -244,7 +260,7 @@ class Cluster:
                     raise self._broken(exchange, error) from None
             check()
             if probes and self.size > 1:
-                await self._probe(exchange)
+                await self._probe(exchange, check)
             if self.runtime.now() >= until:
                 return False
 
@@ -257,16 +273,16 @@ class Cluster:
         )
         return _Broken(f"the connection has failed: {error}{'; if it uses TLS, use https://' if is_plain else ''}")
 
-    async def _probe(self, waiting: Exchange) -> None:
+    async def _probe(self, waiting: Exchange, check: Check) -> None:
         """Raises Unavailable if the member is sick."""
         state, now = self.state, self.runtime.now()
         if now - state.heard.get(waiting.member, -math.inf) < SILENCE_SECONDS:
             return
-        exchange = await self.connect(waiting.member, waiting.login, SILENCE_SECONDS)
+        exchange = await self.connect(waiting.member, waiting.login, min(SILENCE_SECONDS, check()))
         try:
             await self.send(exchange, "/v3/maintenance/status", [], {}, None, now + SILENCE_SECONDS)
             while not exchange.response.is_complete:
-                if not await self.listen(exchange, self.runtime.now() + SILENCE_SECONDS, lambda: None, probes=False):
+                if not await self.listen(exchange, self.runtime.now() + SILENCE_SECONDS, check, probes=False):
                     raise Unavailable("no response")
         finally:
             self.release(exchange)
@@ -297,7 +313,9 @@ class Cluster:
 
     # The login and the client ID
 
-    async def _once(self, state: _State, name: str, deadline: float, ask: Callable[[], Awaitable[str]]) -> str:
+    async def _once(
+        self, state: _State, name: str, deadline: float, check: Check, ask: Callable[[], Awaitable[str]]
+    ) -> str:
         """Of many callers one asks the cluster, and the others wait for it."""
         while (value := state.known.get(name)) is None:
             own = self.runtime.signal()
@@ -308,7 +326,8 @@ class Cluster:
                 finally:
                     del state.asking[name]
                     own.set()
-            elif not await running.wait(deadline - self.runtime.now()):
+            seconds = min(deadline - self.runtime.now(), SILENCE_SECONDS, check())
+            if not await running.wait(seconds) and self.runtime.now() >= deadline:
                 raise Unavailable(f"no member has responded to the request for the {name}")
         return value
 
@@ -316,27 +335,27 @@ class Cluster:
         if self.state.known.get(name) == value:
             self.state.known.pop(name, None)
 
-    async def login(self, deadline: float) -> str:
+    async def login(self, deadline: float, check: Check) -> str:
         """The token of the user; empty without authentication."""
 
         async def ask() -> str:
             user = {"name": self.configuration.user, "password": self.configuration.password}
             try:
-                return str((await self.call(Call(_LOGIN, user, deadline=deadline))).get("token", ""))
+                return str((await self.call(Call(_LOGIN, user, check=check, deadline=deadline))).get("token", ""))
             except HoldfastError as error:
                 if "authentication is not enabled" not in error.message:
                     raise
                 return ""
 
-        return await self._once(self.state, "login", deadline, ask) if self.configuration.user else ""
+        return await self._once(self.state, "login", deadline, check, ask) if self.configuration.user else ""
 
-    async def id(self) -> str:
+    async def id(self, check: Check) -> str:
         deadline = self.runtime.now() + self.configuration.timeout
 
         async def ask() -> str:
-            return _wire.cluster_id(await self.call(Call("/v3/maintenance/status", {})))
+            return _wire.cluster_id(await self.call(Call("/v3/maintenance/status", {}, check=check)))
 
-        return await self._once(self.state, "cluster ID", deadline, ask)
+        return await self._once(self.state, "cluster ID", deadline, check, ask)
 
     def may_log_in_again(self, error: HoldfastError, login: str | None) -> bool:
         if not _wire.is_stale_login(error.message):
@@ -346,11 +365,12 @@ class Cluster:
         self._forget("login", login)
         return True
 
-    async def _number(self, state: _State, deadline: float, replacing: int) -> tuple[int, str]:
+    async def _number(self, state: _State, deadline: float, check: Check, replacing: int) -> tuple[int, str]:
         async def ask() -> str:
-            return str((await self.call(Call("/holdfast/v1/operations/open", {}, deadline=deadline)))["client"])
+            opening = Call("/holdfast/v1/operations/open", {}, check=check, deadline=deadline)
+            return str((await self.call(opening))["client"])
 
-        client = await self._once(state, "client", deadline, ask)
+        client = await self._once(state, "client", deadline, check, ask)
         with state.lock:
             state.open.pop(replacing, None)
             state.sequence += 1
@@ -362,10 +382,10 @@ class Cluster:
 class Stream:
     """The responses of a streaming call. After a failure it resumes at another member, with a new request."""
 
-    def __init__(self, cluster: Cluster, path: str, request: Callable[[], JSON], check: Callable[[], None]) -> None:
+    def __init__(self, cluster: Cluster, path: str, request: Callable[[], JSON], check: Check) -> None:
         self._cluster, self._path, self._request, self._check = cluster, path, request, check
         self._exchange: Exchange | None = None
-        self._retries, self._process = Retries(cluster), cluster.runtime.process()
+        self._retries, self._process = Retries(cluster, check), cluster.runtime.process()
 
     async def next(self, until: float) -> JSON | None:
         """None if nothing has come in time."""
@@ -394,7 +414,8 @@ class Stream:
         cluster = self._cluster
         deadline = cluster.runtime.now() + cluster.configuration.timeout
         silence = SILENCE_SECONDS * 2 ** min(self._retries.round, 4)
-        exchange = await cluster.connect(self._retries.member, await cluster.login(deadline), silence)
+        login = await cluster.login(deadline, self._check)
+        exchange = await cluster.connect(self._retries.member, login, min(silence, self._check()))
         try:
             await cluster.send(exchange, self._path, [], self._request(), self._retries, deadline)
         except BaseException:
@@ -414,7 +435,7 @@ class Stream:
             raise _wire.error(line["error"])
         result: JSON = line.get("result", {})
         if not result.get("created") and not result.get("canceled"):
-            member, self._retries = self._retries.member, Retries(self._cluster)
+            member, self._retries = self._retries.member, Retries(self._cluster, self._check)
             self._retries.member = member
         return result
 

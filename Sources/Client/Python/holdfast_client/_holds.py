@@ -9,7 +9,7 @@ from collections.abc import AsyncIterator, Callable
 from typing import TypeVar
 
 from . import _wire
-from ._cluster import SILENCE_SECONDS, Call, Cluster, log
+from ._cluster import SILENCE_SECONDS, Call, Check, Cluster, log, seconds_left, unchecked
 from ._runtime import Backoff, Cancelled, Task
 from ._wire import JSON
 from .errors import HoldfastError, LimitReached, LockLost, NotFound, Unavailable
@@ -20,6 +20,8 @@ _SAFE_PART = 0.95
 PASSING = (Unavailable, LimitReached)
 #: For a last request of a caller whose time is over. It outlasts a change of leader.
 BRIEF_SECONDS = 4.0
+# For a release inside a hold that is lost. It goes on in the background.
+_RELEASE_SECONDS_MIN = 0.25
 # A wait does not count the time in which the machine is suspended.
 _WAIT_SECONDS_MAX = 1.0
 
@@ -116,6 +118,20 @@ class Hold:
             log.warning("%s is lost: %s", self.name, reason)
 
 
+def check_of(*holds: Hold) -> Check:
+    def check() -> float:
+        for hold in holds:
+            hold.check()
+        return min((hold._valid_until() - hold._cluster.runtime.now() for hold in holds), default=math.inf)
+
+    return check
+
+
+def release_seconds(around: Check) -> float:
+    """How long the holds around a block let it wait for its release."""
+    return max(seconds_left(around), _RELEASE_SECONDS_MIN)
+
+
 class Session(Hold):
     """A lease that the client renews. Its keys and locks go with it."""
 
@@ -144,7 +160,7 @@ class Session(Hold):
         try:
             while self.valid:
                 await runtime.signal().wait(min(max(pause, self.ttl / 20), self._deadline - runtime.now()))
-                renewal = Call("/v3/lease/keepalive", {"ID": self.lease}, check=self.check, login=login)
+                renewal = Call("/v3/lease/keepalive", {"ID": self.lease}, check=check_of(self), login=login)
                 renewal.deadline, renewal.silence = self._deadline, min(self.ttl / 6, SILENCE_SECONDS)
                 self._renewal = renewal
                 try:
@@ -194,30 +210,25 @@ class Sessions:
         """The child of a fork forgets the scopes of its parent."""
         return list(dict.fromkeys([*self._bound, *(hold for hold in SCOPE.get() if not hold._is_inherited)]))
 
-    def _check(self) -> Callable[[], None]:
-        holds = self._holds()
-
-        def check() -> None:
-            for hold in holds:
-                hold.check()
-
-        return check
+    def _check(self) -> Check:
+        return check_of(*self._holds())
 
     async def _write_call(self, path: str, message: JSON) -> Call:
         """Another cluster does not know a token, so only the deadline of its lock applies there."""
+        check = self._check()
         own = [
             hold.fence
             for hold in self._holds()
-            if hold.fence and (hold._cluster is self._cluster or hold._cluster_id == await self._cluster.id())
+            if hold.fence and (hold._cluster is self._cluster or hold._cluster_id == await self._cluster.id(check))
         ]
         headers = [f"Holdfast-Fence: {fence}" for fence in (*self._cluster.configuration.fences, *own)]
-        return Call(path, message, is_write=True, headers=headers, check=self._check())
+        return Call(path, message, is_write=True, headers=headers, check=check)
 
     async def _write(self, path: str, message: JSON) -> JSON:
         return await self._cluster.call(await self._write_call(path, message))
 
-    async def _read(self, path: str, message: JSON) -> JSON:
-        return await self._cluster.call(Call(path, message))
+    async def _read(self, path: str, message: JSON, check: Check = unchecked) -> JSON:
+        return await self._cluster.call(Call(path, message, check=check))
 
     def _until(self, seconds: float | None) -> float:
         return math.inf if seconds is None else self._runtime.now() + seconds
@@ -232,25 +243,26 @@ class Sessions:
 
         `ttl` is the time in seconds after which others go on when this process has failed.
         """
-        async with self._session(ttl) as session, self._inside(session):
+        around = check_of(*(hold for hold in self._holds() if not hold._has_left_block))
+        async with self._session(ttl, around) as session, self._inside(session):
             yield session
 
     @contextlib.asynccontextmanager
-    async def _session(self, ttl: float) -> AsyncIterator[Session]:
+    async def _session(self, ttl: float, around: Check) -> AsyncIterator[Session]:
         if not 0.1 <= ttl <= 1e9:
             raise ValueError("ttl must be at least 0.1 seconds, and at most 10^9")
-        session = await self._grant(ttl)
+        session = await self._grant(ttl, around)
         try:
             yield session
         finally:
             if session.valid and session._has_work():
                 self._runtime.spawn(self._revoke_after_work(session), f"holdfast {session.name}")
             elif not session._is_inherited:
-                await self._revoke(session)
+                await self._revoke(session, release_seconds(around))
 
-    async def _grant(self, ttl: float) -> Session:
+    async def _grant(self, ttl: float, check: Check) -> Session:
         for _ in range(3):
-            grant = Call("/v3/lease/grant", {"TTL": math.ceil(ttl)}, is_write=True)
+            grant = Call("/v3/lease/grant", {"TTL": math.ceil(ttl)}, is_write=True, check=check)
             grant.headers = [f"Holdfast-Lease-Ttl-Milliseconds: {math.ceil(ttl * 1000)}"] if ttl % 1 else []
             # An earlier attempt than the one that gets the response may have begun the lease.
             began = self._runtime.now()
@@ -269,7 +281,7 @@ class Sessions:
             await backoff.pause()
         await self._revoke(session)
 
-    async def _revoke(self, session: Session) -> None:
+    async def _revoke(self, session: Session, at_most: float = math.inf) -> None:
         """In an outage the caller waits only briefly. Waiters should not have to wait for the TTL after it."""
         session._lose("it has ended", is_expected=True)
         if session._keeper:
@@ -285,7 +297,7 @@ class Sessions:
                 await revoke(60)
 
         try:
-            await revoke(min(session.ttl / 2, self._cluster.configuration.timeout, BRIEF_SECONDS))
+            await revoke(min(session.ttl / 2, self._cluster.configuration.timeout, BRIEF_SECONDS, at_most))
         except (HoldfastError, Cancelled) as error:
             log.info("cannot revoke %s now: %r", session.name, error)
             self._runtime.spawn(revoke_later(), f"holdfast {session.name}")
@@ -311,12 +323,12 @@ class Sessions:
         if not hold._is_inherited:
             hold.check()
 
-    async def _persist(self, what: str, session: Session, path: str, message: JSON, is_write: bool = False) -> JSON:
-        """Repeats a call through outages, for as long as the session lasts. It carries no fencing token."""
+    async def _persist(self, what: str, check: Check, path: str, message: JSON, is_write: bool = False) -> JSON:
+        """Repeats a call through outages, until the check raises. It carries no fencing token."""
         backoff = Backoff(self._runtime)
         while True:
             try:
-                return await self._cluster.call(Call(path, message, is_write, check=session.check))
+                return await self._cluster.call(Call(path, message, is_write, check=check))
             except PASSING as error:
                 log.info("%s: retrying after: %s", what, error.message)
-                await backoff.pause()
+                await backoff.pause(check())

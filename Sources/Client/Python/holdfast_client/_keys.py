@@ -2,12 +2,12 @@
 
 import collections
 import contextlib
-from collections.abc import AsyncIterator, Callable, Iterator, Sequence
+from collections.abc import AsyncIterator, Iterator, Sequence
 from dataclasses import dataclass
 from typing import Generic, TypeVar
 
 from . import _wire
-from ._cluster import Cluster, Stream
+from ._cluster import Check, Cluster, Stream
 from ._holds import Session, Sessions
 from ._wire import JSON, Bytes
 from .errors import HistoryGone, HoldfastError, InvalidRequest, LimitReached, Outcome, PermissionDenied
@@ -130,7 +130,7 @@ class TransactionResult:
 class Reader(Generic[_Item]):
     """Events or messages in order, each once, also when members fail. For one task at a time."""
 
-    def __init__(self, cluster: Cluster, path: str, check: Callable[[], None]) -> None:
+    def __init__(self, cluster: Cluster, path: str, check: Check) -> None:
         self._runtime, self._check = cluster.runtime, check
         self._stream = Stream(cluster, path, self._request, check)
         self._ready = collections.deque[_Item]()
@@ -168,7 +168,7 @@ class Reader(Generic[_Item]):
 
 
 class _Watch(Reader[Event]):
-    def __init__(self, cluster: Cluster, keys: JSON, after: int, check: Callable[[], None]) -> None:
+    def __init__(self, cluster: Cluster, keys: JSON, after: int, check: Check) -> None:
         super().__init__(cluster, "/v3/watch", check)
         self._keys, self._after = keys, after
 
@@ -278,11 +278,11 @@ class Keys(Sessions):
         """
         keys = _wire.key_range(key, prefix)
         if after is None:
-            after = _wire.revision(await self._read("/v3/kv/range", {**keys, "count_only": True}))
+            after = _wire.revision(await self._read("/v3/kv/range", {**keys, "count_only": True}, self._check()))
         with contextlib.closing(_Watch(self._cluster, keys, after, self._check())) as events:
             yield events
 
-    async def _wait_for_change(self, keys: JSON, after: int, until: float, check: Callable[[], None]) -> None:
+    async def _wait_for_change(self, keys: JSON, after: int, until: float, check: Check) -> None:
         """Also returns when the keys may have changed, or at `until`."""
         with contextlib.closing(_Watch(self._cluster, keys, after, check)) as events:
             try:

@@ -9,8 +9,8 @@ import threading
 from collections.abc import AsyncIterator, Callable
 
 from . import _wire
-from ._cluster import Call, log
-from ._holds import BRIEF_SECONDS, PASSING, SCOPE, Hold, Session
+from ._cluster import Call, Check, log, unchecked
+from ._holds import BRIEF_SECONDS, PASSING, SCOPE, Hold, Session, check_of, release_seconds
 from ._keys import Keys, KeyValue, Put, key_values
 from ._runtime import Backoff
 from ._wire import JSON, Bytes
@@ -29,17 +29,15 @@ class _Entry:
         self.token, self.key = 0, b""
         #: The write that creates it.
         self.request: Call | None = None
-        self.check_scope: Callable[[], None] = lambda: None
+        #: Checks the holds around it, and those together with its session. A wait ends with any of them.
+        self.check_scope: Check = unchecked
+        self.check: Check = unchecked
         #: In a shared session: begins to remove it and to free its place, unless that has begun.
         self.give_up: Callable[[], None] | None = None
 
-    def check(self, session: Session) -> None:
-        """A wait also ends with the holds around it."""
-        session.check()
-        self.check_scope()
-
     async def enter(self, path: str, message: JSON, session: Session) -> JSON:
         self.request = await self.client._write_call(path, message)
+        self.request.check = self.check
         try:
             return await self.client._cluster.call(self.request)
         except NotFound as error:
@@ -73,20 +71,24 @@ class _LockEntry(_Entry):
         self.key = f"\0holdfast/lock/{self.name}\0".encode() + self.token.to_bytes(8, "big")
         if response.get("held"):
             return
-        waiting = Call(f"{_LOCKS}/wait", {"name": self.name, "token": self.token}, check=lambda: self.check(session))
+        waiting = Call(f"{_LOCKS}/wait", {"name": self.name, "token": self.token}, check=self.check)
         waiting.deadline, waiting.silence = until, math.inf
         with contextlib.suppress(Unavailable):
             await client._cluster.call(waiting)
             return
         # A timeout is no answer. Only the cluster can say that others are ahead.
-        asking = Call(f"{_LOCKS}/describe", {"name": self.name}, deadline=client._until(BRIEF_SECONDS))
+        asking = Call(
+            f"{_LOCKS}/describe", {"name": self.name}, check=self.check, deadline=client._until(BRIEF_SECONDS)
+        )
         places = (await client._cluster.call(asking)).get("places", [])
         if not any(place.get("held") and int(place["token"]) == self.token for place in places):
             raise self.busy()
 
     async def leave(self, session: Session) -> None:
         async def write(method: str, message: JSON) -> JSON:
-            return await self.client._persist(self.title, session, f"{_LOCKS}/{method}", message, is_write=True)
+            return await self.client._persist(
+                self.title, check_of(session), f"{_LOCKS}/{method}", message, is_write=True
+            )
 
         # If the lease has an entry, this returns it.
         with contextlib.suppress(Conflict):
@@ -108,18 +110,18 @@ class _Candidate(_Entry):
         self.token = _wire.revision(await self.enter("/v3/kv/put", put, session))
         backoff = Backoff(client._runtime)
         while True:
-            self.check(session)
+            self.check()
             try:
-                if await self._wait_for_turn(session, until, backoff):
+                if await self._wait_for_turn(until, backoff):
                     return
             except PASSING:
                 if client._runtime.now() >= until:
                     raise
-                await backoff.pause()
+                await backoff.pause(self.check())
 
-    async def _wait_for_turn(self, session: Session, until: float, backoff: Backoff) -> bool:
+    async def _wait_for_turn(self, until: float, backoff: Backoff) -> bool:
         client = self.client
-        queue, revision = await client._candidates(self.name)
+        queue, revision = await client._candidates(self.name, self.check)
         if not any(other.created == self.token and other.key == self.key for other in queue):
             raise LockLost(f"the key of this candidate for {self.name} was deleted")
         ahead = [other for other in queue if other.created < self.token]
@@ -131,22 +133,24 @@ class _Candidate(_Entry):
             raise self.busy()
         if ahead:
             keys = _wire.key_range(ahead[-1].key, False)
-            await client._wait_for_change(keys, revision, until, lambda: self.check(session))
+            await client._wait_for_change(keys, revision, until, self.check)
         else:
-            await backoff.pause(until - client._runtime.now())
+            await backoff.pause(min(until - client._runtime.now(), self.check()))
         return False
 
     async def _is_delayed(self) -> bool:
         """A leader with a lock delay also holds this lock."""
         try:
-            lock = await self.client._read(f"{_LOCKS}/describe", {"name": f"holdfast/elections/{self.name}"})
+            lock = await self.client._read(
+                f"{_LOCKS}/describe", {"name": f"holdfast/elections/{self.name}"}, self.check
+            )
         except (PermissionDenied, InvalidRequest):
             return False
         return bool(lock.get("places") or _wire.number(lock, "delayed_milliseconds"))
 
     async def leave(self, session: Session) -> None:
         keys = _wire.key_range(self.key, False)
-        await self.client._persist(self.title, session, "/v3/kv/deleterange", keys, is_write=True)
+        await self.client._persist(self.title, check_of(session), "/v3/kv/deleterange", keys, is_write=True)
 
 
 class Locks(Keys):
@@ -207,10 +211,10 @@ class Locks(Keys):
         """The leader of an election, with the value that it has announced. `created` is its token."""
         return next((found for found in (await self._candidates(name))[0] if found.lease), None)
 
-    async def _candidates(self, name: str) -> tuple[list[KeyValue], int]:
+    async def _candidates(self, name: str, check: Check = unchecked) -> tuple[list[KeyValue], int]:
         """Keys with a further slash belong to other elections."""
         prefix = f"{name}/".encode()
-        response = await self._read("/v3/kv/range", _wire.key_range(prefix, True))
+        response = await self._read("/v3/kv/range", _wire.key_range(prefix, True), check)
         own = [found for found in key_values(response) if b"/" not in found.key[len(prefix) :]]
         return sorted(own, key=lambda found: found.created), _wire.revision(response)
 
@@ -231,7 +235,7 @@ class Locks(Keys):
             backoff = Backoff(self._runtime)
             while not (session := await self._acquire(entry, given, ttl, until, scopes)):
                 await scopes.aclose()
-                await backoff.pause()
+                await backoff.pause(entry.check_scope())
                 # The cleanup of the last attempt may still use its entry.
                 entry = copy.copy(entry)
                 entry.token, entry.request = 0, None
@@ -254,14 +258,15 @@ class Locks(Keys):
         """None if an outage has ended the wait, and there is time to begin again at the end of the queue."""
         try:
             session = await scopes.enter_async_context(
-                self._place(entry, given, until) if given else self._session(ttl)
+                self._place(entry, given, until) if given else self._session(ttl, entry.check_scope)
             )
+            entry.check = check_of(session, *self._holds())
             await entry.acquire(session, until)
-            entry.check(session)
+            entry.check()
             return session
         except (LockLost, Unavailable) as error:
             # A token of an enclosing scope may be the stale one.
-            self._check()()
+            entry.check_scope()
             if (given and isinstance(error, LockLost)) or (error.code == "STALE_TOKEN" and not entry.token):
                 raise
             if self._runtime.now() >= until:
@@ -274,7 +279,8 @@ class Locks(Keys):
         """A lease has one entry in a queue. The next use waits until that is certain to be gone."""
         backoff = Backoff(self._runtime)
         while session._resources.setdefault(entry.resource, entry) is not entry:
-            entry.check(session)
+            session.check()
+            entry.check_scope()
             if self._runtime.now() >= until:
                 raise Busy(f"the {entry.title} is in use in this session")
             await backoff.pause(0.05)
@@ -297,14 +303,14 @@ class Locks(Keys):
         finally:
             if not session._is_inherited:
                 give_up()
-                await done.wait(self._cluster.configuration.timeout)
+                await done.wait(min(self._cluster.configuration.timeout, release_seconds(entry.check_scope)))
 
     async def _leave(self, entry: _Entry, session: Session) -> None:
         try:
             if entry.request and not entry.token and entry.request.may_be_applied:
                 # After this the request cannot be applied any more.
                 asking = {"id": entry.request.request_id}
-                await self._persist(entry.title, session, "/holdfast/v1/operations/outcome", asking)
+                await self._persist(entry.title, check_of(session), "/holdfast/v1/operations/outcome", asking)
             if entry.token or (entry.request and entry.request.may_be_applied):
                 await entry.leave(session)
         except (LockLost, NotFound) as error:
@@ -322,7 +328,7 @@ class Locks(Keys):
                 response = await self._read("/v3/kv/range", keys)
                 if not response.get("kvs"):
                     return hold._lose("its entry was deleted, or its lease has ended")
-                await self._wait_for_change(keys, _wire.revision(response), math.inf, hold.check)
+                await self._wait_for_change(keys, _wire.revision(response), math.inf, check_of(hold))
             except PermissionDenied:
                 return log.info(
                     "the user may not read the entry of the %s, so its deletion goes unnoticed", entry.title

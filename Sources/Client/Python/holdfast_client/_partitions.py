@@ -6,8 +6,8 @@ import threading
 from collections.abc import Awaitable, Callable, Mapping
 
 from . import _wire
-from ._cluster import Call, Cluster, log
-from ._holds import PASSING, SCOPE, Hold, LossEvent, Session
+from ._cluster import Call, Cluster, log, seconds_left
+from ._holds import PASSING, SCOPE, Hold, LossEvent, Session, check_of
 from ._keys import Keys
 from ._routing import PartitionTable
 from ._runtime import Backoff, Cancelled, Interrupter
@@ -73,6 +73,7 @@ class _Member:
         self._name, self._number = name, number
         #: What the caller of `join` holds.
         self._outer = client._holds()
+        self._check = check_of(session, *self._outer)
         self._wake = client._runtime.signal()
         self._table: PartitionTable | None = None
         self._failure: BaseException | None = None
@@ -89,8 +90,7 @@ class _Member:
         follower = self._client._runtime.spawn(self._follow(), f"holdfast group {self._group}")
         try:
             while not stop.is_set():
-                for hold in [self._session, *self._outer]:
-                    hold.check()
+                self._check()
                 if self._failure:
                     raise self._failure
                 if await self._wake.wait(_POLL_SECONDS) and self._table:
@@ -121,7 +121,7 @@ class _Member:
                         partition._lose("it has another owner", is_expected=partition._has_ended)
                 self._wake.set()
                 keys = _wire.key_range(table._prefix, True)
-                await client._wait_for_change(keys, table.revision, math.inf, self._session.check)
+                await client._wait_for_change(keys, table.revision, math.inf, check_of(self._session))
             except PASSING:
                 await backoff.pause()
             except Exception as error:
@@ -159,7 +159,7 @@ class _Member:
                 "epochs": [*releases.values()],
             }
             await self._client._persist(
-                f"group {self._group}", self._session, f"{_PARTITIONS}/release", request, is_write=True
+                f"group {self._group}", self._check, f"{_PARTITIONS}/release", request, is_write=True
             )
 
     def _start(self, partition: Partition) -> None:
@@ -196,8 +196,9 @@ class _Member:
                 "member": self._number,
                 "loads": loads[first : first + _LOADS_REPORTED_MAX],
             }
+            report = Call(f"{_PARTITIONS}/report", request, check=self._check, deadline=client._until(2))
             try:
-                await client._cluster.call(Call(f"{_PARTITIONS}/report", request, deadline=client._until(2)))
+                await client._cluster.call(report)
             except HoldfastError as error:
                 log.info("cannot report the load of group %s: %s", self._group, error.message)
 
@@ -255,14 +256,14 @@ class Partitions(Keys):
         while not stop.is_set():
             check()
             try:
-                async with self._session(ttl) as session:
+                async with self._session(ttl, check) as session:
                     number = await self._join({"group": group, "member": member, "lease": session.lease})
                     await _Member(self, session, group, name, number, work).run(stop)
             except (LockLost, *PASSING) as error:
                 if isinstance(error, LockLost) and error.code and self._cluster.configuration.fences:
                     raise
                 log.warning("joining group %s again after: %s", group, error.message)
-                await backoff.pause()
+                await backoff.pause(seconds_left(check))
 
     async def _join(self, request: JSON) -> int:
         try:

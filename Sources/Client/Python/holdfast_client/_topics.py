@@ -2,12 +2,12 @@
 
 import contextlib
 import math
-from collections.abc import AsyncIterator, Callable
+from collections.abc import AsyncIterator
 from dataclasses import dataclass
 from typing import Literal
 
 from . import _wire
-from ._cluster import SILENCE_SECONDS, Call, Cluster, log
+from ._cluster import SILENCE_SECONDS, Call, Check, Cluster, log
 from ._holds import PASSING, Hold
 from ._keys import Reader
 from ._locks import Locks
@@ -32,7 +32,7 @@ class Message:
 
 
 class _Subscription(Reader[Message]):
-    def __init__(self, cluster: Cluster, topic: str, offset: int, check: Callable[[], None]) -> None:
+    def __init__(self, cluster: Cluster, topic: str, offset: int, check: Check) -> None:
         super().__init__(cluster, f"{_TOPICS}/subscribe", check)
         self._topic, self._offset = topic, offset
 
@@ -119,7 +119,7 @@ class Consumer(_Subscription):
                 log.warning("consumer %s cannot commit yet: %s", self._name, error.message)
                 if self._runtime.now() >= until:
                     return False
-                await backoff.pause()
+                await backoff.pause(self._check())
         return True
 
     async def _try_commit(self, deadline: float) -> None:
@@ -189,6 +189,6 @@ class Topics(Locks):
     async def _describe(self, topic: str, deadline: float | None = None) -> JSON:
         if not topic:
             raise ValueError("the name of the topic is empty")
-        request = Call(f"{_TOPICS}/describe", {"topic": topic}, deadline=deadline)
+        request = Call(f"{_TOPICS}/describe", {"topic": topic}, check=self._check(), deadline=deadline)
         status: JSON = (await self._cluster.call(request))["topics"][0]
         return status
