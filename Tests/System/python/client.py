@@ -3,13 +3,14 @@
 import asyncio
 import contextlib
 import http.client
+import itertools
 import pickle
 import queue
 import sqlite3
 import threading
 import time
 import types
-from collections.abc import Callable, Iterator
+from collections.abc import Awaitable, Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
 
@@ -351,6 +352,52 @@ def test_asyncio_habits(lab: Lab) -> None:
                         await asyncio.sleep(600)
                 has_gone_on = True
         expect("an inner block does not swallow the cancellation of the outer one", has_gone_on, False)
+
+    asyncio.run(main())
+
+
+class UncountedTask(asyncio.Task):
+    """A task as in Python 3.10."""
+
+    def __getattribute__(self, name: str) -> object:
+        if name in ("cancelling", "uncancel"):
+            raise AttributeError(name)
+        return super().__getattribute__(name)
+
+
+def test_cancelled_cleanup(lab: Lab) -> None:
+    holdfast = AsyncClient(Settings(lab.member().start().url, timeout=DEADLINE_SECONDS))
+
+    async def block(causes: list[str], through: Callable[..., Awaitable[object]]) -> None:
+        async with holdfast.session(ttl=TTL) as outer, holdfast.lock("job", ttl=TTL) as lock:
+            actions = {
+                "cancel": asyncio.current_task().cancel,
+                "loss": lambda: lock._lose("-", is_expected=True),
+                "outer loss": lambda: outer._lose("-", is_expected=True),
+            }
+
+            async def wait(cause: str) -> None:
+                asyncio.get_running_loop().call_soon(actions[cause])
+                await asyncio.sleep(DEADLINE_SECONDS)
+
+            try:
+                await through(wait(causes[0]))
+            finally:
+                for cause in causes[1:]:
+                    await wait(cause)
+
+    async def main() -> None:
+        cases = [
+            *itertools.product(
+                [["loss"], ["loss", "cancel"], ["cancel", "loss"]],
+                [lambda work: work, asyncio.create_task, asyncio.gather],
+            )
+        ]
+        cases.append((["loss", "outer loss"], lambda work: work))
+        for kind, (causes, through) in itertools.product([asyncio.Task, UncountedTask], cases):
+            error = asyncio.CancelledError if "cancel" in causes else client.LockLost
+            with raises(f"{kind.__name__}: {', then '.join(causes)}, through {through.__name__}", error):
+                await kind(block(causes, through))
 
     asyncio.run(main())
 

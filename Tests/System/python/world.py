@@ -106,7 +106,7 @@ class Interrupter:
             self.has_fired = True
             self.task.cancel()
 
-    def end(self) -> bool:
+    def end(self, error: BaseException | None = None) -> bool:
         self.task = None
         return self.has_fired
 

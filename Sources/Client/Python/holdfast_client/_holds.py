@@ -313,8 +313,8 @@ class Sessions:
         try:
             hold.check()
             yield
-        except Cancelled:
-            if not interrupter.end():
+        except Cancelled as error:
+            if not interrupter.end(error):
                 raise
         finally:
             interrupter.end()

@@ -41,8 +41,8 @@ class Interrupter(Protocol):
 
     def fire(self) -> None: ...
 
-    def end(self) -> bool:
-        """Stops it from firing. Returns whether a cancellation of the task is due to it alone."""
+    def end(self, error: BaseException | None = None) -> bool:
+        """Stops it from firing. Returns whether the cancellation `error` is due to it alone."""
 
 
 class Runtime(Protocol):

@@ -7,6 +7,7 @@ import random
 import socket
 import ssl
 import threading
+import traceback
 from collections import Counter
 from collections.abc import Callable, Coroutine
 from typing import Any, cast
@@ -14,7 +15,7 @@ from typing import Any, cast
 from ._cluster import Cluster, log
 from ._names import Names
 from ._partitions import Partitions
-from ._runtime import clock, keep_alive
+from ._runtime import Cancelled, clock, keep_alive
 from ._settings import Configuration, Settings
 from ._topics import Topics
 
@@ -122,6 +123,18 @@ class _Connection(asyncio.Protocol):
 
 # Python 3.10 does not count cancellations, and merges those of nested blocks.
 _FIRED = Counter[object]()
+_OWN = "cancelled by holdfast_client"
+
+
+def _has_other_cause(error: BaseException | None) -> bool:
+    """Whether one cancellation has interrupted the cleanup after another, and one of them is not the client's."""
+    while isinstance(error, Cancelled) and isinstance(earlier := error.__context__, Cancelled):
+        frames = [{frame for frame, _ in traceback.walk_tb(each.__traceback__)} for each in (error, earlier)]
+        # Without a common frame it is one cancellation, which an awaited task has passed on.
+        if frames[0] & frames[1] and not error.args == earlier.args == (_OWN,):
+            return True
+        error = earlier
+    return False
 
 
 class _Interrupter:
@@ -143,11 +156,11 @@ class _Interrupter:
 
     def fire(self) -> None:
         if self._task and not self._has_fired:
-            self._has_fired = self._task.cancel()
+            self._has_fired = self._task.cancel(_OWN)
             if self._has_fired:
                 _FIRED[self._task] += 1
 
-    def end(self) -> bool:
+    def end(self, error: BaseException | None = None) -> bool:
         task, self._task = self._task, None
         if task:
             task.remove_done_callback(self._warn)
@@ -156,7 +169,10 @@ class _Interrupter:
         _FIRED[task] -= 1
         if not _FIRED[task]:
             del _FIRED[task]
-        getattr(task, "uncancel", int)()
+        if hasattr(task, "uncancel"):
+            task.uncancel()
+        elif _has_other_cause(error):
+            return False
         return self._cancellations(task) <= self._earlier
 
 
@@ -181,7 +197,7 @@ class _Runtime:
         connecting = loop.create_task(loop.create_connection(_Connection, host, port, ssl=tls))
         try:
             await asyncio.wait([connecting], timeout=seconds)
-        except asyncio.CancelledError:
+        except Cancelled:
             if not connecting.cancel() and not connecting.cancelled() and not connecting.exception():
                 connecting.result()[1].close()
             raise

@@ -267,7 +267,7 @@ class _Interrupter:
     def fire(self) -> None:
         pass
 
-    def end(self) -> bool:
+    def end(self, error: BaseException | None = None) -> bool:
         return False
 
 
