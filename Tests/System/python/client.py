@@ -10,7 +10,7 @@ import sqlite3
 import threading
 import time
 import types
-from collections.abc import Awaitable, Callable, Iterator
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
 
@@ -398,6 +398,38 @@ def test_cancelled_cleanup(lab: Lab) -> None:
             error = asyncio.CancelledError if "cancel" in causes else client.LockLost
             with raises(f"{kind.__name__}: {', then '.join(causes)}, through {through.__name__}", error):
                 await kind(block(causes, through))
+
+    asyncio.run(main())
+
+
+def test_entered_in_another_task(lab: Lab) -> None:
+    member = lab.member().start()
+    holdfast = AsyncClient(Settings(member.url, timeout=DEADLINE_SECONDS))
+
+    async def enter(blocks: contextlib.AsyncExitStack) -> client.Hold:
+        return await blocks.enter_async_context(holdfast.lock("job", ttl=TTL, wait=0))
+
+    async def items() -> AsyncIterator[None]:
+        async with holdfast.lock("items", ttl=TTL):
+            yield
+
+    async def abandon() -> None:
+        async for _ in items():
+            break
+
+    async def main() -> None:
+        async with contextlib.AsyncExitStack() as blocks:
+            for direct in [lambda lock: lock.__aenter__(), blocks.enter_async_context]:
+                with raises("a task that only enters is rejected", client.InvalidRequest):
+                    await asyncio.gather(direct(holdfast.lock("job", ttl=TTL, wait=0)))
+            lock = await asyncio.create_task(enter(blocks))
+            with raises("a block that outlives its task cannot write without the token", client.InvalidRequest):
+                await holdfast.put("k", "unfenced")
+            with raises("nor with another client", client.InvalidRequest):
+                await asyncio.to_thread(connect(member).put, "k", "unfenced")
+            expect("it can with the token", await holdfast.under(lock).compare_and_set("k", None, "fenced"))
+        await asyncio.create_task(abandon())
+        expect("closed blocks and abandoned generators stop no write", await holdfast.delete("k"), 1)
 
     asyncio.run(main())
 

@@ -106,6 +106,9 @@ class Interrupter:
             self.has_fired = True
             self.task.cancel()
 
+    def has_task_ended(self) -> bool:
+        return False
+
     def end(self, error: BaseException | None = None) -> bool:
         self.task = None
         return self.has_fired

@@ -10,9 +10,9 @@ from typing import TypeVar
 
 from . import _wire
 from ._cluster import SILENCE_SECONDS, Call, Check, Cluster, log, seconds_left, unchecked
-from ._runtime import Backoff, Cancelled, Task
+from ._runtime import Backoff, Cancelled, Interrupter, Task
 from ._wire import JSON
-from .errors import HoldfastError, LimitReached, LockLost, NotFound, Unavailable
+from .errors import HoldfastError, InvalidRequest, LimitReached, LockLost, NotFound, Unavailable
 
 # Clocks differ in speed, and stopping takes time.
 _SAFE_PART = 0.95
@@ -187,6 +187,9 @@ class Session(Hold):
 
 
 SCOPE = contextvars.ContextVar[tuple[Hold, ...]]("holdfast_scope", default=())
+#: The open blocks of this process that have a fencing token.
+_BLOCKS: dict[Hold, Interrupter] = {}
+ENTER_HINT = "Use `async with` in the task that does the work, not wait_for or gather; wait= limits the time"
 _Client = TypeVar("_Client", bound="Sessions")
 
 
@@ -213,8 +216,21 @@ class Sessions:
     def _check(self) -> Check:
         return check_of(*self._holds())
 
+    async def _reject_unfenced(self) -> None:
+        """If a block has outlived the task that entered it, any write may come from that block."""
+        # asyncio needs some turns to close the block of a generator that was abandoned.
+        for _ in range(5):
+            orphans = [hold for hold, interrupter in _BLOCKS.copy().items() if interrupter.has_task_ended()]
+            missing = [hold for hold in orphans if not hold._is_inherited and hold not in self._holds()]
+            if not missing:
+                return
+            await self._runtime.signal().wait(0.01)
+        problem = f"the task that entered the {missing[0].name} has ended, so this write would not carry its token"
+        raise InvalidRequest(f"{problem}. {ENTER_HINT}")
+
     async def _write_call(self, path: str, message: JSON) -> Call:
         """Another cluster does not know a token, so only the deadline of its lock applies there."""
+        await self._reject_unfenced()
         check = self._check()
         own = [
             hold.fence
@@ -310,6 +326,8 @@ class Sessions:
         interrupter = self._runtime.interrupter()
         hold._listeners.append(interrupter.fire)
         SCOPE.set((*SCOPE.get(), hold))
+        if hold.fence:
+            _BLOCKS[hold] = interrupter
         try:
             hold.check()
             yield
@@ -318,6 +336,7 @@ class Sessions:
                 raise
         finally:
             interrupter.end()
+            _BLOCKS.pop(hold, None)
             hold._has_left_block = True
             SCOPE.set(tuple(other for other in SCOPE.get() if other is not hold))
         if not hold._is_inherited:

@@ -41,6 +41,8 @@ class Interrupter(Protocol):
 
     def fire(self) -> None: ...
 
+    def has_task_ended(self) -> bool: ...
+
     def end(self, error: BaseException | None = None) -> bool:
         """Stops it from firing. Returns whether the cancellation `error` is due to it alone."""
 

@@ -267,6 +267,9 @@ class _Interrupter:
     def fire(self) -> None:
         pass
 
+    def has_task_ended(self) -> bool:
+        return False
+
     def end(self, error: BaseException | None = None) -> bool:
         return False
 
