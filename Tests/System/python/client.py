@@ -125,7 +125,7 @@ def test_locks(lab: Lab) -> None:
         elsewhere = connect(lab.member().start())
         elsewhere.put("k", "in another cluster")
         renamed = Client(Settings(f"localhost:{member.port}", timeout=DEADLINE_SECONDS))
-        call = client.blocking._run(renamed._core._write_call("", {}))
+        call = client._threads.run_blocking(renamed._core._write_call("", {}))
         expect("a client with another address of the cluster sends the token", lock.fence in call.headers[0])
     with raises("a released lock cannot write", client.LockLost):
         holdfast.under(lock).put("k", "late")

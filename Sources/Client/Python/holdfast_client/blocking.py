@@ -1,25 +1,19 @@
-"""The client for threads. It runs the core's coroutines, which never suspend here: each of their waits blocks."""
+"""The client for threads."""
 
 import contextlib
-import contextvars
 import copy
 import functools
 import inspect
-import os
-import random
-import socket
-import ssl
 import threading
-import types
-from collections.abc import Awaitable, Callable, Coroutine, Iterator
-from typing import Any, Concatenate, Generic, ParamSpec, TypeVar
+from collections.abc import Awaitable, Callable, Iterator
+from typing import Concatenate, Generic, ParamSpec, TypeVar
 
 from ._cluster import Cluster
 from ._holds import Hold
 from ._keys import Reader
 from ._partitions import Partition
-from ._runtime import Cancelled, clock, keep_alive
 from ._settings import Configuration, Settings
+from ._threads import ThreadRuntime, run_blocking
 from ._topics import Consumer, Message
 from ._wire import Bytes
 from .aio import Core
@@ -27,17 +21,6 @@ from .aio import Core
 _Arguments = ParamSpec("_Arguments")
 _Inner = TypeVar("_Inner")
 _Result = TypeVar("_Result")
-# The longest wait that all systems accept.
-_WAIT_SECONDS_MAX = 86_400
-
-
-def _run(work: Awaitable[_Result]) -> _Result:
-    try:
-        next(work.__await__())
-    except StopIteration as end:
-        result: _Result = end.value
-        return result
-    raise RuntimeError("a coroutine of the blocking client has suspended")
 
 
 class Items(Generic[_Result]):
@@ -48,13 +31,13 @@ class Items(Generic[_Result]):
 
     def next(self, timeout: float | None = None) -> _Result | None:
         """Waits for the next one, also through an outage. None if there is none within `timeout` seconds."""
-        return _run(self._reader.next(timeout))
+        return run_blocking(self._reader.next(timeout))
 
     def __iter__(self) -> "Items[_Result]":
         return self
 
     def __next__(self) -> _Result:
-        return _run(self._reader.__anext__())
+        return run_blocking(self._reader.__anext__())
 
 
 class Messages(Items[Message]):
@@ -66,7 +49,7 @@ class Messages(Items[Message]):
 
     def commit(self) -> None:
         """Marks the messages so far as processed."""
-        _run(self._consumer.commit())
+        run_blocking(self._consumer.commit())
 
 
 def _method(
@@ -74,7 +57,7 @@ def _method(
 ) -> Callable[Concatenate["Client", _Arguments], _Result]:
     @functools.wraps(method)
     def call(client: "Client", /, *arguments: _Arguments.args, **keywords: _Arguments.kwargs) -> _Result:
-        return _run(method(client._core, *arguments, **keywords))
+        return run_blocking(method(client._core, *arguments, **keywords))
 
     return call
 
@@ -87,13 +70,13 @@ def _block(
     @functools.wraps(method)
     def enter(client: "Client", /, *arguments: _Arguments.args, **keywords: _Arguments.kwargs) -> Iterator[_Result]:
         manager = method(client._core, *arguments, **keywords)
-        inner = _run(manager.__aenter__())
+        inner = run_blocking(manager.__aenter__())
         try:
             yield convert(inner)
         except BaseException as error:
-            _run(manager.__aexit__(type(error), error, error.__traceback__))
+            run_blocking(manager.__aexit__(type(error), error, error.__traceback__))
             raise
-        _run(manager.__aexit__(None, None, None))
+        run_blocking(manager.__aexit__(None, None, None))
 
     return enter
 
@@ -113,7 +96,7 @@ class Client:
     def __init__(self, settings: Settings | str | None = None) -> None:
         """`settings` may be just the endpoints, separated by commas. The first call connects."""
         given = settings if isinstance(settings, Settings) else Settings(settings)
-        self._core = Core(Cluster(Configuration(given), _Runtime()))
+        self._core = Core(Cluster(Configuration(given), ThreadRuntime()))
 
     def __enter__(self) -> "Client":
         return self
@@ -169,7 +152,7 @@ class Client:
         async def run(partition: Partition) -> None:
             work(partition)
 
-        _run(self._core.join(group, name, run, stop=stop, ttl=ttl, metadata=metadata, weight=weight, zone=zone))
+        run_blocking(self._core.join(group, name, run, stop=stop, ttl=ttl, metadata=metadata, weight=weight, zone=zone))
 
     join.__doc__ = Core.join.__doc__
 
@@ -179,127 +162,3 @@ class Client:
         return client
 
     under.__doc__ = Core.under.__doc__
-
-
-class _Task:
-    """A thread of the client. A cancellation ends its current wait, or its next one."""
-
-    def __init__(self) -> None:
-        self._lock, self._is_cancelled = threading.Lock(), False
-        self._wake: Callable[[], object] | None = None
-
-    def cancel(self) -> None:
-        with self._lock:
-            self._is_cancelled = True
-            if self._wake:
-                self._wake()
-
-    def wait(self, block: Callable[[], _Result], wake: Callable[[], object]) -> _Result:
-        self._waits_for(wake)
-        try:
-            return block()
-        finally:
-            self._waits_for(None)
-
-    def _waits_for(self, wake: Callable[[], object] | None) -> None:
-        with self._lock:
-            self._wake = None if self._is_cancelled else wake
-            if self._is_cancelled:
-                self._is_cancelled = False
-                raise Cancelled
-
-
-_TASK = contextvars.ContextVar[_Task | None]("holdfast_task", default=None)
-
-
-def _wait(block: Callable[[], _Result], wake: Callable[[], object]) -> _Result:
-    task = _TASK.get()
-    return task.wait(block, wake) if task else block()
-
-
-class _Signal:
-    def __init__(self) -> None:
-        self._is_set = False
-        self._waiting: list[threading.Event] = []
-
-    def set(self) -> None:
-        self._is_set = True
-        for event in list(self._waiting):
-            event.set()
-
-    def clear(self) -> None:
-        self._is_set = False
-
-    async def wait(self, seconds: float) -> bool:
-        self._waiting.append(own := threading.Event())
-        try:
-            return _wait(lambda: self._is_set or own.wait(min(max(seconds, 0), _WAIT_SECONDS_MAX)), own.set)
-        finally:
-            self._waiting.remove(own)
-
-
-class _Connection:
-    def __init__(self, connected: socket.socket) -> None:
-        self._socket = connected
-
-    async def send(self, data: bytes, seconds: float) -> None:
-        self._socket.settimeout(min(seconds, _WAIT_SECONDS_MAX))
-        self._socket.sendall(data)
-
-    async def receive(self, seconds: float) -> bytes:
-        self._socket.settimeout(seconds)
-        return _wait(lambda: self._socket.recv(1 << 16), self._interrupt)
-
-    def _interrupt(self) -> None:
-        # Not the method of a TLS socket, which would free what the reading thread uses.
-        with contextlib.suppress(OSError):
-            socket.socket.shutdown(self._socket, socket.SHUT_RDWR)
-
-    def close(self) -> None:
-        self._socket.close()
-
-    __del__ = close
-
-
-class _Interrupter:
-    """A thread cannot be stopped from outside."""
-
-    def fire(self) -> None:
-        pass
-
-    def has_task_ended(self) -> bool:
-        return False
-
-    def end(self, error: BaseException | None = None) -> bool:
-        return False
-
-
-class _Runtime:
-    now = staticmethod(clock)
-    random = staticmethod(random.SystemRandom().random)
-    process = identity = staticmethod(os.getpid)
-    local = types.SimpleNamespace
-    signal = _Signal
-    interrupter = _Interrupter
-
-    async def connect(self, host: str, port: int, tls: ssl.SSLContext | None, seconds: float) -> _Connection:
-        connected = socket.create_connection((host, port), min(seconds, _WAIT_SECONDS_MAX))
-        connected.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        keep_alive(connected)
-        return _Connection(tls.wrap_socket(connected, server_hostname=host) if tls else connected)
-
-    def call_later(self, seconds: float, action: Callable[[], None]) -> None:
-        timer = threading.Timer(seconds, action)
-        timer.daemon = True
-        timer.start()
-
-    def spawn(self, work: Coroutine[Any, Any, None], name: str) -> _Task:
-        task = _Task()
-
-        def run() -> None:
-            _TASK.set(task)
-            with contextlib.suppress(Cancelled):
-                _run(work)
-
-        threading.Thread(target=contextvars.Context().run, args=[run], name=name, daemon=True).start()
-        return task

@@ -1,0 +1,151 @@
+"""The runtime for threads. The core's coroutines never suspend here: each of their waits blocks."""
+
+import contextlib
+import contextvars
+import os
+import random
+import socket
+import ssl
+import threading
+import types
+from collections.abc import Awaitable, Callable, Coroutine
+from typing import Any, TypeVar
+
+from ._runtime import Cancelled, clock, keep_alive
+
+_Result = TypeVar("_Result")
+# The longest wait that all systems accept.
+_WAIT_SECONDS_MAX = 86_400
+
+
+def run_blocking(work: Awaitable[_Result]) -> _Result:
+    try:
+        next(work.__await__())
+    except StopIteration as end:
+        result: _Result = end.value
+        return result
+    raise RuntimeError("a coroutine of the blocking client has suspended")
+
+
+class _Task:
+    """A thread of the client. A cancellation ends its current wait, or its next one."""
+
+    def __init__(self) -> None:
+        self._lock, self._is_cancelled = threading.Lock(), False
+        self._wake: Callable[[], object] | None = None
+
+    def cancel(self) -> None:
+        with self._lock:
+            self._is_cancelled = True
+            if self._wake:
+                self._wake()
+
+    def wait(self, block: Callable[[], _Result], wake: Callable[[], object]) -> _Result:
+        self._waits_for(wake)
+        try:
+            return block()
+        finally:
+            self._waits_for(None)
+
+    def _waits_for(self, wake: Callable[[], object] | None) -> None:
+        with self._lock:
+            self._wake = None if self._is_cancelled else wake
+            if self._is_cancelled:
+                self._is_cancelled = False
+                raise Cancelled
+
+
+_TASK = contextvars.ContextVar[_Task | None]("holdfast_task", default=None)
+
+
+def _wait(block: Callable[[], _Result], wake: Callable[[], object]) -> _Result:
+    task = _TASK.get()
+    return task.wait(block, wake) if task else block()
+
+
+class _Signal:
+    def __init__(self) -> None:
+        self._is_set = False
+        self._waiting: list[threading.Event] = []
+
+    def set(self) -> None:
+        self._is_set = True
+        for event in list(self._waiting):
+            event.set()
+
+    def clear(self) -> None:
+        self._is_set = False
+
+    async def wait(self, seconds: float) -> bool:
+        self._waiting.append(own := threading.Event())
+        try:
+            return _wait(lambda: self._is_set or own.wait(min(max(seconds, 0), _WAIT_SECONDS_MAX)), own.set)
+        finally:
+            self._waiting.remove(own)
+
+
+class _Connection:
+    def __init__(self, connected: socket.socket) -> None:
+        self._socket = connected
+
+    async def send(self, data: bytes, seconds: float) -> None:
+        self._socket.settimeout(min(seconds, _WAIT_SECONDS_MAX))
+        self._socket.sendall(data)
+
+    async def receive(self, seconds: float) -> bytes:
+        self._socket.settimeout(seconds)
+        return _wait(lambda: self._socket.recv(1 << 16), self._interrupt)
+
+    def _interrupt(self) -> None:
+        # Not the method of a TLS socket, which would free what the reading thread uses.
+        with contextlib.suppress(OSError):
+            socket.socket.shutdown(self._socket, socket.SHUT_RDWR)
+
+    def close(self) -> None:
+        self._socket.close()
+
+    __del__ = close
+
+
+class _Interrupter:
+    """A thread cannot be stopped from outside."""
+
+    def fire(self) -> None:
+        pass
+
+    def has_task_ended(self) -> bool:
+        return False
+
+    def end(self, error: BaseException | None = None) -> bool:
+        return False
+
+
+class ThreadRuntime:
+    now = staticmethod(clock)
+    random = staticmethod(random.SystemRandom().random)
+    process = identity = staticmethod(os.getpid)
+    local = types.SimpleNamespace
+    signal = _Signal
+    interrupter = _Interrupter
+
+    async def connect(self, host: str, port: int, tls: ssl.SSLContext | None, seconds: float) -> _Connection:
+        connected = socket.create_connection((host, port), min(seconds, _WAIT_SECONDS_MAX))
+        connected.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        keep_alive(connected)
+        return _Connection(tls.wrap_socket(connected, server_hostname=host) if tls else connected)
+
+    def call_later(self, seconds: float, action: Callable[[], None]) -> None:
+        timer = threading.Timer(seconds, action)
+        timer.daemon = True
+        timer.start()
+
+    def spawn(self, work: Coroutine[Any, Any, None], name: str) -> _Task:
+        task = _Task()
+
+        def run() -> None:
+            _TASK.set(task)
+            with contextlib.suppress(Cancelled):
+                run_blocking(work)
+
+        threading.Thread(target=contextvars.Context().run, args=[run], name=name, daemon=True).start()
+        return task
