@@ -210,7 +210,7 @@ def test_enclosing_holds(lab: Lab) -> None:
     hanging = threading.Event()
     with (
         stopped_clock() as advance,
-        mock.patch.object(client.Session, "_keep", mock.AsyncMock(side_effect=lambda _: hanging.wait())),
+        mock.patch.object(client.Session, "_keep", mock.AsyncMock(side_effect=hanging.wait)),
         raises("its block raises", client.LockLost),
         holdfast.lock("job", ttl=0.2) as lock,
     ):
@@ -432,6 +432,37 @@ def test_entered_in_another_task(lab: Lab) -> None:
         expect("closed blocks and abandoned generators stop no write", await holdfast.delete("k"), 1)
 
     asyncio.run(main())
+
+
+def test_blocked_loop(lab: Lab) -> None:
+    member = lab.member(LONG_LEASES).start()
+    holdfast = AsyncClient(Settings(member.url, timeout=DEADLINE_SECONDS))
+
+    async def block(seconds: float) -> None:
+        """One turn of the loop, during which threads go on. No connection survives it for another request."""
+        for thread in threading.enumerate():
+            if thread.name == "holdfast renewal":
+                thread.join(DEADLINE_SECONDS)
+        for connection in holdfast._cluster.state.idle.pop(0, []):
+            connection.close()
+        advance(seconds)
+        await asyncio.sleep(0)
+
+    async def main() -> None:
+        asyncio.get_running_loop().time = client._runtime.clock
+        turns = 0
+        with raises("a loop that hangs loses its lock", client.LockLost):
+            async with holdfast.lock("job", ttl=10):
+                connecting = asyncio.create_task(holdfast._cluster.connect(0, "", 1))
+                while turns < 40:
+                    await block(1)
+                    turns += 1
+                await block(10)
+        expect("one that is blocked for a second in each turn keeps it", turns, 40)
+        expect("and can connect", connecting.exception(), None)
+
+    with stopped_clock() as advance:
+        asyncio.run(main())
 
 
 def test_names_and_topics(lab: Lab) -> None:

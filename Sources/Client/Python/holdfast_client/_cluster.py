@@ -165,6 +165,10 @@ class Cluster:
             with state.lock:
                 state.open.pop(sequence, None)
 
+    async def run_urgent(self, work: Callable[["Cluster"], Awaitable[None]], seconds: float) -> None:
+        """Runs work where the application cannot delay it. If that is another thread, it waits only for `seconds`."""
+        await work(self)
+
     async def _log_in_again(self, call: Call, retries: Retries, deadline: float) -> None:
         try:
             call.login = await self.login(deadline, call.check)

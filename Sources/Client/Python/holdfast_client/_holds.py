@@ -143,39 +143,45 @@ class Session(Hold):
         self._keeper: Task | None = None
         #: Whether work in other tasks relies on it. That can outlast its block, as after a second Ctrl-C.
         self._has_work: Callable[[], bool] = lambda: False
-        self._trouble = ""
+        self._trouble, self._is_gone = "", False
+        self._login: str | None = None
         self._renewal: Call | None = None
 
     def _why_late(self) -> str:
+        if self._is_gone:
+            return "its lease has expired, or was revoked"
         trouble = (self._renewal.trouble if self._renewal else "") or self._trouble
         return f"its lease was not renewed in time: {trouble or 'the cluster is slow, or this process was paused'}"
 
-    def _renewed(self, sent_at: float) -> None:
+    def _renewed(self, sent_at: float, login: str | None) -> None:
         """The lease lasts for its TTL from when the request was sent."""
         self._deadline, self._trouble, self._renewal = sent_at + _SAFE_PART * self.ttl, "", None
+        self._login = login
 
-    async def _keep(self, login: str | None) -> None:
+    async def _renew(self, cluster: Cluster) -> None:
+        """It may run outside the event loop, so it leaves the report of a loss to `_keep`."""
+        renewal = Call("/v3/lease/keepalive", {"ID": self.lease}, check=check_of(self), login=self._login)
+        renewal.deadline, renewal.silence = self._deadline, min(self.ttl / 6, SILENCE_SECONDS)
+        self._renewal = renewal
+        try:
+            response = await cluster.call(renewal)
+        except HoldfastError as error:
+            self._trouble = self._trouble if isinstance(error, LockLost) else error.message
+            return
+        if "result" not in response:
+            self._trouble = _wire.error(response.get("error", {})).message
+        elif _wire.number(response["result"], "TTL") <= 0:
+            self._is_gone, self._deadline = True, renewal.sent_at
+        elif self.valid:
+            self._renewed(renewal.sent_at, renewal.login)
+
+    async def _keep(self) -> None:
         runtime = self._cluster.runtime
-        pause = self._deadline - runtime.now() - 0.6 * self.ttl
         try:
             while self.valid:
-                await runtime.signal().wait(min(max(pause, self.ttl / 20), self._deadline - runtime.now()))
-                renewal = Call("/v3/lease/keepalive", {"ID": self.lease}, check=check_of(self), login=login)
-                renewal.deadline, renewal.silence = self._deadline, min(self.ttl / 6, SILENCE_SECONDS)
-                self._renewal = renewal
-                try:
-                    response = await self._cluster.call(renewal)
-                except HoldfastError as error:
-                    self._trouble, pause = self._trouble if isinstance(error, LockLost) else error.message, 0
-                    continue
-                if "result" not in response:
-                    self._trouble, pause = _wire.error(response.get("error", {})).message, 0
-                    continue
-                if _wire.number(response["result"], "TTL") <= 0:
-                    return self._lose("its lease has expired, or was revoked")
-                if self.valid:
-                    self._renewed(renewal.sent_at)
-                login, pause = renewal.login, self._deadline - runtime.now() - 0.6 * self.ttl
+                left = self._deadline - runtime.now()
+                await runtime.signal().wait(min(max(left - 0.6 * self.ttl, self.ttl / 20), left))
+                await self._cluster.run_urgent(self._renew, self._deadline - runtime.now())
         except Cancelled:
             # Not at once: asyncio cancels all tasks at its end, and the application's must stay cancelled.
             if not self._reason:
@@ -285,9 +291,9 @@ class Sessions:
             response = await self._cluster.call(grant)
             session = Session(self._cluster, int(response["ID"]), ttl)
             session._cluster_id = _wire.cluster_id(response)
-            session._renewed(began)
+            session._renewed(began, grant.login)
             if session._deadline - self._runtime.now() > ttl / 2:
-                session._keeper = self._runtime.spawn(session._keep(grant.login), f"holdfast {session.name}")
+                session._keeper = self._runtime.spawn(session._keep(), f"holdfast {session.name}")
                 return session
         raise Unavailable("each lease had used up half of its TTL when it was granted")
 

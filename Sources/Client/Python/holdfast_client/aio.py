@@ -1,6 +1,7 @@
 """The client for asyncio."""
 
 import asyncio
+import contextlib
 import contextvars
 import os
 import random
@@ -9,7 +10,7 @@ import ssl
 import threading
 import traceback
 from collections import Counter
-from collections.abc import Callable, Coroutine
+from collections.abc import Awaitable, Callable, Coroutine
 from typing import Any, cast
 
 from ._cluster import Cluster, log
@@ -18,10 +19,12 @@ from ._names import Names
 from ._partitions import Partitions
 from ._runtime import Cancelled, clock, keep_alive
 from ._settings import Configuration, Settings
+from ._threads import ThreadRuntime, run_blocking
 from ._topics import Topics
 from .errors import InvalidRequest
 
 _BUFFER_BYTES_MAX = 1 << 20
+_CONNECT_STEPS = 5
 
 
 class Core(Topics, Partitions, Names):
@@ -33,7 +36,7 @@ class Core(Topics, Partitions, Names):
 
 
 class AsyncClient(Core):
-    """Sessions are renewed by the event loop, so code that blocks it for a second or more can lose the locks.
+    """The event loop starts each renewal, so code that blocks it for half of the TTL can lose the locks.
 
     async with AsyncClient() as holdfast:
         async with holdfast.lock("jobs/nightly"):
@@ -43,13 +46,44 @@ class AsyncClient(Core):
     def __init__(self, settings: Settings | str | None = None) -> None:
         """`settings` may be just the endpoints, separated by commas."""
         given = settings if isinstance(settings, Settings) else Settings(settings)
-        super().__init__(Cluster(Configuration(given), _Runtime()))
+        super().__init__(_Cluster(Configuration(given)))
 
     async def __aenter__(self) -> "AsyncClient":
         return self
 
     async def __aexit__(self, *_: object) -> None:
         await self.close()
+
+
+class _Cluster(Cluster):
+    """A request takes up to ten turns of the loop, too many for a renewal if they are slow. So a thread sends it."""
+
+    def __init__(self, configuration: Configuration) -> None:
+        super().__init__(configuration, _Runtime())
+        self._blocking = Cluster(configuration, ThreadRuntime())
+
+    async def run_urgent(self, work: Callable[[Cluster], Awaitable[None]], seconds: float) -> None:
+        loop, done, errors = asyncio.get_running_loop(), _Signal(), list[Exception]()
+
+        async def run() -> None:
+            try:
+                await work(self._blocking)
+            except Exception as error:
+                errors.append(error)
+            # The loop may be closed by now.
+            with contextlib.suppress(RuntimeError):
+                loop.call_soon_threadsafe(done.set)
+
+        # Not in the loop's executor, which the application may have filled.
+        self._blocking.runtime.spawn(run(), "holdfast renewal")
+        await done.wait(seconds)
+        if errors:
+            raise errors[0]
+
+    async def close(self) -> None:
+        # It has no client ID, so this sends nothing.
+        run_blocking(self._blocking.close())
+        await super().close()
 
 
 class _Signal:
@@ -201,7 +235,10 @@ class _Runtime:
         # Before Python 3.12 `wait_for` can swallow a cancellation.
         connecting = loop.create_task(loop.create_connection(_Connection, host, port, ssl=tls))
         try:
-            await asyncio.wait([connecting], timeout=seconds)
+            # Connecting takes several turns. One in which the loop is blocked uses up only one step.
+            for _ in range(_CONNECT_STEPS):
+                if not connecting.done():
+                    await asyncio.wait([connecting], timeout=seconds / _CONNECT_STEPS)
         except Cancelled:
             if not connecting.cancel() and not connecting.cancelled() and not connecting.exception():
                 connecting.result()[1].close()
