@@ -165,7 +165,7 @@ def test_examples(lab: Lab) -> None:
     run_examples(lab, sys.executable, {})
 
 
-def test_installation(lab: Lab) -> None:
+def test_wheel_and_git(lab: Lab) -> None:
     """PYTHON_INTERPRETER names another Python, such as the oldest that is supported."""
     run(sys.executable, "-m", "pip", "wheel", "-q", "--no-deps", "-w", "wheels", ROOT / PACKAGE)
     # The repository may be a shallow clone, or have changes that are not committed.
