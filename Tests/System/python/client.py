@@ -465,6 +465,22 @@ def test_blocked_loop(lab: Lab) -> None:
         asyncio.run(main())
 
 
+def test_thread_limit(lab: Lab) -> None:
+    holdfast = AsyncClient(Settings(lab.member(LONG_LEASES).start().url, timeout=DEADLINE_SECONDS))
+
+    async def main() -> None:
+        async with holdfast.session(ttl=0.2) as session:
+            first = session._deadline
+            with mock.patch.object(threading.Thread, "start", side_effect=RuntimeError("can't start new thread")):
+                advance(0.1)
+                while session._deadline == first:
+                    await asyncio.sleep(0.01)
+            expect("the loop renews a lease if no thread can start", session.valid)
+
+    with stopped_clock() as advance:
+        asyncio.run(main())
+
+
 def test_names_and_topics(lab: Lab) -> None:
     member = lab.member().start()
     holdfast = connect(member)

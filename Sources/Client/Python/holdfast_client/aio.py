@@ -75,7 +75,13 @@ class _Cluster(Cluster):
                 loop.call_soon_threadsafe(done.set)
 
         # Not in the loop's executor, which the application may have filled.
-        self._blocking.runtime.spawn(run(), "holdfast renewal")
+        running = run()
+        try:
+            self._blocking.runtime.spawn(running, "holdfast renewal")
+        except RuntimeError as error:
+            running.close()
+            log.info("renewing on the event loop: %s", error)
+            return await work(self)
         await done.wait(seconds)
         if errors:
             raise errors[0]
