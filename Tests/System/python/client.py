@@ -544,6 +544,29 @@ def test_reset_of_a_consumer(lab: Lab) -> None:
         next(messages)
 
 
+def test_reset_with_nothing_to_commit(lab: Lab) -> None:
+    member = lab.member().start()
+    holdfast, reset = connect(member), command(member, "topic", "reset", "orders", "mailer", "--to")
+    holdfast.create_topic("orders", max_messages=2)
+    holdfast.publish("orders", "a", "b")
+    with stopped_clock(), holdfast.consume("orders", "mailer", ttl=TTL) as messages:
+        next(messages)
+        messages.commit()
+        run(*reset, "next")
+        holdfast.publish("orders", "c", "d")
+        expect("a skipped message is not delivered", next(messages).text, "c")
+        messages.commit()
+        expect("without a reset none is skipped", next(messages).text, "d")
+    for text in "efghijkl":
+        holdfast.publish("orders", *[text] * 300)
+    with stopped_clock(), holdfast.consume("orders", "mailer", ttl=TTL) as messages:
+        with raises("the next message was deleted", client.HistoryGone):
+            next(messages)
+        run(*reset, "next")
+        holdfast.publish("orders", "m")
+        expect("a reset ends the error", next(messages).text, "m")
+
+
 @contextlib.contextmanager
 def members(holdfast: Client, group: str, names: str, work: Callable[[Partition], None]) -> Iterator[None]:
     stop = threading.Event()

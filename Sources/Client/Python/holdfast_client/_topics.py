@@ -2,7 +2,7 @@
 
 import contextlib
 import math
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Awaitable, Callable
 from dataclasses import dataclass
 from typing import Literal
 
@@ -88,17 +88,28 @@ class Consumer(_Subscription):
 
     async def next(self, timeout: float | None = None) -> Message | None:
         until = self._client._until(timeout)
+        # A commit notices a reset. A call that has nothing to commit must look for one before it delivers.
+        has_looked = self._committed < self._delivered
         while await self._commit(until):
             try:
                 message = await super().next(min(until, self._look_at) - self._runtime.now())
             except HistoryGone as error:
+                token = self._token
+                if not await self._retry(self._follow_reset, until):
+                    break
+                if self._token != token:
+                    continue
                 reset = f"holdfast topic reset {self._topic} {self._name}"
                 error.message += f". To continue without those messages: {reset}"
                 raise
-            if message:
+            if message and not has_looked:
+                self._ready.appendleft(message)
+                if has_looked := await self._retry(self._follow_reset, until):
+                    continue
+            elif message:
                 self._delivered, self._look_at = message.offset + 1, self._client._until(_RESET_SECONDS)
                 return message
-            if self._runtime.now() >= self._look_at:
+            elif self._runtime.now() >= self._look_at:
                 with contextlib.suppress(*PASSING):
                     await self._follow_reset(self._client._until(SILENCE_SECONDS))
                 self._look_at = self._client._until(_RESET_SECONDS)
@@ -111,16 +122,23 @@ class Consumer(_Subscription):
         await self._commit(math.inf)
 
     async def _commit(self, until: float) -> bool:
-        backoff = Backoff(self._runtime)
         while self._committed < self._delivered:
+            if not await self._retry(self._try_commit, until):
+                return False
+        return True
+
+    async def _retry(self, request: Callable[[float], Awaitable[object]], until: float) -> bool:
+        """Returns whether the request, which takes a deadline, has succeeded in time."""
+        backoff = Backoff(self._runtime)
+        while True:
             try:
-                await self._try_commit(max(until, self._client._until(SILENCE_SECONDS)))
+                await request(max(until, self._client._until(SILENCE_SECONDS)))
+                return True
             except PASSING as error:
-                log.warning("consumer %s cannot commit yet: %s", self._name, error.message)
+                log.warning("consumer %s cannot commit or read its position yet: %s", self._name, error.message)
                 if self._runtime.now() >= until:
                     return False
                 await backoff.pause(self._check())
-        return True
 
     async def _try_commit(self, deadline: float) -> None:
         request = {"topic": self._topic, "consumer": self._name, "offset": self._delivered, "token": self._token}
