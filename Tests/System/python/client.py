@@ -402,36 +402,52 @@ def test_cancelled_cleanup(lab: Lab) -> None:
     asyncio.run(main())
 
 
+@contextlib.contextmanager
+def before_fenced_write(holdfast: AsyncClient, action: Callable[[], Awaitable[object]]) -> Iterator[None]:
+    """Runs the action in another task, when a write has its tokens and is not sent yet."""
+    send = holdfast._cluster.call
+
+    async def call(request: client._cluster.Call) -> object:
+        if any("Fence" in header for header in request.headers):
+            await asyncio.ensure_future(action())
+        return await send(request)
+
+    with mock.patch.object(holdfast._cluster, "call", call):
+        yield
+
+
 def test_entered_in_another_task(lab: Lab) -> None:
     member = lab.member().start()
-    holdfast = AsyncClient(Settings(member.url, timeout=DEADLINE_SECONDS))
+    holdfast, blocks = AsyncClient(Settings(member.url, timeout=DEADLINE_SECONDS)), contextlib.AsyncExitStack()
 
-    async def enter(blocks: contextlib.AsyncExitStack) -> client.Hold:
-        return await blocks.enter_async_context(holdfast.lock("job", ttl=TTL, wait=0))
+    async def enter(block: contextlib.AbstractAsyncContextManager[object]) -> object:
+        return await asyncio.create_task(blocks.enter_async_context(block))
 
-    async def items() -> AsyncIterator[None]:
-        async with holdfast.lock("items", ttl=TTL):
-            yield
-
-    async def abandon() -> None:
-        async for _ in items():
-            break
+    @contextlib.asynccontextmanager
+    async def application() -> AsyncIterator[None]:
+        async with holdfast.lock("migration", ttl=TTL):
+            await holdfast.put("k", "migrated")
+        yield
 
     async def main() -> None:
-        async with contextlib.AsyncExitStack() as blocks:
-            for direct in [lambda lock: lock.__aenter__(), blocks.enter_async_context]:
-                with raises("a task that only enters is rejected", client.InvalidRequest):
-                    await asyncio.gather(direct(holdfast.lock("job", ttl=TTL, wait=0)))
-            lock = await asyncio.create_task(enter(blocks))
-            with raises("a block that outlives its task cannot write without the token", client.InvalidRequest):
-                await holdfast.put("k", "unfenced")
-            with raises("nor with another client", client.InvalidRequest):
-                await asyncio.to_thread(connect(member).put, "k", "unfenced")
-            expect("it can with the token", await holdfast.under(lock).compare_and_set("k", None, "fenced"))
-        await asyncio.create_task(abandon())
-        expect("closed blocks and abandoned generators stop no write", await holdfast.delete("k"), 1)
+        for block in [application(), holdfast.session(ttl=TTL), holdfast.lock("job", ttl=TTL)]:
+            await enter(block)
+        expect("blocks that outlive their tasks stop no write", await holdfast.delete("k"), 1)
+        with before_fenced_write(holdfast, blocks.aclose):
+            expect("nor does their end", await holdfast.compare_and_set("k", None, "1"))
+        lock = await enter(holdfast.lock("job", ttl=TTL))
+        member.call("/holdfast/v1/locks/release", name="job", token=lock.token)
+        with raises("a write carries the token of such a block", client.LockLost):
+            await holdfast.put("k", "late")
+        with raises("also with another client", client.LockLost):
+            await asyncio.to_thread(connect(member).put, "k", "late")
+        other = await enter(holdfast.lock("other", ttl=TTL))
+        expect("another lock does not depend on it", await holdfast.under(other).compare_and_set("k", "1", "2"))
+        await blocks.aclose()
 
-    asyncio.run(main())
+    # Only the cluster knows of the loss.
+    with mock.patch.object(client._locks.Locks, "_watch_entry", mock.AsyncMock()):
+        asyncio.run(main())
 
 
 def test_blocked_loop(lab: Lab) -> None:

@@ -12,7 +12,7 @@ from . import _wire
 from ._cluster import SILENCE_SECONDS, Call, Check, Cluster, log, seconds_left, unchecked
 from ._runtime import Backoff, Cancelled, Interrupter, Task
 from ._wire import JSON
-from .errors import HoldfastError, InvalidRequest, LimitReached, LockLost, NotFound, Unavailable
+from .errors import HoldfastError, LimitReached, LockLost, NotFound, Outcome, Unavailable
 
 # Clocks differ in speed, and stopping takes time.
 _SAFE_PART = 0.95
@@ -65,7 +65,7 @@ class Hold:
         self._cluster_id: str = parent._cluster_id if parent else ""
         self._deadline = math.inf
         self._reason = ""
-        self._has_left_block = False
+        self._has_left_block, self._was_valid_at_exit = False, False
         self._listeners: list[Callable[[], None]] = []
         if parent:
             parent._listeners.append(self._follow_parent)
@@ -195,7 +195,6 @@ class Session(Hold):
 SCOPE = contextvars.ContextVar[tuple[Hold, ...]]("holdfast_scope", default=())
 #: The open blocks of this process that have a fencing token.
 _BLOCKS: dict[Hold, Interrupter] = {}
-ENTER_HINT = "Use `async with` in the task that does the work, not wait_for or gather; wait= limits the time"
 _Client = TypeVar("_Client", bound="Sessions")
 
 
@@ -219,35 +218,45 @@ class Sessions:
         """The child of a fork forgets the scopes of its parent."""
         return list(dict.fromkeys([*self._bound, *(hold for hold in SCOPE.get() if not hold._is_inherited)]))
 
-    def _check(self) -> Check:
-        return check_of(*self._holds())
+    def _orphans(self) -> list[Hold]:
+        """The open blocks that have outlived the task that entered them. Any write may come from one of them."""
+        if any(hold.fence for hold in self._bound):
+            return []
+        return [hold for hold, entered in _BLOCKS.copy().items() if entered.has_task_ended() and not hold._is_inherited]
 
-    async def _reject_unfenced(self) -> None:
-        """If a block has outlived the task that entered it, any write may come from that block."""
-        # asyncio needs some turns to close the block of a generator that was abandoned.
-        for _ in range(5):
-            orphans = [hold for hold, interrupter in _BLOCKS.copy().items() if interrupter.has_task_ended()]
-            missing = [hold for hold in orphans if not hold._is_inherited and hold not in self._holds()]
-            if not missing:
-                return
-            await self._runtime.signal().wait(0.01)
-        problem = f"the task that entered the {missing[0].name} has ended, so this write would not carry its token"
-        raise InvalidRequest(f"{problem}. {ENTER_HINT}")
+    def _is_free_of(self, hold: Hold) -> bool:
+        """Whether its block has ended without a loss, and this code does not depend on it beyond the block."""
+        return hold._was_valid_at_exit and hold not in self._holds()
 
-    async def _write_call(self, path: str, message: JSON) -> Call:
+    def _check(self, *others: Hold) -> Check:
+        holds = [*others, *self._holds()]
+        return lambda: check_of(*(hold for hold in holds if not self._is_free_of(hold)))()
+
+    def _may_write_again(self, error: LockLost, holds: list[Hold]) -> bool:
+        """Another task may have ended a block while a write with its token was on the way."""
+        return error.outcome is Outcome.NOT_APPLIED and any(map(self._is_free_of, holds))
+
+    async def _write_call(self, path: str, message: JSON, *others: Hold) -> Call:
         """Another cluster does not know a token, so only the deadline of its lock applies there."""
-        await self._reject_unfenced()
-        check = self._check()
+        check = self._check(*others)
         own = [
             hold.fence
-            for hold in self._holds()
+            for hold in dict.fromkeys([*self._holds(), *others])
             if hold.fence and (hold._cluster is self._cluster or hold._cluster_id == await self._cluster.id(check))
         ]
         headers = [f"Holdfast-Fence: {fence}" for fence in (*self._cluster.configuration.fences, *own)]
         return Call(path, message, is_write=True, headers=headers, check=check)
 
-    async def _write(self, path: str, message: JSON) -> JSON:
-        return await self._cluster.call(await self._write_call(path, message))
+    async def _write(self, path: str, message: JSON, takes_id: bool = True) -> JSON:
+        while True:
+            holds = [*self._holds(), *self._orphans()]
+            try:
+                call = await self._write_call(path, message, *holds)
+                call.takes_id = takes_id
+                return await self._cluster.call(call)
+            except LockLost as error:
+                if not self._may_write_again(error, holds):
+                    raise
 
     async def _read(self, path: str, message: JSON, check: Check = unchecked) -> JSON:
         return await self._cluster.call(Call(path, message, check=check))
@@ -343,7 +352,7 @@ class Sessions:
         finally:
             interrupter.end()
             _BLOCKS.pop(hold, None)
-            hold._has_left_block = True
+            hold._has_left_block, hold._was_valid_at_exit = True, hold.valid
             SCOPE.set(tuple(other for other in SCOPE.get() if other is not hold))
         if not hold._is_inherited:
             hold.check()

@@ -39,12 +39,9 @@ class Names(Sessions):
         except NotFound:
             pass
         # Without a version it can only create the namespace.
-        definition = await self._write_call(
-            f"{_UNIQUE}/define", {"namespace": {"name": namespace, "steps": list(steps)}}
-        )
-        definition.takes_id = False
+        definition = {"namespace": {"name": namespace, "steps": list(steps)}}
         try:
-            await self._cluster.call(definition)
+            await self._write(f"{_UNIQUE}/define", definition, takes_id=False)
         except Conflict as error:
             if error.code not in ("STALE_POLICY", "EXISTS"):
                 raise

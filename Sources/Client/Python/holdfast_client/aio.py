@@ -14,14 +14,12 @@ from collections.abc import Awaitable, Callable, Coroutine
 from typing import Any, cast
 
 from ._cluster import Cluster, log
-from ._holds import ENTER_HINT
 from ._names import Names
 from ._partitions import Partitions
 from ._runtime import Cancelled, clock, keep_alive
 from ._settings import Configuration, Settings
 from ._threads import ThreadRuntime, run_blocking
 from ._topics import Topics
-from .errors import InvalidRequest
 
 _BUFFER_BYTES_MAX = 1 << 20
 _CONNECT_STEPS = 5
@@ -183,8 +181,6 @@ class _Interrupter:
     def __init__(self) -> None:
         self._task, self._has_fired = asyncio.current_task(), False
         self._earlier = self._cancellations(self._task)
-        if self._task and getattr(self._task.get_coro(), "__name__", "") in ("__aenter__", "enter_async_context"):
-            raise InvalidRequest(f"this task only enters the block, so writes in it would carry no token. {ENTER_HINT}")
         if self._task:
             self._task.add_done_callback(self._warn)
 
@@ -193,7 +189,10 @@ class _Interrupter:
         return int(task.cancelling()) if hasattr(task, "cancelling") else _FIRED[task]
 
     def _warn(self, _: object) -> None:
-        log.error("the task that entered a block has ended before it, so a loss cancels nothing. %s", ENTER_HINT)
+        log.warning(
+            "the task that entered a block has ended before it, so a loss cancels nothing. "
+            "Use `async with` in the task that does the work, not wait_for or gather; wait= limits the time"
+        )
 
     def has_task_ended(self) -> bool:
         task = self._task
