@@ -450,6 +450,44 @@ def test_entered_in_another_task(lab: Lab) -> None:
         asyncio.run(main())
 
 
+def test_abandoned_generator(lab: Lab) -> None:
+    holdfast = AsyncClient(Settings(lab.member().start().url, timeout=DEADLINE_SECONDS))
+    closed = asyncio.Event()
+
+    async def items() -> AsyncIterator[None]:
+        try:
+            async with holdfast.lock("items", ttl=TTL):
+                yield
+        finally:
+            closed.set()
+
+    async def write_later() -> None:
+        await closed.wait()
+        await holdfast.put("k", "1")
+
+    async def lock() -> None:
+        async with holdfast.lock("other", ttl=TTL, wait=0):
+            await holdfast.put("k", "1")
+
+    async def start_task() -> None:
+        await closed.wait()
+        await asyncio.create_task(write_later())
+
+    async def main() -> None:
+        for go_on in [write_later, lambda: holdfast.put("k", "1"), lock, start_task]:
+            closed.clear()
+            async for _ in items():
+                inside = asyncio.create_task(write_later())
+                break
+            with before_fenced_write(holdfast, closed.wait):
+                await go_on()
+            expect("the task writes after the break", await holdfast.delete("k"), 1)
+            with raises("a task from inside the block keeps the token", client.LockLost):
+                await inside
+
+    asyncio.run(main())
+
+
 def test_blocked_loop(lab: Lab) -> None:
     member = lab.member(LONG_LEASES).start()
     holdfast = AsyncClient(Settings(member.url, timeout=DEADLINE_SECONDS))

@@ -106,6 +106,9 @@ class Interrupter:
             self.has_fired = True
             self.task.cancel()
 
+    def run_in_context(self, action: Callable[[], None]) -> None:
+        pass
+
     def has_task_ended(self) -> bool:
         return False
 

@@ -229,7 +229,9 @@ class Sessions:
         return hold._was_valid_at_exit and hold not in self._holds()
 
     def _check(self, *others: Hold) -> Check:
-        holds = [*others, *self._holds()]
+        return self._check_needed([*others, *self._holds()])
+
+    def _check_needed(self, holds: list[Hold]) -> Check:
         return lambda: check_of(*(hold for hold in holds if not self._is_free_of(hold)))()
 
     def _may_write_again(self, error: LockLost, holds: list[Hold]) -> bool:
@@ -274,7 +276,7 @@ class Sessions:
 
         `ttl` is the time in seconds after which others go on when this process has failed.
         """
-        around = check_of(*(hold for hold in self._holds() if not hold._has_left_block))
+        around = self._check_needed([hold for hold in self._holds() if not hold._has_left_block])
         async with self._session(ttl, around) as session, self._inside(session):
             yield session
 
@@ -338,6 +340,10 @@ class Sessions:
     @contextlib.asynccontextmanager
     async def _inside(self, hold: Hold) -> AsyncIterator[None]:
         """Writes in the block carry the token. A loss cancels it if the runtime can, and leaving it then raises."""
+
+        def leave_scope() -> None:
+            SCOPE.set(tuple(other for other in SCOPE.get() if other is not hold))
+
         interrupter = self._runtime.interrupter()
         hold._listeners.append(interrupter.fire)
         SCOPE.set((*SCOPE.get(), hold))
@@ -353,7 +359,9 @@ class Sessions:
             interrupter.end()
             _BLOCKS.pop(hold, None)
             hold._has_left_block, hold._was_valid_at_exit = True, hold.valid
-            SCOPE.set(tuple(other for other in SCOPE.get() if other is not hold))
+            leave_scope()
+            # Another task may end the block, as when asyncio closes an abandoned generator.
+            interrupter.run_in_context(leave_scope)
         if not hold._is_inherited:
             hold.check()
 

@@ -36,12 +36,17 @@ class _Entry:
         self.give_up: Callable[[], None] | None = None
 
     async def enter(self, path: str, message: JSON, session: Session) -> JSON:
-        self.request = await self.client._write_call(path, message)
-        self.request.check = self.check
-        try:
-            return await self.client._cluster.call(self.request)
-        except NotFound as error:
-            raise LockLost(f"{session.name} is lost: {error.message}") from None
+        while True:
+            holds = self.client._holds()
+            self.request = await self.client._write_call(path, message)
+            self.request.check = self.check
+            try:
+                return await self.client._cluster.call(self.request)
+            except NotFound as error:
+                raise LockLost(f"{session.name} is lost: {error.message}") from None
+            except LockLost as error:
+                if not self.client._may_write_again(error, holds):
+                    raise
 
     async def acquire(self, session: Session, until: float) -> None:
         """Returns when the entry is the first, with its token and key."""
@@ -260,7 +265,7 @@ class Locks(Keys):
             session = await scopes.enter_async_context(
                 self._place(entry, given, until) if given else self._session(ttl, entry.check_scope)
             )
-            entry.check = check_of(session, *self._holds())
+            entry.check = self.under(session)._check()
             await entry.acquire(session, until)
             entry.check()
             return session

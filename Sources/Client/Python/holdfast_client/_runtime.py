@@ -41,6 +41,9 @@ class Interrupter(Protocol):
 
     def fire(self) -> None: ...
 
+    def run_in_context(self, action: Callable[[], None]) -> None:
+        """Lets the action change the context variables of the task, if that is suspended."""
+
     def has_task_ended(self) -> bool: ...
 
     def end(self, error: BaseException | None = None) -> bool:

@@ -113,6 +113,9 @@ class _Interrupter:
     def fire(self) -> None:
         pass
 
+    def run_in_context(self, action: Callable[[], None]) -> None:
+        pass
+
     def has_task_ended(self) -> bool:
         return False
 

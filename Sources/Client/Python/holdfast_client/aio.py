@@ -3,6 +3,7 @@
 import asyncio
 import contextlib
 import contextvars
+import gc
 import os
 import random
 import socket
@@ -177,10 +178,20 @@ def _has_other_cause(error: BaseException | None) -> bool:
     return False
 
 
+def _current_context() -> contextvars.Context:
+    """The context itself, not a copy. Before Python 3.12 a task does not show it, but a variable's token has it."""
+    if (task := asyncio.current_task()) and hasattr(task, "get_context"):
+        return cast(contextvars.Context, task.get_context())
+    probe = contextvars.ContextVar[None]("holdfast_probe")
+    probe.reset(token := probe.set(None))
+    found = (each for each in gc.get_referents(token) if isinstance(each, contextvars.Context))
+    return next(found, contextvars.Context())
+
+
 class _Interrupter:
     def __init__(self) -> None:
         self._task, self._has_fired = asyncio.current_task(), False
-        self._earlier = self._cancellations(self._task)
+        self._earlier, self._context = self._cancellations(self._task), _current_context()
         if self._task:
             self._task.add_done_callback(self._warn)
 
@@ -193,6 +204,11 @@ class _Interrupter:
             "the task that entered a block has ended before it, so a loss cancels nothing. "
             "Use `async with` in the task that does the work, not wait_for or gather; wait= limits the time"
         )
+
+    def run_in_context(self, action: Callable[[], None]) -> None:
+        # A context that is in use cannot be entered.
+        with contextlib.suppress(RuntimeError):
+            self._context.run(action)
 
     def has_task_ended(self) -> bool:
         task = self._task
