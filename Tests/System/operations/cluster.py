@@ -128,7 +128,7 @@ def test_changes_of_members(lab: Lab) -> None:
     refusal = wait_until("the leader misses m2", lambda: refusal_of_member_add(lab))
     expect("member add says why it is refused", "m2 is unreachable" in refusal)
     control("remove", "m2")
-    added = holdfast(2379, "member", "add", "own", "--learner", "--peer-urls", "http://127.0.0.1:22380")
+    added = holdfast(2379, "member", "add", "own", "--learner", "--peer-urls", "http://127.0.0.1:9380")
     wait_for_status("3 of 4 members up", "down (not started), added by hand")
     lab.start("own", lab.holdfast, *added.splitlines()[-1].split()[1:])
     wait_for_status("4 of 4 members up", "up, added by hand")
@@ -144,7 +144,7 @@ def test_member_that_never_started(lab: Lab) -> None:
         return attempt(programs.built("cluster"), *words, "--data", "data").stderr
 
     wait_until("a member is added", lambda: attempt(
-        lab.holdfast, "member", "add", "own", "--peer-urls", "http://127.0.0.1:22380").returncode == 0)
+        lab.holdfast, "member", "add", "own", "--peer-urls", "http://127.0.0.1:9380").returncode == 0)
     wait_for_status("3 of 4 members up; the cluster tolerates the failure of 1 member")
     control("kill", "m3")
     wait_for_status("2 of 4 members up; the cluster stops if another member fails")
