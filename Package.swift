@@ -106,7 +106,8 @@ let base = inFolder(
 let linux = inFolder(
     "Sources/Linux",
     [
-        module("LinuxSystem", ["CLinux", "Bytes"]),
+        .target(name: "CTaskThreads", dependencies: ["CLinux"]),
+        module("LinuxSystem", ["CLinux", "CTaskThreads", "Bytes"]),
         .target(name: "COpenSSL"),
         .target(name: "CZlib"),
         module("TLS", ["COpenSSL", "LinuxSystem", "Bytes"]),

@@ -118,17 +118,46 @@ def test_loss_while_stopping(lab: Lab) -> None:
         wait_for_state(job, "Z", f"`{words}` kills its program at the loss")
 
 
+def with_few_tasks(user: int) -> list[str]:
+    """The words before a command; none where that is not permitted."""
+    limited = ["prlimit", "--nproc=30", "setpriv", "--reuid", str(user)]
+    limited += ["--inh-caps", "+dac_override", "--ambient-caps", "+dac_override"]
+    if attempt(*limited, "true").returncode == 0:
+        return limited
+    skip("a limit on tasks: no permission to change the user")
+    return []
+
+
+def test_limit_on_tasks_with_blocked_errors(lab: Lab) -> None:
+    if not (limited := with_few_tasks(54322)):
+        return
+    member = lab.member().start()
+    run(*command(member, "partition configure work --partitions 30"))
+    os.mkfifo("errors")
+    pipe = os.open("errors", os.O_RDWR | os.O_NONBLOCK)
+    os.write(pipe, bytes(1 << 20))
+    worker = lab.start("worker", *limited, "sh", "-c", 'exec "$@" 2>errors', "-",
+                       *command(member, "partition join work one", "sleep", "600"))
+    wait_until("it reaches the limit",
+               lambda: len(children(worker.pid)) + len(os.listdir(f"/proc/{worker.pid}/task")) == 30)
+    jobs = [int(pid) for pid in children(worker.pid) if name_of(pid) == b"sleep"]
+    expect("some programs run", jobs != [])
+    revoke_all(member)
+    for job in jobs:
+        wait_for_state(job, "Z", "they are killed at the loss")
+    os.close(pipe)
+
+
 def test_limit_on_tasks(lab: Lab) -> None:
     """Some programs start although the thread that would wait for them cannot."""
-    limited = ["prlimit", "--nproc=30", "setpriv", "--reuid", "54321"]
-    limited += ["--inh-caps", "+dac_override", "--ambient-caps", "+dac_override"]
-    if attempt(*limited, "true").returncode != 0:
-        skip("a limit on tasks: no permission to change the user")
+    if not (limited := with_few_tasks(54321)):
         return
     member = lab.member().start()
     run(*command(member, "partition configure work --partitions 30"))
     worker = lab.start("worker", *limited, *command(member, "partition join work one", "sleep", "600"))
-    worker.wait_for_output("starting it again")
+    worker.wait_for_output("starting it again in [3-9] s")
+    expect("it has no thread of Dispatch, which would wait for a further one without end",
+           attempt("grep", "-hsv", "^holdfast", *Path(f"/proc/{worker.pid}/task").glob("*/comm")).stdout, "")
     run(*command(member, "partition configure work --drain one"))
     lab.start("other", *command(member, "partition join work two", "true"))
     wait_until("it has released its partitions", lambda: "one, 0," in run(*command(member, "partition members work")))

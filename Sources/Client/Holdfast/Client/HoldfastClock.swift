@@ -34,6 +34,7 @@ public struct HoldfastClock: Clock {
 
     public func sleep(for duration: Duration, tolerance: Duration? = nil) async throws {
         if let simulation = CurrentSimulation.system { return try await simulation.sleep(for: duration) }
+        if TaskThreads.areRunning { return try await TaskThreads.sleep(for: duration) }
         try await Task.sleep(for: duration, tolerance: tolerance)
     }
 }

@@ -255,7 +255,9 @@ final class ClientRuntime: Sendable {
                         continuation.resume(returning: serve())
                     }
                 } catch {
-                    continuation.resume(returning: .failure(HoldfastError(.failed, .notApplied, "\(error)")))
+                    let failure = HoldfastError(.failed, .notApplied, "\(error)")
+                    end(because: failure)
+                    continuation.resume(returning: .failure(failure))
                 }
             }
         } onCancel: {

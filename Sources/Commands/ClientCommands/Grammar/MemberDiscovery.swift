@@ -1,3 +1,4 @@
+internal import Holdfast
 internal import LinuxSystem
 
 /// `--discovery-srv`: finds the members through DNS SRV records.
@@ -75,7 +76,7 @@ struct MemberDiscovery: Hashable, Sendable {
                 return nil
             }
             race.addTask {
-                try? await Task.sleep(for: timeout)
+                try? await HoldfastClock().sleep(for: timeout)
                 return nil
             }
             defer { race.cancelAll() }

@@ -32,10 +32,11 @@ private final class QueuedErrors: Sendable {
     func add(_ bytes: [UInt8]) -> Bool {
         waiting.withLock { waiting in
             if waiting == nil {
-                guard (try? DetachedThread.start(name: "holdfast-errors") { self.write() }) != nil else {
-                    // At the limit on tasks the user needs the message most.
-                    return console.write(bytes, .error)
-                }
+                // At the limit on tasks the user needs the message most.
+                guard
+                    (try? DetachedThread.start(name: "holdfast-errors") { self.write() }) != nil
+                        || TaskThreads.lend(to: { self.write() })
+                else { return false }
                 waiting = []
             }
             if waiting?.count ?? 0 < Self.bytesMax { waiting? += bytes }

@@ -38,6 +38,7 @@ extension ClientProgram {
         try signals.withRaw { (raw) throws(SystemError) in try poll.add(raw, .readable, data: 0) }
         try end.bell.withRaw { (raw) throws(SystemError) in try poll.add(raw, .readable, data: 1) }
 
+        if runsPrograms { try TaskThreads.start() }
         Task {
             let code = await work()
             end.code.store(code.rawValue, ordering: .releasing)

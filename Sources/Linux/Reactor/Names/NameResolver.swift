@@ -44,22 +44,24 @@ final class NameResolver {
     }
 
     private func startWaiting() {
-        while lookups < Self.lookupsMax, !waiting.isEmpty { start(waiting.removeFirst()) }
+        while lookups < Self.lookupsMax, let name = waiting.first, start(name) { waiting.removeFirst() }
     }
 
-    private func start(_ name: String) {
-        lookups += 1
+    /// Returns false if it has to wait for the end of another lookup, because no thread can start.
+    private func start(_ name: String) -> Bool {
         let owner = LoopConfined(Weak(self), to: handle)
-        let (lookUpName, handle) = (lookUpName, handle)
-        do throws(SystemError) {
-            try DetachedThread.start(name: "holdfast-names") {
-                let result = lookUpName(name)
-                handle.post { owner.value.resolver?.finished(name, result) }
-            }
-        } catch {
-            lookups -= 1
-            finishLater(name, because: "\(error)")
+        let work: @Sendable () -> Void = { [lookUpName, handle] in
+            let result = lookUpName(name)
+            handle.post { owner.value.resolver?.finished(name, result) }
         }
+        do throws(SystemError) {
+            try DetachedThread.start(name: "holdfast-names", work)
+            lookups += 1
+        } catch {
+            guard lookups == 0 else { return false }
+            if TaskThreads.lend(to: work) { lookups += 1 } else { finishLater(name, because: "\(error)") }
+        }
+        return true
     }
 
     private func finished(_ name: String, _ result: Result<[SocketAddress.Host], ResolveError>) {
