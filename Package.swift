@@ -111,6 +111,7 @@ let linux = inFolder(
         .target(name: "COpenSSL"),
         .target(name: "CZlib"),
         module("TLS", ["COpenSSL", "LinuxSystem", "Bytes"]),
+        module("Age", ["COpenSSL", "TLS", "LinuxSystem", "Bytes"]).optimisedForSize,
         module("Reactor", ["TLS", "LinuxSystem", "Bytes", "Determinism"]),
     ])
 
@@ -155,8 +156,7 @@ let member = inFolder(
             "ServerConfiguration",
             [
                 "Arguments", "Bytes", "HTTP1", "Identifiers", "LinuxSystem", "Observability", "Reactor", "Credentials",
-                "TLS",
-                "YAML",
+                "TLS", "YAML", "Age",
             ]
         ).unoptimised,
         module("EtcdFiles", ["Bytes", "Coordination", "EtcdAPI", "MVCC", "Protobuf"]),
@@ -170,7 +170,7 @@ let member = inFolder(
             ]),
         module(
             "BackupArchive",
-            ["Bytes", "Coordination", "LinuxSystem", "MVCC", "Observability", "Raft", "Replica", mutations]
+            ["Age", "Bytes", "Coordination", "LinuxSystem", "MVCC", "Observability", "Raft", "Replica", mutations]
         )
         .optimisedForSize,
         module(
@@ -181,7 +181,7 @@ let member = inFolder(
                 "JSON", "LinuxSystem", "MVCC", "Observability", "Raft", "Reactor", "Replica", "ServerConfiguration",
                 "Services", "Storage", "TLS", "PeerTransport", "WebSocket", "YAML", "EtcdFiles", "HoldfastAPI",
                 "Protobuf",
-                "WebPage", "BackupArchive", mutations,
+                "WebPage", "BackupArchive", "Age", mutations,
             ]),
     ])
 
@@ -220,7 +220,7 @@ let commands = inFolder(
             [
                 "EtcdAPI", "Holdfast", "JSON", "LinuxSystem", "Protobuf", "Bytes", "HoldfastAPI", "Coordination",
                 "EtcdFiles", "LiveMigration", "Mirroring", "MVCC", "Observability", "Arguments", "ChildPrograms",
-                "Determinism", mutations,
+                "Determinism", "Age", mutations,
             ]
         )
         .optimisedForSize,
@@ -229,7 +229,7 @@ let commands = inFolder(
             [
                 "Arguments", "BackupArchive", "Bytes", "ClientCommands", "Coordination", "EtcdFiles", "Forwarder",
                 "JSON",
-                "LinuxSystem", "MVCC", "Observability", "Raft", "Server", "ServerConfiguration",
+                "LinuxSystem", "MVCC", "Observability", "Raft", "Server", "ServerConfiguration", "Age",
             ]
         ).unoptimised,
         program("HoldfastCLI", ["ClientCommands", "LinuxSystem", "ServerCommands", "ServerConfiguration"])
@@ -272,7 +272,7 @@ let simulation = inFolder(
                 "BackupArchive", "Coordination", "Determinism", "EtcdAPI", "EtcdFiles", "Holdfast", "HoldfastAPI",
                 "LinuxSystem", "LiveMigration", "Mirroring", "MVCC", "Raft", "Server", "ServerConfiguration",
                 "Simulation", "WholeSimulation", "Workloads", "ClientCommands", "ClientCore", "Protobuf",
-                "ResponseChecks", "ServerCommands", "Bytes", "JSON", "ChildPrograms",
+                "ResponseChecks", "ServerCommands", "Bytes", "JSON", "ChildPrograms", "Age",
             ]
         ).unoptimised,
         module(
@@ -339,7 +339,7 @@ let support = inFolder(
                 "EtcdAPI",
                 "Protobuf", "GRPC", "HTTP2", "HPACK", "LinuxSystem", "Determinism", "Bytes", "HTTP1", "ChaosCore",
                 "Simulation", "TLSTestKit", "HoldfastAPI", "ServerConfiguration", "EtcdFiles", "BackupArchive",
-                "Observability", "Forwarder", "ServerCommands", "Arguments",
+                "Observability", "Forwarder", "ServerCommands", "Arguments", "Age",
             ]
         ).unoptimised,
         program("FuzzCLI", ["Arguments", "Fuzzing", "LinuxSystem"]),
@@ -372,6 +372,7 @@ let linuxTests = inFolder(
     [
         tests("LinuxSystemTests", ["LinuxSystem", "TimeTestKit"]),
         tests("TLSTests", ["TLS", "TLSTestKit", "LinuxSystem"]),
+        tests("AgeTests", ["Age", "LinuxSystem"]),
         tests("ReactorTests", ["Reactor", "TLS", "TLSTestKit", "LinuxSystem", "Determinism", "TimeTestKit"]),
     ])
 
@@ -410,7 +411,8 @@ let memberTests = inFolder(
     "Tests/Member",
     [
         tests("EtcdFilesTests", ["EtcdFiles", "Bytes", "Coordination", "Determinism", "EtcdAPI", "MVCC", "Protobuf"]),
-        tests("BackupArchiveTests", ["BackupArchive", "Coordination", "LinuxSystem", "MVCC", "Raft", "Replica"]),
+        tests(
+            "BackupArchiveTests", ["Age", "BackupArchive", "Coordination", "LinuxSystem", "MVCC", "Raft", "Replica"]),
         tests(
             "PeerTransportTests",
             ["PeerTransport", "Bytes", "Determinism", "LinuxSystem", "Raft", "Reactor", "TimeTestKit", "Identifiers"]),

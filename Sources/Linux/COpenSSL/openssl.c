@@ -66,7 +66,8 @@ static void load(void) {
     }
     FUNCTIONS(COPENSSL_FIND)
     if (!missing) missing = copenssl_load_credentials(library);
-    if (!missing) missing = copenssl_load_self_signed(library);
+    if (!missing) missing = copenssl_load_certificates(library);
+    if (!missing) missing = copenssl_load_encryption(library);
 }
 
 const char *copenssl_load(void) {

@@ -12,7 +12,8 @@
 
 // These return NULL, or what the library lacks.
 const char *copenssl_load_credentials(void *library);
-const char *copenssl_load_self_signed(void *library);
+const char *copenssl_load_certificates(void *library);
+const char *copenssl_load_encryption(void *library);
 
 // The passphrase callback for keys. It provides no passphrase.
 int copenssl_no_password(char *text, int count, int writes, void *data);

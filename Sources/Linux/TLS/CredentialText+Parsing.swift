@@ -16,6 +16,7 @@ extension CredentialText {
             guard let context = copenssl_context_new(1, version, version) else { return nil }
             defer { copenssl_context_free(context) }
             guard content == .certificates else { return copenssl_context_revoke(context, bytes, bytes.count) == 1 }
+            _ = try? CertificateFields.all(in: self)
             _ = copenssl_context_identify(context, bytes, bytes.count, bytes, bytes.count)
             return copenssl_context_trust(context, bytes, bytes.count) == 1
         }

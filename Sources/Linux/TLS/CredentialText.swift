@@ -18,9 +18,9 @@ package struct CredentialText {
     package let bytes: [UInt8]
 
     /// The system's CA bundle has about 256 KiB.
-    static let bytesMax = 16 << 20
+    package static let bytesMax = 16 << 20
 
-    init(_ path: String, _ content: Content) throws(TLSError) {
+    package init(_ path: String, _ content: Content) throws(TLSError) {
         let read: [UInt8]?
         do throws(SystemError) {
             read = try File.contents(of: path, bytesMax: Self.bytesMax)
@@ -46,7 +46,8 @@ package struct CredentialText {
         bytes.first == 0x30 && bytes.dropFirst().first ?? 0 >= 0x80
     }
 
-    private static func cleaned(_ bytes: [UInt8]) -> [UInt8] {
+    /// The lines that are not empty, each with a line feed.
+    package static func cleaned(_ bytes: [UInt8]) -> [UInt8] {
         var text = bytes[...]
         if bytes.starts(with: [0xFF, 0xFE]) || bytes.starts(with: [0xFE, 0xFF]) {
             // UTF-16, as some shells write it. PEM needs only ASCII, so the zero bytes are dropped.

@@ -1,4 +1,3 @@
-internal import COpenSSL
 internal import LinuxSystem
 
 /// A certificate that a server signs itself and stores in a directory, with the same file names as etcd: `cert.pem` and `key.pem`.
@@ -23,8 +22,6 @@ public struct SelfSignedCertificate: Hashable, Sendable {
     private static let certificateName = "cert.pem"
     private static let keyName = "key.pem"
     static let secondsPerYear: Int64 = 365 * 86_400
-    /// Large enough for a certificate with all host names that the configuration allows.
-    private static let textBytesMax = 64 << 10
 
     /// Creates both files unless they exist.
     @_optimize(none)
@@ -42,28 +39,17 @@ public struct SelfSignedCertificate: Hashable, Sendable {
     /// Creates both files and replaces existing ones.
     @_optimize(none)
     func make() throws(TLSError) {
-        var certificate = [CChar](repeating: 0, count: Self.textBytesMax)
-        var key = certificate
-        let names = hosts.map { $0.isNumericAddress ? "IP:\($0)" : "DNS:\($0.withoutLastDot)" }.joined(separator: ",")
-        // Serial numbers must be positive.
-        let serial = SystemRandom.seed() >> 1 | 1
-        guard
-            copenssl_self_signed(
-                "etcd", names, serial, Int64(years) * Self.secondsPerYear, &certificate, certificate.count, &key,
-                key.count) == 1
-        else { throw TLSError("cannot make a certificate for \(names): \(TLSError.last())") }
+        var request = CertificateRequest("etcd", .server, hosts: hosts)
+        request.field = "O"
+        let key = try CertificateRequest.newKey(curve: "P-521")
+        let certificate = try request.signed(for: key, seconds: Int64(years) * Self.secondsPerYear, by: nil)
         do throws(SystemError) {
             let directory = try Directory.open(folder)
             // Removes both old files first: after an interruption, the next start finds at most one file and creates both again.
             for name in [Self.certificateName, Self.keyName] { try? directory.remove(name) }
             for (name, text) in [(Self.keyName, key), (Self.certificateName, certificate)] {
-                let file = try directory.open("\(name).new", .create)
-                try file.truncate(to: 0)
-                try file.write(text.prefix { $0 != 0 }.map(UInt8.init(bitPattern:)), at: 0)
-                try file.flush()
-                try directory.rename("\(name).new", to: name)
+                try directory.replace(name, with: Array(text.utf8), by: "\(name).new", isDurable: true)
             }
-            try directory.flush()
         } catch {
             throw TLSError("\(error)")
         }

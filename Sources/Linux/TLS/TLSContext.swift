@@ -7,14 +7,21 @@ public final class TLSContext {
     private var raw: OpaquePointer
     /// Identifies the loaded versions of the files.
     private var stamps: [FileStamp]
+    package private(set) var loaded: Loaded
+
+    /// The certificates that are in use. Their files may have changed since, or have been pipes.
+    package struct Loaded {
+        package var own: CredentialText?
+        package var trusted: CredentialText?
+    }
 
     /// - Throws: ``TLSError`` with the file that is missing or invalid; also if the system has no OpenSSL 3.
     public init(_ options: TLSOptions) throws(TLSError) {
-        if let reason = copenssl_load() { throw TLSError(String(cString: reason)) }
+        try TLSError.requireLibrary()
         self.options = options
         try options.selfSigned?.makeIfMissing()
         stamps = try Self.stamps(of: options.files)
-        raw = try Self.make(options)
+        (raw, loaded) = try Self.make(options)
     }
 
     deinit { copenssl_context_free(raw) }
@@ -29,7 +36,7 @@ public final class TLSContext {
         stamps = found
         let made = try Self.make(options)
         copenssl_context_free(raw)
-        raw = made
+        (raw, loaded) = made
         return true
     }
 
@@ -72,7 +79,7 @@ public final class TLSContext {
     }
 
     @_optimize(none)
-    private static func make(_ options: TLSOptions) throws(TLSError) -> OpaquePointer {
+    private static func make(_ options: TLSOptions) throws(TLSError) -> (OpaquePointer, Loaded) {
         var (lowest, highest) = (options.versions.lowerBound.rawValue, options.versions.upperBound.rawValue)
         if !options.cipherSuites.isEmpty, try openSSLNames(of: options.cipherSuites).isEmpty {
             lowest = TLSOptions.Version.tls13.rawValue
@@ -83,8 +90,7 @@ public final class TLSContext {
         }
         if !options.offersHTTP2 { copenssl_context_offer_nothing(raw) }
         do throws(TLSError) {
-            try fill(raw, options)
-            return raw
+            return (raw, try fill(raw, options))
         } catch {
             copenssl_context_free(raw)
             throw error
@@ -92,9 +98,10 @@ public final class TLSContext {
     }
 
     @_optimize(none)
-    private static func fill(_ raw: OpaquePointer, _ options: TLSOptions) throws(TLSError) {
+    private static func fill(_ raw: OpaquePointer, _ options: TLSOptions) throws(TLSError) -> Loaded {
+        var loaded = Loaded()
         if let certificate = options.selfSigned?.certificateFile ?? options.certificateFile {
-            try identify(raw, certificate, options.selfSigned?.keyFile ?? options.keyFile ?? certificate)
+            loaded.own = try identify(raw, certificate, options.selfSigned?.keyFile ?? options.keyFile ?? certificate)
         } else if options.role == .server {
             throw TLSError("a TLS server requires a certificate")
         }
@@ -105,9 +112,10 @@ public final class TLSContext {
             case .client: !options.skipsCertificateVerification
             case .server: options.trustedCAFile != nil || options.requiresPeerCertificate
             }
-        guard mustVerify else { return }
+        guard mustVerify else { return loaded }
         if let file = options.trustedCAFile {
             let authorities = try CredentialText(file, .certificates)
+            loaded.trusted = authorities
             guard copenssl_context_trust(raw, authorities.bytes, authorities.bytes.count) == 1 else {
                 throw TLSError("\(file): \(TLSError.last())")
             }
@@ -116,13 +124,16 @@ public final class TLSContext {
         }
         copenssl_context_require_certificate(raw)
         try restrict(raw, options)
+        return loaded
     }
 
     @_optimize(none)
-    private static func identify(_ raw: OpaquePointer, _ certificate: String, _ key: String) throws(TLSError) {
+    private static func identify(_ raw: OpaquePointer, _ certificate: String, _ key: String) throws(TLSError)
+        -> CredentialText
+    {
         let (chain, secret) = (try CredentialText(certificate, .certificates), try CredentialText(key, .key))
         switch copenssl_context_identify(raw, chain.bytes, chain.bytes.count, secret.bytes, secret.bytes.count) {
-        case 1: return
+        case 1: return chain
         case Int32(COPENSSL_OTHER_KEY):
             throw TLSError(
                 "the key \(key) does not belong to the first certificate of \(certificate): the file must begin with the member's own certificate, before those of its CAs"

@@ -7,7 +7,7 @@ enum AmbientCheck {
     ]
     private static let simulated: Set = [
         "Holdfast", "ClientCore", "Services", "Server", "Reactor", "PeerTransport", "BackupArchive", "Mirroring",
-        "LiveMigration", "ChildPrograms", "Workloads",
+        "LiveMigration", "ChildPrograms", "Workloads", "Age",
     ]
     /// The one place that waits in real time.
     private static let clock = "Sources/Client/Holdfast/Client/HoldfastClock.swift"

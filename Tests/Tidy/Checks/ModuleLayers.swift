@@ -10,7 +10,7 @@ enum ModuleLayers {
     /// Modules with which a core could perform I/O.
     static let ioModules: Set = [
         "Foundation", "FoundationEssentials", "Glibc", "Musl", "Dispatch", "Synchronization", "LinuxSystem", "Reactor",
-        "TLS", "Observability",
+        "TLS", "Age", "Observability",
     ]
 
     /// For cores and the system modules below the shells: all allowed dependencies of a target.
@@ -50,6 +50,7 @@ enum ModuleLayers {
         "COpenSSL": [],
         "CZlib": [],
         "TLS": ["COpenSSL", "LinuxSystem", "Bytes"],
+        "Age": ["COpenSSL", "TLS", "LinuxSystem", "Bytes"],
         "Reactor": ["TLS", "LinuxSystem", "Bytes", "Determinism"],
         "PeerTransport": ["Identifiers", "Bytes", "Determinism", "LinuxSystem", "Reactor", "TLS"],
         "Observability": ["Bytes"],

@@ -1,8 +1,8 @@
 #ifndef COPENSSL_H
 #define COPENSSL_H
 
-// The part of the system's OpenSSL 3 that TLS needs. It is loaded on first use: the build does not need it, and neither does a
-// program that uses no TLS.
+// The part of the system's OpenSSL 3 that TLS and encrypted backups need. It is loaded on first use: the build does not need it, and neither does a
+// program that uses neither.
 
 #include <stddef.h>
 #include <stdint.h>
@@ -45,10 +45,36 @@ int copenssl_context_choose(copenssl_context *context, const char *suites);
 // OpenSSL's name of a suite that IANA knows under `name`.
 const char *copenssl_suite(const char *name);
 
-// Makes a certificate for servers that is signed with its own new key, and writes both as texts in PEM. Names are as in `DNS:localhost,IP:127.0.0.1`.
-int copenssl_self_signed(
-    const char *organization, const char *names, uint64_t serial, int64_t seconds, char *certificate_text,
-    size_t certificate_count, char *key_text, size_t key_count);
+// MARK: Certificates
+
+// Keys and certificates are zero-terminated texts in PEM.
+
+// Makes a private key on a curve such as `P-256`.
+int copenssl_new_key(const char *curve, char *text, size_t count);
+// Makes a certificate whose subject has one field. The usage is as in `serverAuth,clientAuth`, or empty for a CA. Hosts are
+// as in `DNS:localhost,IP:127.0.0.1`, or empty. Without the issuer's certificate it is self-signed.
+int copenssl_issue(
+    const char *field, const char *name, const char *usage, const char *hosts, uint64_t serial, int64_t seconds,
+    const char *key_text, const char *issuer_text, const char *issuer_key_text, char *text, size_t count);
+
+typedef struct {
+    int is_ca, is_for_servers, is_for_clients;
+    // Seconds since 1970.
+    int64_t begins, ends;
+    uint8_t key_hash[32];
+} copenssl_certificate;
+
+// Reads the first certificate. Each of the three names has room for `count` bytes.
+int copenssl_describe(const char *text, copenssl_certificate *fields, char *subject, char *issuer, char *hosts, size_t count);
+
+// MARK: Encryption
+
+// Scalar, point and result have 32 bytes.
+int copenssl_x25519(const uint8_t *scalar, const uint8_t *point, uint8_t *result);
+// With SHA-256, so the result has 32 bytes.
+int copenssl_hmac(const uint8_t *key, size_t key_count, const uint8_t *text, size_t count, uint8_t *result);
+// Works in place; the last 16 bytes are the tag. The key has 32 bytes, and the nonce 12.
+int copenssl_chacha20_poly1305(int encrypts, const uint8_t *key, const uint8_t *nonce, uint8_t *bytes, size_t count);
 
 // MARK: Sessions
 

@@ -49,6 +49,6 @@ extension FuzzTarget {
         StateSnapshotTarget.snapshot, StateSnapshotTarget.backup, DirectoryTarget.target, TokenTarget.target,
         SmallFormatsTarget.target, SettingsTargets.file, SettingsTargets.line, SettingsTargets.values,
         CredentialTarget.target, TestProgramTarget.target, EtcdFileTargets.snapshot, EtcdFileTargets.log,
-        LogChunkTarget.target,
+        LogChunkTarget.target, AgeTarget.target,
     ]
 }

@@ -1,17 +1,22 @@
 internal import Glibc
-internal import LinuxSystem
 
 extension Directory {
-    /// Replaces a file atomically. Does not flush it: the content describes running processes, and none of them survives a power failure.
-    borrowing func replace(_ name: String, with bytes: [UInt8], by temporaryName: String) throws(SystemError) {
+    /// Replaces a file atomically.
+    ///
+    /// - Parameter isDurable: false for contents that no power failure has to leave, such as those about running processes.
+    public borrowing func replace(
+        _ name: String, with bytes: [UInt8], by temporaryName: String, isDurable: Bool = false
+    ) throws(SystemError) {
         let file = try open(temporaryName, .create)
         try file.truncate(to: 0)
         try file.write(bytes, at: 0)
+        if isDurable { try file.flush() }
         try rename(temporaryName, to: name)
+        if isDurable { try flush() }
     }
 
     /// The absolute path; nil if the path by which the directory was opened no longer leads to it.
-    var absolutePath: String? {
+    public var absolutePath: String? {
         guard let resolved = realpath(path, nil) else { return nil }
         defer { free(resolved) }
         return String(cString: resolved)

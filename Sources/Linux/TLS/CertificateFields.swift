@@ -1,0 +1,50 @@
+internal import COpenSSL
+
+/// What a certificate says. Nothing of it is verified.
+package struct CertificateFields: Hashable, Sendable {
+    /// Such as `O=example, CN=ann`.
+    package let subject: String
+    package let issuer: String
+    /// The alternative names, such as `DNS:localhost, IP Address:127.0.0.1`.
+    package let hosts: String
+    package let isAuthority: Bool
+    package let isForServers: Bool
+    package let isForClients: Bool
+    /// The validity, in seconds since 1970.
+    package let begins: Int64
+    package let ends: Int64
+    /// The SHA-256 of the public key.
+    package let keyHash: [UInt8]
+
+    /// Longer names are cut.
+    private static let textBytesMax = 4 << 10
+
+    /// The certificates of a file, in its order.
+    @_optimize(none)
+    package static func all(in file: CredentialText) throws(TLSError) -> [CertificateFields] {
+        try TLSError.requireLibrary()
+        var (all, start) = ([CertificateFields](), 0)
+        for line in file.bytes.split(separator: 10) where line.starts(with: "-----END ".utf8) {
+            defer { start = line.endIndex }
+            guard String(decoding: line, as: UTF8.self).hasSuffix(" CERTIFICATE-----") else { continue }
+            guard let fields = CertificateFields(String(decoding: file.bytes[start...line.endIndex], as: UTF8.self))
+            else { throw TLSError("\(file.path): certificate \(all.count + 1) is damaged") }
+            all.append(fields)
+        }
+        guard !all.isEmpty else { throw TLSError("\(file.path) holds no complete certificate") }
+        return all
+    }
+
+    @_optimize(none)
+    private init?(_ text: String) {
+        let empty = [CChar](repeating: 0, count: Self.textBytesMax)
+        var (fields, subject, issuer, hosts) = (copenssl_certificate(), empty, empty, empty)
+        guard copenssl_describe(text, &fields, &subject, &issuer, &hosts, empty.count) == 1 else { return nil }
+        self.subject = String(terminated: subject)
+        self.issuer = String(terminated: issuer)
+        self.hosts = String(terminated: hosts)
+        (isForServers, isForClients) = (fields.is_for_servers == 1, fields.is_for_clients == 1)
+        (isAuthority, begins, ends) = (fields.is_ca == 1, fields.begins, fields.ends)
+        keyHash = withUnsafeBytes(of: fields.key_hash) { Array($0) }
+    }
+}

@@ -1,0 +1,52 @@
+internal import COpenSSL
+internal import LinuxSystem
+
+/// What a new certificate says. Keys and certificates are texts in PEM.
+package struct CertificateRequest {
+    package enum Usage: String {
+        case authority = ""
+        case server = "serverAuth"
+        case client = "clientAuth"
+        case serverAndClient = "serverAuth,clientAuth"
+    }
+
+    /// The only field of the subject.
+    var field = "CN"
+    private let name: String
+    private let usage: Usage
+    private let hosts: [String]
+
+    /// Large enough for a certificate with all host names that the configuration allows.
+    private static let textBytesMax = 64 << 10
+
+    package init(_ name: String, _ usage: Usage, hosts: [String] = []) {
+        (self.name, self.usage, self.hosts) = (name, usage, hosts)
+    }
+
+    package static func newKey(curve: String = "P-256") throws(TLSError) -> String {
+        try TLSError.requireLibrary()
+        var text = [CChar](repeating: 0, count: textBytesMax)
+        guard copenssl_new_key(curve, &text, text.count) == 1 else {
+            throw TLSError("cannot make a key: \(TLSError.last())")
+        }
+        return String(terminated: text)
+    }
+
+    /// - Parameter issuer: nil for a self-signed certificate.
+    @_optimize(none)
+    package func signed(for key: String, seconds: Int64, by issuer: (certificate: String, key: String)?)
+        throws(TLSError) -> String
+    {
+        try TLSError.requireLibrary()
+        var text = [CChar](repeating: 0, count: Self.textBytesMax)
+        let names = hosts.map { $0.isNumericAddress ? "IP:\($0)" : "DNS:\($0.withoutLastDot)" }.joined(separator: ",")
+        // Serial numbers must be positive.
+        let serial = SystemRandom.seed() >> 1 | 1
+        guard
+            copenssl_issue(
+                field, name, usage.rawValue, names, serial, seconds, key, issuer?.certificate, issuer?.key ?? key,
+                &text, text.count) == 1
+        else { throw TLSError("cannot make a certificate for \(hosts.isEmpty ? name : names): \(TLSError.last())") }
+        return String(terminated: text)
+    }
+}
