@@ -1,3 +1,4 @@
+internal import Age
 internal import Bytes
 public import Coordination
 internal import LinuxSystem
@@ -21,18 +22,19 @@ extension ArchiveFolder {
             let directory = try Directory.create(path)
             try? directory.remove(Self.temporaryName)
             do {
-                let file = try directory.open(Self.temporaryName, .createNew)
+                let output = try AgeWriter(directory.open(Self.temporaryName, .createNew), to: recipients)
                 var (writer, offset) = (BackupWriter(state, clusterID: clusterID), 0)
                 while case let step = writer.next(bytesMax: Self.pieceBytes), step != .ended {
                     try checkCancelled()
                     guard case .piece(let bytes, let remaining) = step else { continue }
                     if offset == 0 { try space.check(writing: bytes.count + remaining, to: self) }
-                    try file.write(bytes, at: offset)
+                    try output.append(bytes)
                     offset += bytes.count
                     // One flush of everything at the end would delay the flushes of the member's log, if both share a disk.
-                    if offset % (8 * Self.pieceBytes) == 0 { try file.flushData() }
+                    if offset % (8 * Self.pieceBytes) == 0 { try output.flushData() }
                 }
-                try file.flush()
+                try output.finish()
+                let file = try output.readBack()
                 let loaded = try Self.digest(ofLoading: file, into: copy, between: checkCancelled)
                 copy.end()
                 let isEqual =
@@ -40,8 +42,7 @@ extension ArchiveFolder {
                         try Self.has(file, BackupWriter(state, clusterID: clusterID), between: checkCancelled)
                     }
                 guard isEqual else { throw ArchiveError("the state that was read back differs from the member's") }
-                try directory.rename(Self.temporaryName, to: backup.name)
-                try directory.flush()
+                try publish(Self.temporaryName, as: backup.name)
             } catch {
                 try? directory.remove(Self.temporaryName)
                 throw error
@@ -50,7 +51,7 @@ extension ArchiveFolder {
     }
 
     /// Nil if the copy was given up.
-    private static func digest(ofLoading file: borrowing File, into copy: SecondCopy, between check: () throws -> Void)
+    private static func digest(ofLoading file: AgeReader, into copy: SecondCopy, between check: () throws -> Void)
         throws -> SHA256Digest?
     {
         struct GivenUp: Error {}
@@ -65,24 +66,24 @@ extension ArchiveFolder {
         }
     }
 
-    private static func has(_ file: borrowing File, _ expected: BackupWriter, between check: () throws -> Void) throws
+    private static func has(_ file: AgeReader, _ expected: BackupWriter, between check: () throws -> Void) throws
         -> Bool
     {
         var (writer, offset) = (expected, 0)
         while case let step = writer.next(bytesMax: pieceBytes), step != .ended {
             try check()
             guard case .piece(let bytes, _) = step else { continue }
-            guard try file.reread(bytes.count, at: offset) == bytes else { return false }
+            guard try file.read(bytes.count, at: offset) == bytes else { return false }
             offset += bytes.count
         }
-        return try file.size() == offset
+        return file.size == offset
     }
 
-    static func read(_ file: borrowing File, between check: () throws -> Void = {}) throws -> Coordination.Backup {
+    static func read(_ file: AgeReader, between check: () throws -> Void = {}) throws -> Coordination.Backup {
         var reader = BackupReader()
-        for offset in stride(from: 0, to: try file.size(), by: pieceBytes) where !reader.hasFailed {
+        for offset in stride(from: 0, to: file.size, by: pieceBytes) where !reader.hasFailed {
             try check()
-            reader.add(try file.reread(pieceBytes, at: offset))
+            reader.add(try file.read(pieceBytes, at: offset))
         }
         do throws(BackupError) {
             return try reader.finish()
@@ -92,9 +93,9 @@ extension ArchiveFolder {
     }
 
     /// Reads only what precedes the keys. Nil if the file is damaged.
-    static func historyID(in file: borrowing File) throws -> UInt64? {
+    static func historyID(in file: AgeReader) throws -> UInt64? {
         var reader = BackupReader()
-        for offset in stride(from: 0, to: try file.size(), by: pieceBytes) where !reader.hasFailed {
+        for offset in stride(from: 0, to: file.size, by: pieceBytes) where !reader.hasFailed {
             reader.add(try file.read(pieceBytes, at: offset))
             if let id = reader.historyID { return id }
         }

@@ -1,15 +1,22 @@
+public import Age
 internal import LinuxSystem
-internal import Observability
 
 /// An error for the operator.
 public struct ArchiveError: Error, Hashable, Sendable {
     public let message: String
+    /// Whether a file is encrypted, and none of the given keys opens it.
+    private(set) var lacksKey = false
 
     public init(_ message: String) { self.message = message }
 
+    init(_ error: any Error) {
+        self = error as? ArchiveError ?? ArchiveError("\(error)")
+        if let error = error as? AgeError { lacksKey = !error.isDamage }
+    }
+
     /// Runs `body`, and converts any error to this type.
     static func translating<Value>(_ body: () throws -> Value) throws(ArchiveError) -> Value {
-        do { return try body() } catch { throw error as? ArchiveError ?? ArchiveError("\(error)") }
+        do { return try body() } catch { throw ArchiveError(error) }
     }
 }
 
@@ -20,30 +27,33 @@ public struct ArchiveFolder: Hashable, Sendable {
         /// The backup has no write from after this moment.
         public let unixSeconds: Int64
         public let index: UInt64
+        public let isEncrypted: Bool
         public var bytes = 0
 
-        public init(unixSeconds: Int64, index: UInt64) {
-            let time = Timestamp(millisecondsSince1970: unixSeconds * 1_000).text.dropLast(".000Z".count)
-            // Some file systems and object stores reject colons.
-            (name, self.unixSeconds, self.index) = (
-                "\(time.replacing(":", with: "."))Z-\(index).backup", unixSeconds, index
-            )
+        public init(unixSeconds: Int64, index: UInt64, isEncrypted: Bool) {
+            name = ArchiveName(unixSeconds, [index], "backup", isEncrypted: isEncrypted).text
+            (self.unixSeconds, self.index, self.isEncrypted) = (unixSeconds, index, isEncrypted)
         }
 
         init?(_ item: DirectoryItem) {
-            let (time, rest) = (item.name.prefix(20).replacing(".", with: ":"), item.name.dropFirst(21))
-            guard let moment = Timestamp(String(time)), let index = UInt64(rest.dropLast(".backup".count)) else {
-                return nil
-            }
-            self.init(unixSeconds: moment.millisecondsSince1970 / 1_000, index: index)
-            guard name == item.name else { return nil }
+            guard let parts = ArchiveName(item.name, kind: "backup"), let time = parts.unixSeconds,
+                parts.indexes.count == 1
+            else { return nil }
+            self.init(unixSeconds: time, index: parts.indexes[0], isEncrypted: parts.isEncrypted)
             bytes = item.size
         }
     }
 
     public let path: String
+    /// New files are encrypted to these keys, if there are any.
+    public var recipients: [AgeRecipient] = []
+    /// Whether new files are ``pending()``.
+    public var marksPending = false
+    private var identities: [AgeIdentity] = []
 
-    public init(path: String) { self.path = path }
+    public var encrypts: Bool { !recipients.isEmpty }
+
+    public init(path: String, identities: [AgeIdentity] = []) { (self.path, self.identities) = (path, identities) }
 
     /// The folder of a member in a backup directory. The ID tells a replaced data directory from the one before.
     public init(in directory: String, member: String, storeID: UInt64) {
@@ -55,12 +65,14 @@ public struct ArchiveFolder: Hashable, Sendable {
     }
 
     /// The folder at this path if it has backups, or else those of its subfolders that have some.
-    public static func all(at path: String) throws(ArchiveError) -> [ArchiveFolder] {
-        guard try Self(path: path).backups().isEmpty else { return [Self(path: path)] }
+    public static func all(at path: String, identities: [AgeIdentity] = []) throws(ArchiveError) -> [ArchiveFolder] {
+        guard try Self(path: path).backups().isEmpty else { return [Self(path: path, identities: identities)] }
         let names = try ArchiveError.translating { try Directory.open(path).items() }.filter { $0.kind == .directory }
             .map(\.name)
         // A subfolder such as lost+found may be unreadable.
-        return names.sorted().map { Self(path: "\(path)/\($0)") }.filter { (try? $0.backups().isEmpty) == false }
+        return names.sorted().map { Self(path: "\(path)/\($0)", identities: identities) }.filter {
+            (try? $0.backups().isEmpty) == false
+        }
     }
 
     /// Oldest first.
@@ -68,67 +80,49 @@ public struct ArchiveFolder: Hashable, Sendable {
         try items().compactMap(Backup.init).sorted { ($0.index, $0.unixSeconds) < ($1.index, $1.unixSeconds) }
     }
 
-    static func logName(first index: UInt64) -> String { "\(index).log" }
-
-    /// The first indexes of the log files, in ascending order.
-    func logs() throws(ArchiveError) -> [UInt64] {
-        try items().compactMap { item in
-            UInt64(item.name.dropLast(".log".count)).flatMap { Self.logName(first: $0) == item.name ? $0 : nil }
-        }.sorted()
+    /// A reader without a key leaves out the encrypted files that have a decrypted copy beside them.
+    func items() throws(ArchiveError) -> [DirectoryItem] {
+        let files = try ArchiveError.translating { try Directory.open(path).items() }.filter { $0.kind == .file }
+        guard identities.isEmpty, !encrypts else { return files }
+        let decrypted = Set(files.map { $0.name + ".age" })
+        return files.filter { !decrypted.contains($0.name) }
     }
 
-    private func items() throws(ArchiveError) -> [DirectoryItem] {
-        try ArchiveError.translating { try Directory.open(path).items() }.filter { $0.kind == .file }
+    private static let destinationName = "destination.txt"
+
+    /// To which keys and command the newest backup went; empty for none.
+    public var destination: String {
+        String(
+            decoding: (try? File.open("\(path)/\(Self.destinationName)", .read).readAll(bytesMax: 64 << 10)) ?? [],
+            as: UTF8.self)
     }
 
-    /// Calls `goesOn` with the chunks that continue the log after `index` without a gap, until it returns false.
-    /// The first chunk may begin earlier.
-    func chunks(after index: UInt64, _ goesOn: (LogChunk) throws(ArchiveError) -> Bool) throws(ArchiveError) {
-        let logs = try logs()
-        var reached = index
-        for first in logs[(logs.lastIndex { $0 <= index } ?? 0)...] {
-            guard first <= reached || first - 1 == reached else { return }
-            let isOver = try ArchiveError.translating {
-                let file = try Directory.open(path).open(Self.logName(first: first), .read)
-                var (offset, size) = (LogChunk.fileStart.count, try file.size())
-                guard try file.read(offset, at: 0) == LogChunk.fileStart else { return false }
-                while let length = LogChunk.length(header: try file.read(LogChunk.headerBytes, at: offset)),
-                    length <= size - offset, let chunk = LogChunk(decoding: try file.read(length, at: offset))
-                {
-                    offset += length
-                    guard chunk.lastIndex >= reached else { continue }
-                    guard chunk.previousIndex <= reached, try goesOn(chunk) else { return true }
-                    reached = chunk.lastIndex
-                }
-                return false
-            }
-            if isOver { return }
-        }
+    /// If this fails, the next start makes one more backup.
+    public func record(destination text: String) {
+        try? Directory.open(path).replace(Self.destinationName, with: Array(text.utf8), by: "destination.tmp")
     }
 
-    /// The index of the last entry that the newest backup and the log after it contain; nil if there is no backup.
-    public func end() throws(ArchiveError) -> UInt64? {
-        guard var end = try backups().last?.index else { return nil }
-        try chunks(after: end) { chunk in
-            end = chunk.lastIndex
-            return true
-        }
-        return end
-    }
+    func open(_ name: String) throws -> AgeReader { try AgeReader("\(path)/\(name)", identities: identities) }
 
     /// Deletes the backups before the newest `count` periods that have one, and the log files that only these need.
     ///
     /// Further backups of one period, which follow gaps in the log, do not displace older ones.
-    public func prune(keeping count: Int, period: (_ unixSeconds: Int64) -> Int64) throws(ArchiveError) {
+    ///
+    /// - Returns: how many of the deleted files were pending.
+    @discardableResult
+    public func prune(keeping count: Int, period: (_ unixSeconds: Int64) -> Int64) throws(ArchiveError) -> Int {
         var (kept, periods) = (try backups()[...], Set<Int64>())
         let start = kept.lastIndex { periods.insert(period($0.unixSeconds)).inserted && periods.count > count }
         let old = start.map { kept[...$0] } ?? []
         kept = kept.dropFirst(old.count)
-        guard let oldest = kept.first?.index else { return }
-        let logs = try logs().filter { $0 <= oldest + 1 }.dropLast()
-        try ArchiveError.translating {
+        guard let oldest = kept.first else { return 0 }
+        let logs = try logs(before: oldest)
+        return try ArchiveError.translating {
             let directory = try Directory.open(path)
-            for name in old.map(\.name) + logs.map(Self.logName) { try directory.remove(name) }
+            return try (old.map(\.name) + logs.map(\.name)).count { name in
+                try directory.remove(name)
+                return marksPending && removeMarker(of: name)
+            }
         }
     }
 }

@@ -2,10 +2,9 @@
     internal import Mutations
 #endif
 
+public import Age
 public import Bytes
 public import Coordination
-internal import LinuxSystem
-internal import Observability
 internal import MVCC
 internal import Observability
 internal import Raft
@@ -36,8 +35,10 @@ public struct RecoveryPoint: Sendable {
     }
 
     /// Uses the newest backup from which the log reaches the target. If its files are damaged, it tries earlier ones and other members'.
-    public static func rebuild(_ target: Target, from path: String) throws(ArchiveError) -> RecoveryPoint {
-        let all = try RestorableRange.all(at: path)
+    public static func rebuild(_ target: Target, from path: String, identities: [AgeIdentity] = []) throws(ArchiveError)
+        -> RecoveryPoint
+    {
+        let all = try RestorableRange.all(at: path, identities: identities)
         guard Set(all.compactMap(\.clusterID)).count <= 1 else {
             throw ArchiveError("\(path) has backups of several clusters: name the folder of one member instead")
         }
@@ -55,6 +56,9 @@ public struct RecoveryPoint: Sendable {
             } catch {
                 failure = failure ?? error
             }
+        }
+        if failure == nil, let error = all.compactMap(\.keyError).last {
+            throw ArchiveError("the files that can be read do not cover this moment. \(error.message)")
         }
         throw failure
             ?? ArchiveError(
@@ -83,7 +87,7 @@ public struct RecoveryPoint: Sendable {
     /// 0 if the files do not tell, as below feature level 5.
     private static func historyID(of folder: ArchiveFolder, among all: [RestorableRange]) -> UInt64 {
         for range in all.reversed() where range.folder == folder {
-            guard let id = try? ArchiveFolder.historyID(in: File.open(range.path, .read)) else { continue }
+            guard let id = try? ArchiveFolder.historyID(in: range.open()) else { continue }
             // A new cluster makes its first backup before it has named its history.
             return id != 0 ? id : endState(of: range)?.history.id ?? 0
         }
@@ -91,15 +95,15 @@ public struct RecoveryPoint: Sendable {
     }
 
     private static func endState(of range: RestorableRange) -> CoordinationState? {
-        guard let start = try? ArchiveFolder.read(File.open(range.path, .read)) else { return nil }
+        guard let start = try? ArchiveFolder.read(range.open()) else { return nil }
         var replay = Replay(state: start.state, target: .revision(.max))
         try? replay.applyLog(of: range.folder)
         return replay.state
     }
 
     /// Whether authentication is enabled in the latest state of this history that the files give.
-    public func isAuthenticatingAtEnd(of path: String) -> Bool {
-        for range in ((try? RestorableRange.all(at: path)) ?? []).reversed() {
+    public func isAuthenticatingAtEnd(of path: String, identities: [AgeIdentity]) -> Bool {
+        for range in ((try? RestorableRange.all(at: path, identities: identities)) ?? []).reversed() {
             guard let end = Self.endState(of: range), [0, end.history.id].contains(state.history.id) else { continue }
             return end.auth.isEnabled
         }
@@ -107,7 +111,7 @@ public struct RecoveryPoint: Sendable {
     }
 
     private init(_ target: Target, from range: RestorableRange) throws(ArchiveError) {
-        let start = try ArchiveError.translating { try ArchiveFolder.read(File.open(range.path, .read)) }
+        let start = try ArchiveError.translating { try ArchiveFolder.read(range.open()) }
         var replay = Replay(state: start.state, target: target)
         // The name of the backup is by the member's clock, and its entries are dated by the leader's.
         guard !replay.isPast(start.state.history.unixNanoseconds(at: start.state.time) ?? 0) else {

@@ -1,5 +1,5 @@
+public import Age
 internal import Coordination
-internal import LinuxSystem
 internal import MVCC
 internal import Raft
 
@@ -15,13 +15,17 @@ public struct RestorableRange: Hashable, Sendable {
     public private(set) var lastUnixMilliseconds: Int64
     /// Whether the log has no gap up to the next backup of the folder.
     public private(set) var reachesNext = false
+    /// Set if the backup, or the rest of its log, needs a key that was not given.
+    public private(set) var keyError: ArchiveError?
 
     public var path: String { "\(folder.path)/\(backup.name)" }
 
+    func open() throws -> AgeReader { try folder.open(backup.name) }
+
     /// All backups in a backup directory or in the folder of one member, oldest first.
-    public static func all(at path: String) throws(ArchiveError) -> [RestorableRange] {
+    public static func all(at path: String, identities: [AgeIdentity] = []) throws(ArchiveError) -> [RestorableRange] {
         var ranges: [RestorableRange] = []
-        for folder in try ArchiveFolder.all(at: path) {
+        for folder in try ArchiveFolder.all(at: path, identities: identities) {
             let backups = try folder.backups()
             for (position, backup) in backups.enumerated() {
                 ranges.append(try RestorableRange(backup, in: folder, before: backups.dropFirst(position + 1).first))
@@ -30,6 +34,7 @@ public struct RestorableRange: Hashable, Sendable {
         guard !ranges.isEmpty else {
             throw ArchiveError("\(path) has no scheduled backups: name the --backup-directory of a member")
         }
+        if ranges.allSatisfy({ $0.revision == nil }), let error = ranges.compactMap(\.keyError).last { throw error }
         return ranges.sorted { ($0.backup.unixSeconds, $0.path) < ($1.backup.unixSeconds, $1.path) }
     }
 
@@ -38,15 +43,25 @@ public struct RestorableRange: Hashable, Sendable {
     {
         (self.folder, self.backup, lastUnixMilliseconds) = (folder, backup, backup.unixSeconds * 1_000)
         var reader = BackupReader()
-        reader.add(
-            try ArchiveError.translating { try File.open("\(folder.path)/\(backup.name)", .read).read(512, at: 0) })
+        do {
+            reader.add(try open().read(512, at: 0))
+        } catch let error as AgeError {
+            if !error.isDamage { keyError = ArchiveError(error) }
+        } catch {
+            throw ArchiveError(error)
+        }
         (clusterID, revision) = (reader.header?.clusterID, reader.header?.revision.number)
         var (lastRevision, lastTime, reachesNext) = (revision, lastUnixMilliseconds, false)
-        try folder.chunks(after: backup.index) { chunk in
-            let time = chunk.entries.last.map(chunk.unixNanoseconds(of:)) ?? chunk.unixNanoseconds
-            (lastRevision, lastTime) = (chunk.revision, max(lastTime, Int64(time / 1_000_000)))
-            reachesNext = next.map { chunk.lastIndex >= $0.index && lastTime >= $0.unixSeconds * 1_000 } ?? false
-            return !reachesNext
+        do throws(ArchiveError) {
+            try folder.chunks(after: backup.index) { chunk in
+                let time = chunk.entries.last.map(chunk.unixNanoseconds(of:)) ?? chunk.unixNanoseconds
+                (lastRevision, lastTime) = (chunk.revision, max(lastTime, Int64(time / 1_000_000)))
+                reachesNext = next.map { chunk.lastIndex >= $0.index && lastTime >= $0.unixSeconds * 1_000 } ?? false
+                return !reachesNext
+            }
+        } catch {
+            guard error.lacksKey else { throw error }
+            keyError = keyError ?? error
         }
         (self.lastRevision, lastUnixMilliseconds, self.reachesNext) = (lastRevision, lastTime, reachesNext)
     }

@@ -1,13 +1,25 @@
+public import Age
+
 /// Scheduled backups of one member.
 public struct BackupSettings: Hashable, Sendable {
     public var directory: String
     public var intervalSeconds = 3_600
     /// For how many intervals backups are kept.
     public var keep = 48
-    /// The path of a program that gets each verified backup.
+    /// The path of a program that gets each verified backup, and each closed log file.
     public var command: String?
+    /// The keys to which all files are encrypted; none for plain files.
+    public var recipients: [AgeRecipient] = []
+    /// After how long a log file is closed; nil if the member appends to its log files.
+    public var logSeconds: Int?
 
     public init(directory: String) { self.directory = directory }
+
+    /// Who gets which files; empty if they only stay in the directory, as plain files.
+    public var destination: String {
+        let lines = recipients.map { "recipient \($0)\n" }.sorted().joined()
+        return lines + (command.map { "command\(logSeconds == nil ? "" : "-with-log") \($0)\n" } ?? "")
+    }
 
     /// Nil without `--backup-directory`.
     static func read(_ values: FlagValues) throws(SettingsError) -> BackupSettings? {
@@ -22,10 +34,24 @@ public struct BackupSettings: Hashable, Sendable {
             throw SettingsError(
                 values.subject(.backupCommand), "must be the absolute path of a program, without arguments")
         }
+        do throws(AgeError) {
+            if let text = values.text(.backupRecipient), directory != nil || !text.isEmpty {
+                settings.recipients = try AgeRecipient.list(text)
+            }
+        } catch {
+            throw SettingsError(values.subject(.backupRecipient), "\(error)")
+        }
+        // Not by default: a command that was written for backups alone might replace its only copy by a log file.
+        if values.isSet(.backupLogInterval) || !settings.recipients.isEmpty {
+            settings.logSeconds =
+                try values.milliseconds(.backupLogInterval, in: 1_000...3_600_000, else: 10_000) / 1_000
+        }
         guard directory == nil else { return settings }
         // A template may list the defaults. Any other value shows that its author expects backups.
         guard settings != BackupSettings(directory: ""),
-            let flag = [SupportedFlag.backupCommand, .backupInterval, .backupKeep].first(where: values.isSet)
+            let flag = [
+                SupportedFlag.backupCommand, .backupRecipient, .backupLogInterval, .backupInterval, .backupKeep,
+            ].first(where: values.isSet)
         else { return nil }
         throw SettingsError(values.subject(flag), "has no effect without --backup-directory")
     }

@@ -99,10 +99,10 @@ public struct ConfigurationFile {
                 }
                 texts.append(SettingsText.trimmed(text.text))
             }
-            return texts.isEmpty ? nil : texts.joined(separator: ",")
+            return texts.isEmpty && !rule.keepsEmptyValue ? nil : texts.joined(separator: ",")
         }
         let text = SettingsText.trimmed(scalar.text)
-        guard !scalar.isNull, !text.isEmpty else { return nil }
+        guard !scalar.isNull, !text.isEmpty else { return rule.keepsEmptyValue ? "" : nil }
         switch rule.shape {
         case .text: return text
         case .boolean:

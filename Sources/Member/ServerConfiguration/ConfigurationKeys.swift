@@ -31,7 +31,9 @@ enum ConfigurationKeys {
     /// Whether an unknown key may be a misspelled one that protects data. etcd would ignore it, like all others.
     static func mayProtect(in section: String, near: [String]) -> Bool {
         let protecting =
-            FlagTable.security.map(\.name) + sections.prefix(2) + ["data-dir", "initial-cluster", "backup-directory"]
+            FlagTable.security.map(\.name) + sections.prefix(2) + [
+                "data-dir", "initial-cluster", "backup-directory", "backup-recipient",
+            ]
         return section.hasSuffix("-security.") || near.contains(where: protecting.contains)
     }
 
@@ -40,7 +42,7 @@ enum ConfigurationKeys {
         "listen-peer-urls", "listen-client-urls", "listen-client-http-urls", "listen-metrics-urls",
         "initial-advertise-peer-urls", "advertise-client-urls", "initial-cluster", "cors", "host-whitelist",
         "log-outputs", "log-output", "cipher-suites", "client-cert-allowed-hostname", "peer-cert-allowed-cn",
-        "peer-cert-allowed-hostname", "discovery-endpoints", allowedNames,
+        "peer-cert-allowed-hostname", "discovery-endpoints", "backup-recipient", allowedNames,
     ]
 
     private static let allowedNames = "client-transport-security.allowed-cn"

@@ -76,6 +76,8 @@
                     whole: "delay,backup", seeds: 40)
             case .datesEntriesByTheirChunk:
                 Row("a restore to a time dates entries by when they were archived", whole: "archive", seeds: 40)
+            case .backupLogIsNotEncrypted:
+                Row("the log beside encrypted backups is plain", whole: "archive,encrypted-backups", seeds: 5)
             case .mirrorCompletesHalfRevision:
                 Row("a mirror counts a revision as complete of which it has sent a part", whole: "mirror", seeds: 40)
             case .rangeStreamChecksNoPermission:

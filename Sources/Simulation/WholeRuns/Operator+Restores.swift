@@ -80,6 +80,8 @@ extension Operator {
         let (ended, epoch) = (world.elapsed, Duration.nanoseconds(Clocks.realtime()) - world.elapsed)
         try await sleep(for: .seconds(3))
         try await loseCluster()
+        let identities = [world.options.backupIdentity].compactMap(\.self)
+        if !identities.isEmpty { try checkEncryption() }
         var chosen: (stored: StoredBackup, copy: RecoveredCopy)?
         for _ in 0..<8 {
             let moment = run.choose(below: 4) == 0 ? nil : began + part(of: ended - began)
@@ -87,7 +89,9 @@ extension Operator {
                 moment.map { .time(Int64((epoch + $0) / .milliseconds(1))) }
                 ?? .revision(Int64(1 + run.choose(below: Int(revision))))
             // A folder may begin later, or have a gap.
-            let found = world.memberNames.compactMap { try? StoredBackup("/\($0)/backups", at: target) }
+            let found = world.memberNames.compactMap {
+                try? StoredBackup("/\($0)/backups", at: target, identities: identities)
+            }
             if case let revisions = Set(found.map(\.contents.revision.number)), revisions.count > 1 {
                 run.violate(.oneState, "the folders of the members give revisions \(revisions.sorted()) for \(target)")
             }

@@ -1,3 +1,4 @@
+internal import Age
 internal import Determinism
 internal import Simulation
 internal import WholeSimulation
@@ -43,6 +44,9 @@ enum OperatorPlan: String, CaseIterable, Sendable {
     func adjust(_ features: inout MemberFeatures, for options: RunOptions) {
         var random = options.stream(named: "limits")
         if self == .archive { features.flags += ["--backup-directory=/backups", "--backup-interval=15s"] }
+        if self == .archive, let key = options.backupIdentity {
+            features.flags += ["--backup-recipient=\(key.recipient)", "--backup-log-interval=2s"]
+        }
         if self == .fullStore { features.quotaBytes = random.pick([4 << 10, 16 << 10, 64 << 10]) }
         features.olderLevel = self == .upgrade ? options.levelBeforeUpgrade : nil
         // The previous release rejects further clients.

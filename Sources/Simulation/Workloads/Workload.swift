@@ -99,6 +99,7 @@ package enum Promise: String, CaseIterable, Sendable {
     case derivedState = "F1"
     case oneState = "D1"
     case keptAsSaid = "D2"
+    case backupsAreEncrypted = "D3"
     case partitionsRun = "A4"
     case messageOrder = "B1"
     case itemsDone = "Q1"

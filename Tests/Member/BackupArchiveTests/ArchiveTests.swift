@@ -1,3 +1,4 @@
+import Age
 import BackupArchive
 import Bytes
 import Coordination
@@ -11,7 +12,8 @@ import Testing
 /// A member that puts one key a second, and keeps the state after each entry.
 private final class Archiver {
     let path = NSTemporaryDirectory() + "holdfast-archive-\(UUID().uuidString)"
-    let folder: ArchiveFolder
+    private(set) var folder: ArchiveFolder
+    var identities: [AgeIdentity] = []
     private(set) var states = [CoordinationState()]
     private var appender: LogAppender
     private var beginsFile = false
@@ -26,6 +28,25 @@ private final class Archiver {
     }
 
     deinit { try? FileManager.default.removeItem(atPath: path) }
+
+    /// As after a crash: the open file is not closed.
+    func restart(encryptingTo key: AgeIdentity?) {
+        (folder.recipients, folder.marksPending) = (key.map { [$0.recipient] } ?? [], true)
+        appender = LogAppender(folder)
+        if let key { identities.append(key) }
+    }
+
+    func closeLog() throws { try appender.close() }
+
+    /// Logs that nothing was committed up to this second.
+    func idle(until second: Int64) throws {
+        let last = states[states.count - 1]
+        try put(0) { chunk in
+            (chunk.lastIndex, chunk.revision, chunk.hash) = (last.appliedIndex, last.revision.number, last.hash)
+            chunk.unixNanoseconds = UInt64(Self.start + second) * 1_000_000_000
+        }
+        try closeLog()
+    }
 
     /// Entry N is applied N seconds after the start, and makes revision N + 1.
     func put(_ count: Int, isLogged: Bool = true, changing change: (inout LogChunk) -> Void = { _ in }) throws {
@@ -77,7 +98,8 @@ private final class Archiver {
     func save(clusterID: UInt64 = 7, to other: ArchiveFolder? = nil) throws -> String {
         let state = states[states.count - 1]
         let backup = ArchiveFolder.Backup(
-            unixSeconds: Self.start + Int64(state.appliedIndex), index: state.appliedIndex)
+            unixSeconds: Self.start + Int64(state.appliedIndex), index: state.appliedIndex, isEncrypted: folder.encrypts
+        )
         let copy = SecondCopy()
         if state.appliedIndex.isMultiple(of: 4) { copy.giveUp() }
         try (other ?? folder).save(state, clusterID: clusterID, as: backup, space, copy: copy) { false }
@@ -88,7 +110,9 @@ private final class Archiver {
 
     /// The index of the state that is rebuilt; nil if none is.
     func rebuild(_ target: RecoveryPoint.Target) -> Int? {
-        guard let state = try? RecoveryPoint.rebuild(target, from: path).state else { return nil }
+        guard let state = try? RecoveryPoint.rebuild(target, from: path, identities: identities).state else {
+            return nil
+        }
         #expect(state.hash == states[Int(state.appliedIndex)].hash)
         return Int(state.appliedIndex)
     }
@@ -210,7 +234,7 @@ private final class Archiver {
         let other = ArchiveFolder(in: member.path, member: "m2", storeID: 1)
         #expect(throws: ArchiveError.self) {
             try other.save(
-                member.states[5], clusterID: 8, as: .init(unixSeconds: 1, index: 5),
+                member.states[5], clusterID: 8, as: .init(unixSeconds: 1, index: 5, isEncrypted: false),
                 SpaceGuard(dataDirectory: "/proc", storeBytes: 0)
             ) { true }
         }
@@ -218,5 +242,54 @@ private final class Archiver {
         try member.save(clusterID: 8, to: other)
         #expect(member.rebuild(.revision(5)) == nil)
         #expect(try RecoveryPoint.rebuild(.revision(5), from: member.folder.path).entries == 2)
+    }
+}
+
+@Suite(.enabled(if: (try? AgeIdentity()) != nil, "there is no OpenSSL 3")) struct EncryptedArchiveTests {
+    private let member = Archiver()
+
+    @Test func `the log goes on while encryption is turned on, gets another key, and is turned off`() throws {
+        try member.put(1, isLogged: false)
+        try member.save()
+        for key in [nil, try AgeIdentity(), try AgeIdentity(), nil] {
+            member.restart(encryptingTo: key)
+            try member.put(2)
+            try member.closeLog()
+            try member.idle(until: Int64(member.states.count))
+            #expect(try member.folder.end() == UInt64(member.states.count - 1))
+        }
+        #expect(member.restorable == Array(1...9))
+        member.identities.removeLast()
+        #expect(member.restorable == Array(1...5))
+    }
+
+    @Test func `a file that was not closed, or is damaged, is a gap until the next backup`() throws {
+        let key = try AgeIdentity()
+        member.restart(encryptingTo: key)
+        for round in 0..<3 {
+            try member.put(2)
+            try member.save()
+            try member.put(2)
+            if round == 0 { member.restart(encryptingTo: key) } else { try member.closeLog() }
+        }
+        #expect(member.restorable == [2] + Array(6...12))
+        let name = try #require(member.folder.pending().logs.first { $0.hasSuffix("-9-10.log.age") })
+        try member.damage("\(member.folder.path)/\(name)", at: 200)
+        #expect(member.restorable == [2, 6, 7, 8, 10, 11, 12])
+    }
+
+    @Test func `old files are deleted with their markers, and idle ones extend the last moment`() throws {
+        member.restart(encryptingTo: try AgeIdentity())
+        for _ in 0..<3 {
+            try member.put(3)
+            try member.save()
+        }
+        for second: Int64 in [20, 30, 40] { try member.idle(until: second) }
+        try member.folder.prune(keeping: 2) { $0 }
+        #expect(member.restorable == Array(6...9))
+        #expect([15, 35, 45].map { member.rebuild(.time((Archiver.start + $0) * 1_000)) } == [9, 9, nil])
+        let (backups, logs) = member.folder.pending()
+        #expect(backups.count == 2 && logs.count == 4)
+        #expect(try Directory.open(member.folder.path + "/pending").items().count == 6)
     }
 }

@@ -23,6 +23,7 @@ DEBIAN = {
     # It brings the sources of gRPC and protoc-gen-go, too.
     "clientv3": "golang-etcd-server-dev",
     "unicode-data": "unicode-data", "icu": "libicu72", "bzcat": "bzip2", "postgresql": "postgresql",
+    "age": "age", "rclone": "rclone", "rsync": "rsync",
 }
 PATHS = {
     "postgresql": Path("/usr/lib/postgresql/15/bin/postgres"),
@@ -34,6 +35,7 @@ PATHS = {
 CONDA = {
     "helm": ["kubernetes-helm=4.2.0"],
     "kubernetes": ["kubernetes-server=1.34.3", "kubernetes-client=1.34.3"],
+    "minio": ["minio-server=2025.01.20.14.49.07"],
     "neighbours": ["coredns=1.8.4", "traefik=3.7.1", "vault=2.0.1", "seaweedfs=4.18"],
 }
 

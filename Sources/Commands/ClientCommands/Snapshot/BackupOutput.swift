@@ -1,3 +1,4 @@
+internal import Age
 internal import Bytes
 internal import Holdfast
 internal import LinuxSystem
@@ -7,26 +8,33 @@ enum BackupOutput {
     /// An existing file is replaced atomically, once the backup is complete and durable and its SHA-256 is correct. Otherwise it is unchanged.
     ///
     /// - Parameter download: passes each piece to its argument. The last piece is the hash of the others.
-    static func write(to path: String, download: (([UInt8]) throws -> Void) async throws -> Void) async throws {
+    static func write(
+        to path: String, for recipients: [AgeRecipient] = [], download: (([UInt8]) throws -> Void) async throws -> Void
+    ) async throws {
         let slash = path.lastIndex(of: "/")
         let name = slash.map { String(path[path.index(after: $0)...]) } ?? path
         let temporary = name + ".part"
         let parent = try Directory.open(slash.map { String(path[...$0]) } ?? ".")
         do {
-            let file = try parent.open(temporary, .create)
-            var (hash, last, written) = (SHA256(), [UInt8](), 0)
+            let opened = try parent.open(temporary, .create)
+            try opened.truncate(to: 0)
+            let file = try AgeWriter(opened, to: recipients)
+            var (hash, last) = (SHA256(), [UInt8]())
             try await download { piece in
                 hash.add(last)
                 last = piece
-                try file.write(piece, at: written)
-                written += piece.count
+                try file.append(piece)
             }
             guard SHA256Digest(last) == hash.digest else {
                 throw HoldfastError(
                     .failed, .notApplied, "the received backup is damaged: its SHA-256 does not match. Try again")
             }
-            try file.truncate(to: written)
-            try file.flush()
+            try file.finish()
+            if !recipients.isEmpty {
+                // Later only the holder of the private key can verify it.
+                let reader = try file.readBack()
+                for offset in stride(from: 0, to: reader.size, by: 1 << 20) { _ = try reader.read(1 << 20, at: offset) }
+            }
             try parent.rename(temporary, to: name)
             try parent.flush()
         } catch {

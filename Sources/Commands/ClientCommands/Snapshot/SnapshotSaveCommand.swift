@@ -1,3 +1,4 @@
+internal import Age
 internal import Holdfast
 
 /// `snapshot save`: downloads a backup from the first member that proves to be current.
@@ -10,6 +11,9 @@ package struct SnapshotSaveCommand: ClientCommand {
         "dial-timeout", .timeLimit, "time limit for connecting to one member (default: 5s)")
 
     private static let ignoresAlarm = Flag("ignore-alarm", "also accept the data of a member that has a CORRUPT alarm")
+    package static let recipient = Flag(
+        "recipient", .text("KEY,…"), "encrypt the backup to these public keys of age"
+    ).repeatable
 
     package static let entry: CommandEntry = {
         var entry = CommandEntry(
@@ -19,10 +23,12 @@ package struct SnapshotSaveCommand: ClientCommand {
                 can, as without a quorum, it saves the newest state that a member has, and prints a warning. An existing FILE is
                 replaced only by a backup with a correct SHA-256. Variables do not set --timeout here, and the output is the same with any --write-out.
                 """,
-            flags: [timeout, connectTimeout, ignoresAlarm],
+            flags: [timeout, connectTimeout, ignoresAlarm, recipient],
             examples: [.init("snapshot save backup.db --endpoints 10.0.0.1:2379", "back up one member")]
         ) { line throws(UsageError) in
-            SnapshotSaveCommand(file: try SnapshotPath.read(line.given), ignoresAlarm: try line.has(Self.ignoresAlarm))
+            SnapshotSaveCommand(
+                file: try SnapshotPath.read(line.given), ignoresAlarm: try line.has(Self.ignoresAlarm),
+                recipients: try recipients(in: line.given))
         }
         // A time limit that was set for requests is much too short for a backup.
         let variables = (unusedFlags + [ClientOptions.timeout]).flatMap { [$0.variable, $0.etcdctlVariable] }
@@ -30,6 +36,13 @@ package struct SnapshotSaveCommand: ClientCommand {
         entry.adjust = adjust
         return entry
     }()
+
+    private static func recipients(in given: GivenArguments) throws(UsageError) -> [AgeRecipient] {
+        guard let text = try given.value(of: recipient) else { return [] }
+        do throws(AgeError) { return try AgeRecipient.list(text) } catch {
+            throw given.problem("--recipient: \(error)")
+        }
+    }
 
     /// Common flags that are accepted with any value, and have no effect.
     private static let unusedFlags: [any FlagDescription] = [
@@ -64,6 +77,7 @@ package struct SnapshotSaveCommand: ClientCommand {
 
     let file: String
     let ignoresAlarm: Bool
+    let recipients: [AgeRecipient]
 
     func run(in context: CommandContext) async throws -> ExitCode {
         var search = try BackupSearch(context.options, ignoresAlarm: ignoresAlarm)
@@ -89,6 +103,9 @@ package struct SnapshotSaveCommand: ClientCommand {
     private func save(from source: BackupSource, warning: String?, _ context: CommandContext) async throws -> ExitCode {
         try await download(with: source.options)
         if let warning { context.note(warning) }
+        if file.hasSuffix(".age"), recipients.isEmpty {
+            context.note("warning: \(file) is not encrypted, because --recipient is missing")
+        }
         try context.write(Lines("Snapshot saved at \(file)"))
         return .done
     }
@@ -100,7 +117,7 @@ package struct SnapshotSaveCommand: ClientCommand {
         try await HoldfastClient.connected(with: configuration) { client in
             try await withThrowingTaskGroup(of: Void.self) { race in
                 race.addTask {
-                    try await BackupOutput.write(to: file) {
+                    try await BackupOutput.write(to: file, for: recipients) {
                         try await client.downloadSnapshot(ignoresAlarm: ignoresAlarm, $0)
                     }
                 }

@@ -16,10 +16,12 @@ struct BackupList {
                 let hasLog =
                     range.lastUnixMilliseconds > range.backup.unixSeconds * 1_000
                     || range.lastRevision != range.revision
+                let rest = range.keyError == nil ? "" : "; more needs another --identity"
                 return [
                     range.path.split(separator: "/").suffix(2).joined(separator: "/").printable,
-                    range.revision.map(String.init) ?? "damaged", SizeText.decimal(range.backup.bytes),
-                    range.reachesNext ? "the next backup" : hasLog ? end : "none",
+                    range.revision.map(String.init) ?? (range.keyError == nil ? "damaged" : "no key"),
+                    SizeText.decimal(range.backup.bytes),
+                    range.reachesNext ? "the next backup" : (hasLog ? end : "none") + rest,
                 ]
             })
     }
@@ -32,6 +34,7 @@ struct BackupList {
                 "last_time": .text(Self.time(range.lastUnixMilliseconds - 1)),
                 "last_revision": range.lastRevision.map { .number($0) },
                 "reaches_next": .flag(range.reachesNext),
+                "key_error": range.keyError.map { .text($0.message) },
             ])
         }
         return String(decoding: JSONValue.array(objects).encoded, as: UTF8.self) + "\n"

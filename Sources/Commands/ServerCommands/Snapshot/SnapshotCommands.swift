@@ -34,7 +34,8 @@ enum SnapshotCommands {
     /// a long flag may have one dash, and a setting may be given by two of its names.
     static func normalized(_ arguments: [String]) -> [String]? {
         guard arguments.contains("snapshot") else { return nil }
-        let known = ClientProgram.commonFlags + SnapshotRestoreCommand.flags + [endpoint]
+        let known =
+            ClientProgram.commonFlags + SnapshotRestoreCommand.flags + [endpoint, SnapshotSaveCommand.recipient]
         var words: [String] = []
         var flags: [(spelling: String, value: String?)] = []
         var rest = arguments[...]
@@ -69,17 +70,23 @@ struct SnapshotStatusCommand: LocalCommand, Hashable {
         let format = Flag<Format>("write-out", letter: "w", .choice(), "output format (default: \(usual.rawValue))")
         return CommandEntry(
             local: "status", ["FILE"], "verify a backup, and print its hash, revision, number of keys and size",
-            flags: [format], examples: [.init("snapshot status backup.db -w json", "verify a backup in a script")]
+            flags: [format, IdentityFiles.flag],
+            examples: [.init("snapshot status backup.db -w json", "verify a backup in a script")]
         ) { given throws(UsageError) in
-            Self(file: try SnapshotPath.read(given), format: try given.value(of: format) ?? usual)
+            Self(
+                file: try SnapshotPath.read(given), format: try given.value(of: format) ?? usual,
+                identities: try IdentityFiles(given))
         }
     }
 
     let file: String
     let format: Format
+    let identities: IdentityFiles
 
     func run() throws -> String {
-        let summary = BackupSummary(try StoredBackup(file, BackupFile.Options(hash: .verifiedIfPresent)).contents)
+        let summary = BackupSummary(
+            try StoredBackup(file, BackupFile.Options(hash: .verifiedIfPresent), identities: identities.read()).contents
+        )
         return switch format {
         case .json: summary.json
         case .table: summary.table
@@ -98,17 +105,22 @@ struct SnapshotListCommand: LocalCommand {
     static let entry = CommandEntry(
         local: "list", ["DIRECTORY"],
         "list the scheduled backups in a member's --backup-directory, and the moments that can be restored",
-        flags: [format], examples: [.init("snapshot list /backup/holdfast", "print what can be restored")]
+        flags: [format, IdentityFiles.flag],
+        examples: [.init("snapshot list /backup/holdfast", "print what can be restored")]
     ) { given throws(UsageError) in
-        SnapshotListCommand(directory: try SnapshotPath.read(given), isJSON: try given.value(of: format) == .json)
+        SnapshotListCommand(
+            directory: try SnapshotPath.read(given), isJSON: try given.value(of: format) == .json,
+            identities: try IdentityFiles(given))
     }
 
     let directory: String
     let isJSON: Bool
+    let identities: IdentityFiles
 
     func run() throws -> String {
+        let identities = try identities.read()
         do throws(ArchiveError) {
-            let list = BackupList(ranges: try RestorableRange.all(at: directory))
+            let list = BackupList(ranges: try RestorableRange.all(at: directory, identities: identities))
             return isJSON ? list.json : list.table
         } catch {
             throw SnapshotError(error.message)

@@ -56,7 +56,7 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
         Flags.ofServe + [
             Flags.isSingle, Flags.time, Flags.revision, Flags.raise, Flags.keepsRevisions, Flags.expiresLeases,
             Flags.keepsRegistries, Flags.allowsNoAuthentication, Flags.skipsHash, Flags.marksCompacted, Flags.mapSize,
-            Flags.logDirectory,
+            Flags.logDirectory, IdentityFiles.flag,
         ]
 
     static func entry(hasEtcdDefaults: Bool) -> CommandEntry {
@@ -92,9 +92,11 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
     private let expiresLeases: Bool
     /// The moment to restore, if `file` is a directory of scheduled backups.
     private let target: RecoveryPoint.Target?
+    private let identities: IdentityFiles
 
     private init(_ given: GivenArguments, hasEtcdDefaults: Bool) throws(UsageError) {
         file = try SnapshotPath.read(given)
+        identities = try IdentityFiles(given)
         ignoresLogDirectory = given.contains(Flags.logDirectory)
         allowsNoAuthentication = try given.has(Flags.allowsNoAuthentication)
         // Without this check, the command could create three clusters with the same ID if it runs on three machines.
@@ -149,9 +151,13 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
     private func restore(into directory: RestoreTarget) throws -> String {
         let reading = BackupFile.Options(
             hash: checksHash ? .required : .ignored, keepsOutdatedRegistries: keepsRegistries)
-        let stored = if let target { try StoredBackup(file, at: target) } else { try StoredBackup(file, reading) }
+        let identities = try identities.read()
+        let stored =
+            if let target { try StoredBackup(file, at: target, identities: identities) } else {
+                try StoredBackup(file, reading, identities: identities)
+            }
         if target != nil, !allowsNoAuthentication, !stored.contents.state.auth.isEnabled,
-            stored.point?.isAuthenticatingAtEnd(of: file) == true
+            stored.point?.isAuthenticatingAtEnd(of: file, identities: identities) == true
         {
             throw SnapshotError(
                 "authentication was enabled after this moment, so everybody could use the restored cluster. Add --allow-no-auth, and enable it again before clients come; nothing was changed"

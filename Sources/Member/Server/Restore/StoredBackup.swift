@@ -1,3 +1,4 @@
+package import Age
 package import BackupArchive
 internal import Bytes
 package import Coordination
@@ -18,10 +19,12 @@ package struct StoredBackup {
     private static let databasePath = "member/snap/db"
 
     /// Rebuilds a moment from a directory of scheduled backups.
-    package init(_ directory: String, at target: RecoveryPoint.Target) throws(SnapshotError) {
+    package init(_ directory: String, at target: RecoveryPoint.Target, identities: [AgeIdentity] = [])
+        throws(SnapshotError)
+    {
         path = directory
         do throws(ArchiveError) {
-            let point = try RecoveryPoint.rebuild(target, from: directory)
+            let point = try RecoveryPoint.rebuild(target, from: directory, identities: identities)
             (contents, self.point) = (BackupFile(point.state, clusterID: point.clusterID, digest: point.digest), point)
         } catch {
             throw SnapshotError(error.message)
@@ -36,7 +39,7 @@ package struct StoredBackup {
     @_optimize(none)
     package init(
         _ path: String, _ options: BackupFile.Options = BackupFile.Options(), logDirectory: String? = nil,
-        memoryLimit: MemoryLimit = .automatic
+        memoryLimit: MemoryLimit = .automatic, identities: [AgeIdentity] = []
     )
         throws(SnapshotError)
     {
@@ -64,7 +67,7 @@ package struct StoredBackup {
         let hasLog = filePath.hasSuffix("snap/db") && (try? Directory.open(logPath)) != nil
         var reading = options
         if hasLog, options.hash == .required { reading.hash = .verifiedIfPresent }
-        let result = try file.withContents { contents in
+        let result = try file.withContents(identities) { contents in
             Result { () throws(BackupFileError) in try BackupFile(contents, reading) }
         }
         switch result {
@@ -149,7 +152,7 @@ package struct StoredBackup {
 /// A file that a pure reader reads. The reader sees a failed read as the end of the file, and this type reports its cause.
 private final class OpenFile {
     private let file: File
-    private var failure: SystemError?
+    private var failure: (any Error)?
     var memoryLimit = Int.max
     private var isOutOfMemory = false
     private var bytesUnchecked = 0
@@ -163,13 +166,26 @@ private final class OpenFile {
         (try? file.lockShared()) ?? true
     }
 
-    func withContents<Value>(_ body: (FileContents) -> Value) throws(SnapshotError) -> Value {
+    func withContents<Value>(_ identities: [AgeIdentity] = [], _ body: (FileContents) -> Value) throws(SnapshotError)
+        -> Value
+    {
         let size = try SnapshotError.translating { () throws(SystemError) in try file.size() }
         guard size > 0 || (try? file.read(1, at: 0)) != nil else {
             throw SnapshotError(
                 "\(file.path): it is not a regular file. If it is a pipe, write its data to a file first")
         }
-        let value = body(FileContents(size: size, read: read))
+        let reader: AgeReader
+        do {
+            reader = try AgeReader(file.path, size: size, identities: identities) { try self.file.read($0, at: $1) }
+        } catch {
+            throw SnapshotError("\(error)")
+        }
+        guard (try? reader.read(LogChunk.fileStart.count, at: 0)) != LogChunk.fileStart else {
+            throw SnapshotError(
+                "\(file.path): it is a file of the log beside scheduled backups. Restore its directory with --to-time or --to-revision"
+            )
+        }
+        let value = body(FileContents(size: reader.size) { self.read($0, at: $1, from: reader) })
         if let failure { throw SnapshotError("\(failure)") }
         guard !isOutOfMemory else {
             throw SnapshotError(
@@ -182,15 +198,15 @@ private final class OpenFile {
     /// What is built from the file takes a little more memory later.
     private static let usedPercentMax = 85
 
-    private func read(_ count: Int, at offset: Int) -> [UInt8] {
+    private func read(_ count: Int, at offset: Int, from reader: AgeReader) -> [UInt8] {
         bytesUnchecked += count
         if bytesUnchecked >= 1 << 20 {
             bytesUnchecked = 0
             if ResidentMemory.bytes > memoryLimit / 100 * Self.usedPercentMax { isOutOfMemory = true }
         }
         guard !isOutOfMemory else { return [] }
-        do throws(SystemError) {
-            return try file.read(count, at: offset)
+        do {
+            return try reader.read(count, at: offset)
         } catch {
             failure = failure ?? error
             return []

@@ -19,7 +19,7 @@ extension ScheduledBackups {
             problems.append("the last verified backup is too old. \(reason)")
         }
         if let failure = metrics.commandFailure {
-            problems.append("--backup-command did not store the last backup: \(failure)")
+            problems.append("--backup-command did not store the last backup or its log: \(failure)")
         }
         return problems
     }
@@ -37,7 +37,8 @@ extension ScheduledBackups {
             "holdfast_backup_failures_total", .counter, "Backups that could not be written or verified.",
             metrics.failures)
         text.single(
-            "holdfast_backup_command_failing", .gauge, "1 if the last run of --backup-command failed, otherwise 0.",
+            "holdfast_backup_command_failing", .gauge,
+            "1 if the last run of --backup-command failed or is far behind, otherwise 0.",
             metrics.commandFailure == nil ? 0 : 1)
         text.single(
             "holdfast_backup_log_gaps_total", .counter, "How often the log beside the backups was interrupted.",

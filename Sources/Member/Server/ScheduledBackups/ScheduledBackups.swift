@@ -18,7 +18,7 @@ internal import Synchronization
 
 /// Makes the backups of `--backup-directory`, and keeps the applied log entries beside them.
 ///
-/// Two threads do all work on files, and nothing waits for them. If they fail or hang, entries are dropped and a later backup closes the gap.
+/// Other threads do all work on files, and nothing waits for them. If they fail or hang, entries are dropped and a later backup closes the gap.
 final class ScheduledBackups {
     /// A chunk ends after a second, or at this size.
     private static let chunkBytes = 4 << 20
@@ -35,7 +35,9 @@ final class ScheduledBackups {
         let runningJobs = Atomic(0)
         let appender: Mutex<LogAppender>
 
-        init(_ folder: ArchiveFolder) { appender = Mutex(LogAppender(folder)) }
+        init(_ folder: ArchiveFolder, closesFiles: Bool) {
+            appender = Mutex(LogAppender(folder, closesFiles: closesFiles))
+        }
     }
 
     private enum Phase { case scanning, idle, saving }
@@ -46,6 +48,9 @@ final class ScheduledBackups {
     private let shared: Shared
     private let backupThread: WorkerThread
     private let logThread: WorkerThread
+    /// Nil without `--backup-command`.
+    private let commandThread: WorkerThread?
+    private var uploads = BackupUploads()
     private var phase = Phase.scanning
     private(set) var schedule: BackupSchedule
     private(set) var metrics = BackupMetrics()
@@ -57,6 +62,9 @@ final class ScheduledBackups {
     private var idleSeconds = 0
     private var isConfirming = false
     private var beginsFile = false
+    private var hasNewDestination = false
+    /// The age of the log file that has to be closed; nil if there is none.
+    private var openSeconds: Int?
     /// Set while a backup is made.
     private var copy: SecondCopy?
     private var delaysSnapshotSince: Instant?
@@ -64,15 +72,24 @@ final class ScheduledBackups {
     @_optimize(none)
     init(_ settings: BackupSettings, storeID: UInt64, of member: MemberServer) throws(SystemError) {
         (self.member, self.settings) = (member, settings)
-        folder = ArchiveFolder(in: settings.directory, member: member.settings.name, storeID: storeID)
-        shared = Shared(folder)
+        var folder = ArchiveFolder(in: settings.directory, member: member.settings.name, storeID: storeID)
+        (folder.recipients, folder.marksPending) = (settings.recipients, settings.command != nil)
+        self.folder = folder
+        shared = Shared(folder, closesFiles: settings.logSeconds != nil)
         schedule = BackupSchedule(interval: settings.intervalSeconds, started: Self.unixSeconds)
         backupThread = try WorkerThread(name: "backup", hasLowPriority: true, for: member.loop)
         logThread = try WorkerThread(name: "backup-log", for: member.loop)
+        commandThread =
+            settings.command == nil
+            ? nil : try WorkerThread(name: "backup-command", hasLowPriority: true, for: member.loop)
         submit(to: backupThread) { [folder] in
-            (try? folder.backups().last?.unixSeconds, try? folder.end())
-        } then: { [unowned self] time, end in
-            (phase, schedule.lastGood, schedule.hasGap) = (.idle, time, end == nil)
+            if folder.marksPending { folder.removeStrayMarkers() }
+            let last = try? folder.backups().last
+            return (last?.unixSeconds, try? folder.end(), last == nil ? "" : folder.destination)
+        } then: { [unowned self] time, end, destination in
+            // With the log alone, a new key or a new command could restore nothing.
+            hasNewDestination = destination != settings.destination
+            (phase, schedule.lastGood, schedule.hasGap) = (.idle, time, end == nil || hasNewDestination)
             if let end { beginCollecting(after: end) }
         }
     }
@@ -87,9 +104,14 @@ final class ScheduledBackups {
         idleSeconds += 1
         if node.state.isMigrating { schedule.lastPaused = Self.unixSeconds }
         if chunk?.entries.isEmpty == false { writeChunk() } else if idleSeconds >= Self.idleSeconds { confirmIdle() }
+        openSeconds? += 1
+        if let openSeconds, openSeconds >= settings.logSeconds ?? 0 { closeLog() }
+        uploads.secondPassed()
+        defer { if phase == .idle || settings.logSeconds != nil { storePending() } }
         guard phase == .idle, node.raft.leader != nil, !node.state.isApplying, !node.isInstallingSnapshot,
             member.host.condition.unmet.isDisjoint(with: .read.subtracting(.voter)),
-            schedule.isDue(at: Self.unixSeconds)
+            // A command that gets no log must get each backup.
+            settings.logSeconds != nil || !uploads.isRunning, schedule.isDue(at: Self.unixSeconds)
         else { return }
         save(node.state)
     }
@@ -128,6 +150,7 @@ final class ScheduledBackups {
     func stop() {
         writeChunk()
         if member.host.node.raft.configuration.members == [member.id] { writeChunk(idleAt: Clocks.realtime()) }
+        closeLog()
         shared.isStopping.store(true, ordering: .relaxed)
         for _ in 0..<300 where shared.runningJobs.load(ordering: .acquiring) > 0 { Clocks.sleep(.milliseconds(10)) }
         guard shared.runningJobs.load(ordering: .acquiring) == 0 else {
@@ -138,10 +161,12 @@ final class ScheduledBackups {
             #endif
             backupThread.abandon()
             logThread.abandon()
+            commandThread?.abandon()
             return
         }
         backupThread.stop()
         logThread.stop()
+        commandThread?.stop()
     }
 
     // MARK: The log
@@ -184,6 +209,7 @@ final class ScheduledBackups {
         beginCollecting(after: full.lastIndex)
         // Only a later chunk shows that these entries are the last ones up to now.
         (backlogBytes, idleSeconds) = (backlogBytes + bytes, full.entries.isEmpty ? 0 : Self.idleSeconds)
+        if settings.logSeconds != nil, openSeconds == nil { openSeconds = 0 }
         submit(to: logThread) { [shared, full, space = space(for: node.state)] in
             Result { () throws(ArchiveError) in
                 try shared.appender.withLock { appender throws(ArchiveError) in
@@ -193,6 +219,19 @@ final class ScheduledBackups {
         } then: { [unowned self] result in
             backlogBytes -= bytes
             if case .failure(let error) = result { noteGap(error.message) }
+        }
+    }
+
+    private func closeLog() {
+        guard openSeconds.take() != nil else { return }
+        submit(to: logThread) { [shared] in
+            Result { () throws(ArchiveError) in
+                try shared.appender.withLock { appender throws(ArchiveError) in try appender.close() }
+            }
+        } then: { [unowned self] result in
+            if case .failure(let error) = result { noteGap(error.message) }
+            uploads.logClosed()
+            storePending()
         }
     }
 
@@ -214,7 +253,7 @@ final class ScheduledBackups {
     private func save(_ state: CoordinationState) {
         let (now, began) = (Self.unixSeconds, Clocks.monotonic())
         // Rounded up, so that a restore to a moment never begins with a backup that has later writes.
-        let backup = ArchiveFolder.Backup(unixSeconds: now + 1, index: state.appliedIndex)
+        let backup = ArchiveFolder.Backup(unixSeconds: now + 1, index: state.appliedIndex, isEncrypted: folder.encrypts)
         collect()
         writeChunk()
         if chunk == nil { beginCollecting(after: state.appliedIndex) }
@@ -248,16 +287,35 @@ final class ScheduledBackups {
         member.log.info(
             "backup verified",
             ["file": .text("\(folder.path)/\(backup.name)"), "ms": .unsigned(nanoseconds / 1_000_000)])
-        let command = settings.command.map { BackupCommand(path: $0, secondsMax: max(settings.intervalSeconds, 60)) }
-        submit(to: backupThread) { [shared, folder, keep = settings.keep, period = schedule.period] in
-            let pruned = Result { () throws(ArchiveError) in try folder.prune(keeping: keep) { period($0 - 1) } }
-            return (pruned, command?.run(backup, in: folder) { shared.isStopping.load(ordering: .relaxed) })
-        } then: { [unowned self] pruned, failure in
-            (phase, metrics.commandFailure) = (.idle, failure)
-            if case .failure(let error) = pruned {
+        uploads.backupSaved()
+        storePending()
+        let destination = hasNewDestination ? settings.destination : nil
+        hasNewDestination = false
+        submit(to: backupThread) { [folder, keep = settings.keep, period = schedule.period] in
+            if let destination { folder.record(destination: destination) }
+            return Result { () throws(ArchiveError) in try folder.prune(keeping: keep) { period($0 - 1) } }
+        } then: { [unowned self] pruned in
+            phase = .idle
+            if case .success(let count) = pruned, count > 0 {
+                member.log.warn("deleted old files that --backup-command has not stored", ["files": .count(count)])
+            } else if case .failure(let error) = pruned {
                 member.log.warn("cannot delete old backups", ["error": .text(error.message)])
             }
-            guard let failure else { return }
+        }
+    }
+
+    @_optimize(none)
+    private func storePending() {
+        guard let commandThread, let path = settings.command, !shared.isStopping.load(ordering: .relaxed),
+            uploads.begin()
+        else { return }
+        let command = BackupCommand(path: path, settings: settings)
+        submit(to: commandThread) { [shared, folder] in
+            command.storePending(in: folder) { shared.isStopping.load(ordering: .relaxed) }
+        } then: { [unowned self] outcome in
+            uploads.ended(hasFailed: outcome.failure != nil, hasMore: outcome.hasMore)
+            metrics.commandFailure = outcome.failure ?? outcome.delay
+            guard let failure = outcome.failure else { return }
             member.log.error("--backup-command failed", ["error": .text(failure)])
         }
     }

@@ -49,7 +49,11 @@ enum CommandLineFlags {
             }
             let flag = GivenFlag(rule: rule, value: value, subject: "--\(name)")
             if let earlier = positions[name] {
-                given[earlier] = flag
+                // As with `age -r`. A key that is dropped would be missed only at a restore.
+                let isJoined = name == SupportedFlag.backupRecipient.rawValue
+                given[earlier] =
+                    isJoined
+                    ? GivenFlag(rule: rule, value: "\(given[earlier].value),\(value)", subject: flag.subject) : flag
             } else {
                 positions[name] = given.count
                 given.append(flag)

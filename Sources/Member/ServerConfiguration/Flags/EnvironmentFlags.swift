@@ -38,7 +38,7 @@ struct EnvironmentFlags {
             else { continue }
             if let rule = Self.rulesByName[name.dropFirst(owner.rawValue.count)] {
                 let cleaned = try Self.cleaned(value, of: name)
-                guard !cleaned.isEmpty else { continue }
+                guard !cleaned.isEmpty || rule.keepsEmptyValue else { continue }
                 let flag = GivenFlag(rule: rule, value: cleaned, subject: name)
                 switch owner {
                 case .holdfast: holdfast.append(flag)

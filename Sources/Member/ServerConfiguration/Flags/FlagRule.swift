@@ -99,3 +99,8 @@ struct FlagRule: Hashable, Sendable {
         }
     }
 }
+
+extension FlagRule {
+    /// Whether an empty variable or key counts as given. A template that lacks the public key must not lead to plain backups.
+    var keepsEmptyValue: Bool { name == SupportedFlag.backupRecipient.rawValue }
+}

@@ -39,7 +39,12 @@ extension FlagTable {
         .init(.backupKeep, "N", "number of backups to keep, 1 to 10000", default: .value("48")),
         .init(
             .backupCommand, "PROGRAM",
-            "program that is run with the path of each verified backup, to store it elsewhere"),
+            "program that is run with the path of each verified backup and closed log file, to store it elsewhere"),
+        .init(.backupRecipient, "KEY,…", "public keys of age, to which backups and their log are encrypted"),
+        .init(
+            .backupLogInterval, "TIME",
+            "write the log as closed files, one for each TIME, 1s to 1h; with --backup-recipient it is 10s unless given"
+        ),
     ]
 
     private static let clients: [FlagDescription] = [

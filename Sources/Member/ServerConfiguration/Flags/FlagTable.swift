@@ -57,6 +57,8 @@ enum FlagTable {
         FlagRule(.backupInterval, .duration),
         FlagRule(.backupKeep, .integer),
         FlagRule(.backupCommand),
+        FlagRule(.backupRecipient),
+        FlagRule(.backupLogInterval, .duration),
         FlagRule(.webPage, .boolean),
         FlagRule(.listenMetricsURLs),
         FlagRule(.authToken),

@@ -38,6 +38,8 @@ enum SupportedFlag: String, CaseIterable {
     case backupInterval = "backup-interval"
     case backupKeep = "backup-keep"
     case backupCommand = "backup-command"
+    case backupRecipient = "backup-recipient"
+    case backupLogInterval = "backup-log-interval"
     case webPage = "web-page"
     case listenMetricsURLs = "listen-metrics-urls"
     case certificateFile = "cert-file"
@@ -76,7 +78,8 @@ enum SupportedFlag: String, CaseIterable {
 
     /// Whether an empty text does not select the default: it has a meaning, or the default would be less safe than what was meant.
     var hasEmptyValue: Bool {
-        [.crossOrigins, .hostWhitelist, .initialCluster, .backupDirectory, .backupCommand].contains(self)
+        [.crossOrigins, .hostWhitelist, .initialCluster, .backupDirectory, .backupCommand, .backupRecipient].contains(
+            self)
     }
 
 }

@@ -51,10 +51,12 @@ package enum RunFeature: String, CaseIterable, Sendable {
     case forcedCluster = "forced-cluster"
     /// Keys change while a mirror makes its first copy.
     case busyFirstCopy = "busy-first-copy"
+    /// `--backup-recipient`, in runs with scheduled backups. It needs OpenSSL.
+    case encryptedBackups = "encrypted-backups"
 
     fileprivate var percent: Int {
         switch self {
-        case .shortTokens, .smallSlices, .orderlyStops: 50
+        case .shortTokens, .smallSlices, .orderlyStops, .encryptedBackups: 50
         case .smallRequests, .outage, .slowResponses, .forcedCluster, .busyFirstCopy, .lastResort: 33
         case .authentication, .fewClientIDs: 25
         case .restrictedUser: 15

@@ -108,7 +108,8 @@ import Testing
         ] {
             #expect(try command(type, line) == one)
         }
-        #expect(try command(SnapshotStatusCommand.self, "snapshot status f -w json") == .init(file: "f", format: .json))
+        let status = try command(SnapshotStatusCommand.self, "snapshot status f -w json")
+        #expect(status.file == "f" && status.format == .json)
     }
 
     @Test("as etcdutl, a restore has etcd's defaults; a flag that is given as false is off")

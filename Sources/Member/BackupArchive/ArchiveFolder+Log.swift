@@ -1,0 +1,106 @@
+internal import Age
+internal import LinuxSystem
+
+extension ArchiveFolder {
+    /// `FIRST.log` grows while a member appends to it. `TIME-FIRST-LAST.log` is closed: it was complete when it got its name.
+    struct LogFile {
+        let name: String
+        /// The index of its first entry. Without entries, that of the next one.
+        let first: UInt64
+        /// A member has no private key, so only the name tells it where an encrypted file ends.
+        private(set) var closed: (last: UInt64, unixSeconds: Int64)?
+
+        init(first: UInt64) { (name, self.first) = ("\(first).log", first) }
+
+        init(first: UInt64, last: UInt64, unixSeconds: Int64, isEncrypted: Bool) {
+            name = ArchiveName(unixSeconds, [first, last], "log", isEncrypted: isEncrypted).text
+            (self.first, closed) = (first, (last, unixSeconds))
+        }
+
+        init?(_ name: String) {
+            guard let parts = ArchiveName(name, kind: "log"), parts.indexes.count == (parts.unixSeconds == nil ? 1 : 2)
+            else { return nil }
+            (self.name, first) = (name, parts.indexes[0])
+            closed = parts.unixSeconds.map { (parts.indexes[1], $0) }
+        }
+
+        /// Whether it only shows that nothing was committed up to its time.
+        var isIdle: Bool { closed.map { $0.last < first } ?? false }
+
+        func follows(_ index: UInt64) -> Bool { first <= index || first - 1 == index }
+    }
+
+    /// In the order of their entries.
+    func logs() throws(ArchiveError) -> [LogFile] {
+        try items().compactMap { LogFile($0.name) }.sorted {
+            ($0.first, $0.closed?.last ?? .max, $0.name) < ($1.first, $1.closed?.last ?? .max, $1.name)
+        }
+    }
+
+    /// The files that may continue the log after this index. Of idle files in a row, the last says all.
+    private func logs(after index: UInt64) throws(ArchiveError) -> [LogFile] {
+        let all = try logs()
+        let start = all.last { $0.first <= index }?.first ?? 0
+        return all.indices.filter { place in
+            let (file, next) = (all[place], all.dropFirst(place + 1).first)
+            guard let closed = file.closed else { return file.first >= start }
+            return (closed.last > index || (closed.last == index && file.isIdle))
+                && !(file.isIdle && next?.isIdle == true && next?.first == file.first)
+        }.map { all[$0] }
+    }
+
+    /// Calls `goesOn` with the chunks that continue the log after `index` without a gap, until it returns false.
+    /// The first chunk may begin earlier.
+    func chunks(after index: UInt64, _ goesOn: (LogChunk) throws(ArchiveError) -> Bool) throws(ArchiveError) {
+        var reached = index
+        for log in try logs(after: index) {
+            guard log.follows(reached), try read(log, advancing: &reached, goesOn) else { return }
+        }
+    }
+
+    /// The index of the last entry that the newest backup and the log after it contain; nil if there is no backup.
+    public func end() throws(ArchiveError) -> UInt64? {
+        guard var end = try backups().last?.index else { return nil }
+        for log in try logs(after: end) where log.follows(end) {
+            if let closed = log.closed {
+                end = max(end, closed.last)
+            } else if try !read(log, advancing: &end, { _ in true }) {
+                break
+            }
+        }
+        return end
+    }
+
+    /// Returns whether the next file is needed. A file ends at its first damage.
+    private func read(
+        _ log: LogFile, advancing reached: inout UInt64, _ goesOn: (LogChunk) throws(ArchiveError) -> Bool
+    )
+        throws(ArchiveError) -> Bool
+    {
+        do {
+            let file = try open(log.name)
+            var offset = LogChunk.fileStart.count
+            guard try file.read(offset, at: 0) == LogChunk.fileStart else { return true }
+            while let length = LogChunk.length(header: try file.read(LogChunk.headerBytes, at: offset)),
+                length <= file.size - offset, let chunk = LogChunk(decoding: try file.read(length, at: offset))
+            {
+                offset += length
+                guard chunk.lastIndex >= reached else { continue }
+                guard chunk.previousIndex <= reached, try goesOn(chunk) else { return false }
+                reached = chunk.lastIndex
+            }
+        } catch {
+            guard (error as? AgeError)?.isDamage == true else { throw ArchiveError(error) }
+        }
+        return true
+    }
+
+    /// The log files that no restore from this backup or a later one needs.
+    func logs(before backup: Backup) throws(ArchiveError) -> [LogFile] {
+        let all = try logs()
+        let needed = all.last { $0.follows(backup.index) }?.first ?? 0
+        return all.filter { log in
+            log.closed.map { $0.last <= backup.index && $0.unixSeconds < backup.unixSeconds } ?? (log.first < needed)
+        }
+    }
+}
