@@ -53,6 +53,8 @@ backup:
   # Number of backups to keep; 0 keeps all.
   keep: 14
   timeoutSeconds: 1800
+  # Public keys of age, to which backups are encrypted.
+  recipients: []
   # The claim to write to. Default: the chart creates one, which `helm uninstall` keeps.
   existingClaim: ""
   size: 40Gi
@@ -65,6 +67,8 @@ restore:
   existingClaim: ""
   # Path of the backup within the claim.
   file: ""
+  # For an encrypted backup: a secret whose key `identity` is the file with the private key.
+  identitySecretName: ""
 
 # With limits.memory, members stay within nine tenths of it. The store can then take about a third; see the manual's page on memory.
 resources:

@@ -195,6 +195,7 @@ def backups(store, client):
     kept = {of_lost_cluster, older, "other.db"}
     assert kept <= names and oldest not in names, names
     (saved,) = names - kept
+    assert saved.endswith(".db.age") and (directory / saved).read_bytes().startswith(b"age-encryption.org/v1\n"), saved
     shutil.copyfile(directory / saved, directory / "chosen.db")
     passed("the backup job saves a backup, and deletes only the oldest of this cluster")
     return keys

@@ -142,8 +142,10 @@ form_cluster() {
     hash=$(sha256sum "$CHART_RESTORE_FILE")
     token=$CHART_NAME-${hash%% *}
     record_first_start new "$cluster" "$token"
+    # Only the init container has the private key.
+    if [ -e /etc/holdfast/restore/identity ]; then set -- --identity /etc/holdfast/restore/identity; fi
     holdfast snapshot restore "$CHART_RESTORE_FILE" --name "$POD_NAME" --data-dir "$data" --initial-cluster "$cluster" \
-        --initial-cluster-token "$token" --initial-advertise-peer-urls "$(peer_url_of "$ordinal")"
+        --initial-cluster-token "$token" --initial-advertise-peer-urls "$(peer_url_of "$ordinal")" "$@"
 }
 
 # Joins the running cluster, or forms a new one.

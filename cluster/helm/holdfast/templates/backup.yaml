@@ -29,6 +29,7 @@ spec:
               env:
                 {{- include "holdfast.scriptEnv" . | nindent 16 }}
                 - {name: CHART_KEEP, value: {{ .Values.backup.keep | int | quote }}}
+                - {name: CHART_RECIPIENTS, value: {{ .Values.backup.recipients | default list | join "," | quote }}}
                 - {name: CHART_TIMEOUT_SECONDS, value: {{ .Values.backup.timeoutSeconds | int | quote }}}
               volumeMounts:
                 {{- include "holdfast.scriptMounts" . | nindent 16 }}

@@ -46,6 +46,9 @@ spec:
         - name: prepare
           command: [/bin/sh, /etc/holdfast/scripts/member.sh, prepare]
           {{- include "holdfast.memberContainer" . | nindent 10 }}
+          {{- if .Values.restore.identitySecretName }}
+            - {name: identity, mountPath: /etc/holdfast/restore, readOnly: true}
+          {{- end }}
       containers:
         - name: holdfast
           command: [/bin/sh, /etc/holdfast/scripts/member.sh, serve]
@@ -81,6 +84,10 @@ spec:
         {{- end }}
         {{- with .Values.tls.peer.secretName }}
         - {name: peer-tls, secret: {secretName: {{ quote . }}, defaultMode: 288}} # 0440
+        {{- end }}
+        {{- with .Values.restore.identitySecretName }}
+        # Optional, so that pods still start after the private key was deleted.
+        - {name: identity, secret: {secretName: {{ quote . }}, defaultMode: 288, optional: true}} # 0440
         {{- end }}
         {{- with .Values.restore.existingClaim }}
         - {name: restore, persistentVolumeClaim: {claimName: {{ quote . }}, readOnly: true}}
