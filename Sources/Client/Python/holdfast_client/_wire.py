@@ -173,7 +173,8 @@ _BY_STATUS: dict[int, type[errors.HoldfastError]] = {
     14: errors.Unavailable,
     16: errors.PermissionDenied,
 }
-_STALE_LOGINS = ("invalid auth token", "revision of auth store is old", "user name is empty")
+_STALE_LOGINS = ("invalid auth token", "revision of auth store is old", "user name is empty",
+                 "needs a token from /v3/auth/authenticate")
 # Another member, or the same one a moment later, may accept these requests.
 _DECLINED = (
     "etcdserver: no leader",

@@ -96,7 +96,7 @@ function searchFrom(parameters) {
 
 function receive(path, result) {
   problem = null;
-  const needsLogin = result.error?.code === 16 || /user name is empty|revision of auth store is old/.test(result.error?.message);
+  const needsLogin = result.error?.code === 16 || /user name is empty|needs a token|revision of auth store is old/.test(result.error?.message);
   if (needsLogin) return askForLogin(token ? "The login has ended. Log in again." : "");
   const next = path !== clusterPath && result.response && current().view.searchOn?.(result.response);
   if (next) return searchFrom(next);

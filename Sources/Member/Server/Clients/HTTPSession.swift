@@ -29,6 +29,7 @@ final class HTTPSession: ConnectionHandler, JSONClient {
     let scope: Scope
     /// The client's address.
     let peer: SocketAddress
+    private var nameOverHTTP2: String?
     private unowned let member: MemberServer
     private let carrier: Carrier
     /// Not used over HTTP/2.
@@ -56,6 +57,7 @@ final class HTTPSession: ConnectionHandler, JSONClient {
 
     convenience init(_ exchange: PlainExchange, of session: GRPCSession, scope: Scope, member: MemberServer) {
         self.init(session.number, .exchange(exchange), session.peer, scope, member)
+        nameOverHTTP2 = session.certifiedName
     }
 
     private init(_ number: UInt32, _ carrier: Carrier, _ peer: SocketAddress, _ scope: Scope, _ member: MemberServer) {
@@ -68,6 +70,10 @@ final class HTTPSession: ConnectionHandler, JSONClient {
     }
 
     // MARK: The connection
+
+    var certifiedName: String? {
+        if case .connection(let connection) = carrier { connection.peerName } else { nameOverHTTP2 }
+    }
 
     func received(_ bytes: UnsafeRawBufferPointer, on connection: Connection) {
         guard buffered.grow(by: bytes.count, within: &member.host.memory) else {

@@ -5,6 +5,8 @@ internal import LinuxSystem
 /// A client of the JSON API. It receives the responses of one call at a time.
 protocol JSONClient: AnyObject {
     var peer: SocketAddress { get }
+    /// The common name in the client's certificate. It is no login here: a browser sends its certificate for any web page.
+    var certifiedName: String? { get }
     /// Whether the client reads less than it is sent.
     var isCongested: Bool { get }
     /// Bytes that the client has not read.
@@ -24,5 +26,6 @@ protocol JSONClient: AnyObject {
 }
 
 extension JSONClient {
+    var certifiedName: String? { nil }
     func maySendMore() {}
 }

@@ -1,3 +1,4 @@
+internal import Coordination
 internal import Determinism
 internal import EtcdAPI
 internal import GRPC
@@ -6,7 +7,9 @@ internal import HTTP2
 internal import JSONAPI
 internal import LinuxSystem
 internal import Reactor
+internal import Replica
 internal import ServerConfiguration
+internal import Services
 
 /// The JSON API for one ``JSONClient``: a gRPC client of this member in the same process, without a socket.
 ///
@@ -43,6 +46,8 @@ final class JSONLink {
     private struct Exchange {
         var call: CallID
         var method: AnyMethod
+        /// Whether the client may take its certificate for a login.
+        var hasOnlyCertificate: Bool
         var hasBegun = false
         /// The response of a method that has only one.
         var result: [UInt8]?
@@ -115,7 +120,9 @@ final class JSONLink {
             owner?.respond(JSONAPIError(code: StatusCode.unavailable.rawValue, message: "too many concurrent calls"))
             return
         }
-        current = Exchange(call: call, method: request.method)
+        let hasOnlyCertificate =
+            !request.hasToken && member.host.node.state.auth.isEnabled && owner?.certifiedName != nil
+        current = Exchange(call: call, method: request.method, hasOnlyCertificate: hasOnlyCertificate)
         for message in request.messages { client.send(call, message) }
         if !request.staysOpen { client.halfClose(call) }
         pump()
@@ -257,6 +264,9 @@ final class JSONLink {
 
     // MARK: Responses
 
+    private static let needsToken =
+        "holdfast: a certificate is no login here; the JSON API needs a token from /v3/auth/authenticate"
+
     private func received(_ message: UnsafeRawBufferPointer, _ call: CallID) {
         guard var exchange = current, exchange.call == call else { return }
         var json: [UInt8] = []
@@ -267,6 +277,10 @@ final class JSONLink {
                 current = exchange
             } else {
                 try member.json.transcoder.appendLine(message, of: exchange.method, to: &json)
+                // A watch has its error in a response.
+                if exchange.hasOnlyCertificate {
+                    json.replace(EtcdError.userEmpty.message.utf8, with: Self.needsToken.utf8)
+                }
                 begin()
                 owner?.write(json)
             }
@@ -285,7 +299,8 @@ final class JSONLink {
 
     private func finished(_ status: Status, _ call: CallID, outcome: [UInt8]? = nil) {
         guard let exchange = current, exchange.call == call else { return }
-        var rejection = JSONAPIError(code: status.code.rawValue, message: status.message)
+        let needsToken = exchange.hasOnlyCertificate && status.message == EtcdError.userEmpty.message
+        var rejection = JSONAPIError(code: status.code.rawValue, message: needsToken ? Self.needsToken : status.message)
         rejection.outcome = outcome.map { String(decoding: $0, as: UTF8.self) }
         let isStream = exchange.method.streaming != .unary
         if status.code == .ok, isStream { begin() }

@@ -13,6 +13,7 @@ struct JSONRequest {
     var timeoutNanoseconds: UInt64?
     /// Whether further requests follow in the same call.
     var staysOpen = false
+    private(set) var hasToken = false
 
     /// Limits for the header fields that become metadata: their bytes and their number. A request beyond them is rejected.
     static let metadataBytesMax = 8_192
@@ -66,7 +67,9 @@ struct JSONRequest {
                 }
                 metadata.append(name, value)
             } else {
-                metadata.append(name, field.value, isSensitive: name == "authorization" || name == "token")
+                let isToken = name == "authorization" || name == "token"
+                hasToken = hasToken || isToken
+                metadata.append(name, field.value, isSensitive: isToken)
             }
         }
         metadata.append("grpcgateway-accept", "application/json")

@@ -126,6 +126,7 @@ final class WebSocketSession: JSONClient {
 
     // MARK: Responses
 
+    var certifiedName: String? { connection.peerName }
     var peer: SocketAddress { connection.peer }
     var isCongested: Bool { connection.isCongested }
     var pendingBytes: Int { connection.pendingOutputBytes }
