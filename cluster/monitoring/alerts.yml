@@ -120,8 +120,15 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "the last backup of {{ $labels.instance }} was not stored elsewhere"
-          description: "Read command-output.txt in the member's folder of --backup-directory."
+          summary: "a backup or log file of {{ $labels.instance }} was not stored elsewhere"
+          description: "Read command-output.txt or command-output-log.txt in the member's folder of --backup-directory."
+      - alert: HoldfastCertificateExpiring
+        expr: holdfast_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.file }} of {{ $labels.instance }} expires within 14 days, or has expired"
+          description: "Replace the file; the member needs no restart. `holdfast setup DIRECTORY` renews the certificates that it has made."
       - alert: HoldfastMirrorBehind
         expr: holdfast_mirror_lag_seconds > 60 and holdfast_mirror_silence_seconds <= 60
         for: 5m

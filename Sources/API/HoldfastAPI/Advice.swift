@@ -1,5 +1,7 @@
 /// What an operator does about a problem. `holdfast check`, `holdfast top` and the web page say the same.
 package enum Advice {
+    /// Begins the problems of certificates. They are not among the errors of `Status`, for which etcd's tools take a member as failed.
+    package static let tlsPrefix = "TLS: "
     /// A member that is further behind than this many entries is reported.
     package static let entriesBehindMax: UInt64 = 1_000
     /// A store that has reached this percentage of its quota is reported.

@@ -239,7 +239,11 @@ struct ClusterDiagnosis: Sendable {
     private static func problems(_ visits: [Visit], _ running: [MemberOverview]) -> [Finding] {
         let mirror = running.compactMap(\.report).first { !$0.mirror.isEmpty }
         let ofMirror = mirror.map { report in report.problems.filter { $0.text == Advice.mirror(report) } } ?? []
-        return ofMirror.map { Finding(severity: .warning, text: $0.text) }
+        let ofTLS: [Finding] = running.flatMap { member in
+            (member.report?.problems ?? []).filter { $0.text.hasPrefix(Advice.tlsPrefix) }
+                .map { Finding(severity: .warning, text: "\(member.name) reports: \($0.text)") }
+        }
+        return ofMirror.map { Finding(severity: .warning, text: $0.text) } + ofTLS
             + visits.flatMap { visit in
                 // A healthy mirror serves no clients.
                 (visit.status?.errors ?? []).filter { mirror == nil || !$0.contains("holdfast mirror takeover") }

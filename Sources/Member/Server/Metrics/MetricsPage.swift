@@ -54,6 +54,7 @@ struct MetricsPage: MemberPart {
                 "holdfast_disk_free_bytes", .gauge, "Free bytes on the file system of the data directory.", free)
         }
         member.backups?.write(&text)
+        member.process.certificates.write(&text)
         text.single(
             "etcd_network_client_grpc_received_bytes_total", .counter, "Bytes received from gRPC clients.",
             metrics.clientBytesReceived &+ (member.connectionThreads?.bytesReceived ?? 0))

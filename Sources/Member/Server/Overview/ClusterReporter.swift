@@ -181,7 +181,7 @@ final class ClusterReporter: MemberPart {
         } else if node.state.isMigrating {
             report.problems.append(Finding(.warning, "no clients are served until `holdfast migrate` has finished."))
         }
-        report.problems += member.backupProblems.map { Finding(.warning, $0) }
+        report.problems += (member.backupProblems + member.process.certificates.problems).map { Finding(.warning, $0) }
         report.backupUnixSeconds = UInt64(clamping: member.backups?.schedule.lastGood ?? 0)
         return report
     }

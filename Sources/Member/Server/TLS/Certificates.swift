@@ -1,3 +1,4 @@
+internal import HoldfastAPI
 internal import LinuxSystem
 internal import Observability
 internal import PeerTransport
@@ -14,8 +15,10 @@ final class Certificates {
     private var dialling: TLSContext?
     private let diallingOptions: TLSOptions
     private let log: Logger
-    /// The last logged validity of each certificate, by its file.
-    private var validities: [String: CertificateValidity] = [:]
+    private var expiries: [CertificateExpiry] = []
+    /// The last logged state of each of these.
+    private var logged: [String: CertificateExpiry.State] = [:]
+    private var sharesAuthority = false
 
     @_optimize(none)
     init(_ settings: ServerSettings, _ log: Logger) throws(StartError) {
@@ -29,8 +32,9 @@ final class Certificates {
                     "using a self-signed certificate: clients must trust this file, or skip verification",
                     ["file": .text(context.ownFile)])
             }
-            checkValidity(of: context)
         }
+        inspect()
+        logExpiries()
     }
 
     private static func context(_ options: TLSOptions?, _ whom: String) throws(StartError) -> TLSContext? {
@@ -50,37 +54,73 @@ final class Certificates {
                 try context.renewSelfSigned()
                 if try context.refresh() {
                     log.info("reloaded TLS certificates for new connections", ["file": .text(context.ownFile)])
+                    inspect()
                 }
             } catch {
                 log.warn(
                     "cannot reload TLS certificates, still using the previous ones", ["because": .text("\(error)")])
             }
         }
-        for context in [clients, peers].compactMap(\.self) { checkValidity(of: context) }
+        logExpiries()
+    }
+
+    private static var now: Int64 { Int64(Clocks.realtime() / 1_000_000_000) }
+
+    /// For `check` and the web page.
+    var problems: [String] { expiries.compactMap { $0.problem(at: Self.now) }.map { Advice.tlsPrefix + $0 } }
+
+    @_optimize(none)
+    func write(_ text: inout MetricsText) {
+        // The member replaces a self-signed certificate by itself.
+        let watched = expiries.filter { !$0.isSelfSigned }
+        guard !watched.isEmpty else { return }
+        text.begin(
+            "holdfast_certificate_expiry_timestamp_seconds", .gauge,
+            "When a certificate or a trusted CA of this member expires, in seconds since the Unix epoch.")
+        for expiry in watched {
+            text.sample(expiry.ends(at: Self.now), [.init("file", expiry.file), .init("kind", expiry.kind.rawValue)])
+        }
+    }
+
+    /// Reads the certificates that were just loaded.
+    @_optimize(none)
+    private func inspect() {
+        var seen: Set<String> = []
+        expiries = [clients, peers, dialling].compactMap(\.self).flatMap(CertificateExpiry.all)
+            .filter { seen.insert($0.id).inserted }
+        guard let clients, let peers, peers.options.allowedNames == .any else { return }
+        let (ofPeers, wasShared) = (peers.fields(\.trusted), sharesAuthority)
+        sharesAuthority = clients.fields(\.trusted).contains { ca in
+            ofPeers.contains { $0.keyHash == ca.keyHash || ($0.subject == ca.issuer && ca.issuer != ca.subject) }
+        }
+        guard sharesAuthority, !wasShared else { return }
+        log.warn(
+            "peers and clients have the same CA, so every client with a certificate can connect as a member: give the peers a CA of their own",
+            ["file": .text(peers.options.trustedCAFile ?? "")])
     }
 
     /// Clients and peers reject a certificate before it begins and after it ends, and this member does not notice that.
     @_optimize(none)
-    private func checkValidity(of context: TLSContext) {
-        guard let (begins, ends) = context.validity else { return }
-        let validity = CertificateValidity(begins: begins, ends: ends)
-        guard validities.updateValue(validity, forKey: context.ownFile) ?? .good != validity else { return }
-        let file: LogValue = .text(context.ownFile)
-        switch validity {
-        case .good: break
-        case .begins:
-            log.error(
-                "the certificate is not valid yet, and TLS connections fail: check the clock of this machine",
-                ["file": file, "begins_in_seconds": .count(Int(begins))])
-        case .endsSoon where context.options.selfSigned != nil:
-            log.warn(
-                "the self-signed certificate expires soon and is replaced on its last day: clients that trust this file then need the new one",
-                ["file": file, "days": .count(Int(ends / 86_400))])
-        case .endsSoon:
-            log.warn(
-                "the certificate expires soon: replace the file", ["file": file, "days": .count(Int(ends / 86_400))])
-        case .ended:
-            log.error("the certificate has expired, and TLS connections fail: replace the file", ["file": file])
+    private func logExpiries() {
+        for expiry in expiries {
+            let state = expiry.state(at: Self.now)
+            guard logged.updateValue(state, forKey: expiry.id) ?? .good != state else { continue }
+            let file = LogValue.text(expiry.file)
+            let days = LogValue.count(Int(max(expiry.ends(at: Self.now) - Self.now, 0) / 86_400))
+            switch state {
+            case .good: break
+            case .begins:
+                log.error(
+                    "the certificate is not valid yet, and TLS connections fail: check the clock of this machine",
+                    ["file": file, "begins_in_seconds": .count(Int(expiry.begins - Self.now))])
+            case .endsSoon where expiry.isSelfSigned:
+                log.warn(
+                    "the self-signed certificate expires soon and is replaced on its last day: clients that trust this file then need the new one",
+                    ["file": file, "days": days])
+            case .endsSoon: log.warn("the certificate expires soon: replace the file", ["file": file, "days": days])
+            case .ended:
+                log.error("the certificate has expired, and TLS connections fail: replace the file", ["file": file])
+            }
         }
     }
 
@@ -103,16 +143,7 @@ final class Certificates {
         if let dialling { return dialling }
         let made = try TLSContext(diallingOptions)
         dialling = made
+        inspect()
         return made
-    }
-}
-
-/// Whether a certificate is valid now, and for how long.
-private enum CertificateValidity {
-    case good, begins, endsSoon, ended
-
-    /// - Parameters: seconds from now.
-    init(begins: Int64, ends: Int64) {
-        self = begins > 0 ? .begins : ends <= 0 ? .ended : ends < 14 * 86_400 ? .endsSoon : .good
     }
 }

@@ -1,0 +1,70 @@
+internal import Observability
+internal import TLS
+
+/// When the certificates of one file that a member uses stop working.
+struct CertificateExpiry {
+    enum Kind: String { case own = "certificate", trusted = "ca" }
+    enum State { case good, begins, endsSoon, ended }
+
+    private static let warningSeconds: Int64 = 14 * 86_400
+
+    let file: String
+    let kind: Kind
+    let isSelfSigned: Bool
+    private let certificates: [CertificateFields]
+    /// The CAs that have signed the member's own chain.
+    private let ownIssuers: [String]
+
+    @_optimize(none)
+    static func all(of context: TLSContext) -> [CertificateExpiry] {
+        let (own, options) = (context.fields(\.own), context.options)
+        let files: [(String, Kind, [CertificateFields])] = [
+            (context.ownFile, .own, own), (options.trustedCAFile ?? "", .trusted, context.fields(\.trusted)),
+        ]
+        return files.filter { !$0.2.isEmpty }.map { file, kind, certificates in
+            CertificateExpiry(
+                file: file, kind: kind, isSelfSigned: kind == .own && options.selfSigned != nil,
+                certificates: certificates, ownIssuers: own.map(\.issuer))
+        }
+    }
+
+    /// Clients and peers may use the same file.
+    var id: String { "\(kind.rawValue) \(file)" }
+
+    var begins: Int64 { kind == .own ? certificates.first?.begins ?? 0 : 0 }
+
+    /// The first end that matters, in seconds since 1970. Of CAs with one name the newest counts. Bundles often have CAs that expired long ago
+    /// and that nobody uses, so those count only if they have signed the member's certificate, or no other is left.
+    @_optimize(none)
+    func ends(at now: Int64) -> Int64 {
+        guard kind == .trusted else { return certificates.map(\.ends).min() ?? 0 }
+        let ends = Dictionary(certificates.map { ($0.subject, $0.ends) }, uniquingKeysWith: max)
+        return ends.filter { $0.value > now - Self.warningSeconds || ownIssuers.contains($0.key) }.values.min()
+            ?? ends.values.max() ?? 0
+    }
+
+    func state(at now: Int64) -> State {
+        let left = ends(at: now) - now
+        return begins > now ? .begins : left <= 0 ? .ended : left < Self.warningSeconds ? .endsSoon : .good
+    }
+
+    /// What the operator has to do; nil if nothing.
+    @_optimize(none)
+    func problem(at now: Int64) -> String? {
+        let subject = kind == .own ? "the certificate \(file)" : "a CA in \(file)"
+        let day = Timestamp(millisecondsSince1970: ends(at: now) * 1_000).text.prefix(10)
+        return switch state(at: now) {
+        case .good: nil
+        case .begins: "\(subject) is not valid yet. Check the clock of the member's machine."
+        case .endsSoon: isSelfSigned ? nil : "\(subject) expires on \(day). Replace the file; that needs no restart."
+        case .ended: "\(subject) has expired on \(day). Replace the file; that needs no restart."
+        }
+    }
+}
+
+extension TLSContext {
+    /// The certificates of one of its files.
+    func fields(_ file: (Loaded) -> CredentialText?) -> [CertificateFields] {
+        file(loaded).flatMap { try? CertificateFields.all(in: $0) } ?? []
+    }
+}
