@@ -44,15 +44,17 @@ data-dir: /var/lib/holdfast
 #log-level: info
 
 ## TLS, for URLs that begin with https. The user holdfast must be able to read the files.
+## `holdfast setup` makes them, and a complete configuration file for each member.
 
 # With trusted-ca-file, clients need a certificate from one of these CAs.
 #client-transport-security:
-#  cert-file: /etc/holdfast/member.crt
-#  key-file: /etc/holdfast/member.key
-#  trusted-ca-file: /etc/holdfast/ca.crt
+#  cert-file: /etc/holdfast/server.crt
+#  key-file: /etc/holdfast/server.key
+#  trusted-ca-file: /etc/holdfast/client-ca.crt
 
+# Peers need a CA of their own. With that of the clients, every application could connect as a member.
 #peer-transport-security:
-#  cert-file: /etc/holdfast/member.crt
-#  key-file: /etc/holdfast/member.key
-#  trusted-ca-file: /etc/holdfast/ca.crt
+#  cert-file: /etc/holdfast/peer.crt
+#  key-file: /etc/holdfast/peer.key
+#  trusted-ca-file: /etc/holdfast/peer-ca.crt
 #  client-cert-auth: true
