@@ -202,6 +202,8 @@ let commands = inFolder(
     "Sources/Commands",
     [
         module("Forwarder", ["Arguments", "Bytes", "Determinism", "LinuxSystem", "Observability", "Reactor"]),
+        module("ClusterSetup", ["Age", "Bytes", "LinuxSystem", "Observability", "ServerConfiguration", "TLS"])
+            .unoptimised,
         module("ChildPrograms", ["Holdfast", "LinuxSystem", mutations]).unoptimised,
         module(
             "LiveMigration",
@@ -220,7 +222,7 @@ let commands = inFolder(
             [
                 "EtcdAPI", "Holdfast", "JSON", "LinuxSystem", "Protobuf", "Bytes", "HoldfastAPI", "Coordination",
                 "EtcdFiles", "LiveMigration", "Mirroring", "MVCC", "Observability", "Arguments", "ChildPrograms",
-                "Determinism", "Age", mutations,
+                "Determinism", "Age", "ClusterSetup", mutations,
             ]
         )
         .optimisedForSize,

@@ -184,7 +184,17 @@ def test_alerts_and_dashboard(lab):
     prometheus = Prometheus(lab, rules, [*cluster, *singles])
     of_cluster(lab, prometheus, f"{ROOT}/cluster/monitoring/dashboard.json", cluster)
     of_single_members(lab, prometheus, *singles)
-    expect("every alert was provoked, except those of other tests", prometheus.left, MIRROR_ALERTS | CONSUMER_ALERTS)
+    expect("every alert was provoked, except those of other tests", prometheus.left, MIRROR_ALERTS | CONSUMER_ALERTS | {"CertificateExpiring"})
+
+
+def test_certificate_alert(lab: Lab) -> None:
+    run(lab.holdfast, "setup", "prod", "--members", "m=127.0.0.1", "--days", 13)
+    files = ["--peer-cert-file", "prod/members/m/peer.crt", "--peer-key-file", "prod/members/m/peer.key"]
+    member = lab.cluster(1, peer_scheme="https", flags=files)[0].start()
+    prometheus = Prometheus(lab, f"{ROOT}/cluster/monitoring/alerts.yml", [member])
+    prometheus.fires("CertificateExpiring")
+    run(lab.holdfast, "setup", "prod", "--days", 15)
+    wait_until("a renewal ends the alert", lambda: not prometheus.query('ALERTS{alertname="HoldfastCertificateExpiring"}'))
 
 
 def test_consumer_alerts(lab: Lab) -> None:

@@ -28,7 +28,8 @@ struct CommandTable: Sendable {
             (
                 "Cluster",
                 [
-                    CheckCommand.entry, TopCommand.entry, EndpointHealthCommand.group, MemberListCommand.group,
+                    SetupCommand.entry, CheckCommand.entry, TopCommand.entry, EndpointHealthCommand.group,
+                    MemberListCommand.group,
                     AlarmCommand.group,
                     MoveLeaderCommand.entry, DefragmentCommand.entry, UpgradeCommand.group, MigrateCommand.entry,
                     MirrorCommand.group, MakeMirrorCommand.entry, BenchCommand.group,
@@ -36,7 +37,10 @@ struct CommandTable: Sendable {
             ),
             (
                 "Users and permissions",
-                [AuthCommand.group, UserCommands.group, RoleCommands.group, AuditCommand.entry, QuotaCommands.group]
+                [
+                    AuthCommand.group, UserCommands.group, RoleCommands.group, CertificateCommands.group,
+                    AuditCommand.entry, QuotaCommands.group,
+                ]
             ),
             ("Program", others + [CompletionCommand.entry { CommandTable(others: others) }]),
         ]

@@ -4,7 +4,13 @@ internal import JSON
 
 /// `auth …`: enables or disables authentication.
 struct AuthCommand: ClientCommand {
-    private enum Action: Sendable { case enable, disable }
+    private enum Action: Sendable {
+        /// With the password of a user root that is to be added.
+        case enable(PasswordInput?)
+        case disable
+    }
+
+    private static let addsRoot = Flag("add-root", "first add the user root, if it is missing")
 
     static let group = CommandEntry(
         group: "auth", "turn authentication on or off",
@@ -18,9 +24,13 @@ struct AuthCommand: ClientCommand {
         [
             CommandEntry(
                 "enable", [], "turn on authentication; clients must then log in",
-                details: "Requires a user named root, which gets the role root with all permissions.",
+                details:
+                    "Requires a user named root, which gets the role root with all permissions. With --add-root: \(PasswordInput.details)",
+                flags: [addsRoot],
                 examples: [.init("auth enable", "after: holdfast user add root")]
-            ) { line throws(UsageError) in AuthCommand(action: .enable) },
+            ) { line throws(UsageError) in
+                AuthCommand(action: .enable(try line.has(addsRoot) ? PasswordInput(line) : nil))
+            },
             CommandEntry(
                 "disable", [], "turn off authentication; all clients then have all permissions",
                 examples: [
@@ -39,7 +49,12 @@ struct AuthCommand: ClientCommand {
     func run(in context: CommandContext) async throws -> ExitCode {
         try await context.withClient { client in
             switch action {
-            case .enable:
+            case .enable(let password):
+                if let password, try await !client.users.list().contains("root") {
+                    try await client.users.add("root", password: password.read(for: "root", context))
+                } else if password != nil {
+                    context.note("the user root exists, and keeps its password")
+                }
                 try await enable(client.users)
                 try show("Authentication Enabled", isOn: true, context)
             case .disable:

@@ -173,13 +173,13 @@ struct ResourcePermissionCommand: ResponseCommand {
                 }
             }.run(in: context)
         }
-        return try await CallCommand("Role \(role) updated") { client in
-            try await send(steps(with: client)) {
-                try await client.change(
-                    .roleGrantPermission, AuthRoleGrantPermissionRequest(name: role, permission: $0))
-                    as AuthRoleGrantPermissionResponse
-            }
-        }.run(in: context)
+        return try await CallCommand("Role \(role) updated") { try await grant(with: $0) }.run(in: context)
+    }
+
+    func grant(with client: HoldfastClient) async throws -> AuthRoleGrantPermissionResponse {
+        try await send(steps(with: client)) {
+            try await client.change(.roleGrantPermission, AuthRoleGrantPermissionRequest(name: role, permission: $0))
+        }
     }
 
     private func steps(with client: HoldfastClient) async throws -> [Permission] {

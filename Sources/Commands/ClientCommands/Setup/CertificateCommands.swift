@@ -1,0 +1,109 @@
+internal import Bytes
+internal import ClusterSetup
+internal import EtcdAPI
+internal import Holdfast
+internal import LinuxSystem
+
+/// The group of `cert` commands.
+enum CertificateCommands {
+    static let group = CommandEntry(
+        group: "cert", "make and inspect certificates",
+        [
+            CertificateIssueCommand.entry,
+            CommandEntry(
+                local: "show", ["FILE"], "print what a certificate or a key is, and when it expires",
+                examples: [.init("cert show /etc/holdfast/server.crt", "the certificate of this member")]
+            ) { given throws(UsageError) in CertificateShowCommand(path: try SnapshotPath.read(given)) },
+        ])
+}
+
+private struct CertificateShowCommand: LocalCommand {
+    let path: String
+
+    func run() throws -> String { try CredentialReport.text(of: path) }
+}
+
+/// `cert issue`: makes the certificate of a user, and can add the user to the cluster.
+private struct CertificateIssueCommand: ClientCommand {
+    private static let grant = Flag(
+        "grant", .text("PREFIX"),
+        "also add the user to the cluster, with a role of its name for the keys and locks that begin with PREFIX")
+
+    static let entry = CommandEntry(
+        "issue", ["DIRECTORY", "USER"], "make or renew the certificate of a user",
+        details: """
+            DIRECTORY is that of `holdfast setup`. Writes the certificate, its key and the variables to DIRECTORY/users/USER.
+            Only --grant connects to the cluster, with the operator's variables. A new user gets a random password that
+            nobody knows; for the JSON API, set one with `holdfast user passwd`.
+            """,
+        flags: [grant, SetupCommand.days],
+        examples: [.init("cert issue prod shop --grant shop/", "a user for an application")]
+    ) { line throws(UsageError) in
+        let prefix = try line.value(of: grant)
+        guard prefix != "" else { throw line.problem("--grant needs a prefix that is not empty") }
+        guard prefix == nil || line.words[1] != "root" else { throw line.problem("root has all permissions already") }
+        return CertificateIssueCommand(
+            path: try SnapshotPath.read(line.given), user: line.words[1], prefix: prefix,
+            days: try SetupCommand.days(in: line.given))
+    }
+
+    let path: String
+    let user: String
+    let prefix: String?
+    let days: Int64
+
+    private var needsOperator: String {
+        "--grant needs the variables of this cluster's operator. Load them with: . \(ShellWord.quoted("\(path)/operator/env"))"
+    }
+
+    var formats: [OutputFormat] { [.simple] }
+
+    func run(in context: CommandContext) async throws -> ExitCode {
+        let directory = try SetupDirectory(path, days: days)
+        guard prefix == nil || context.options.security.trustedCAFile.map(directory.isTrusted(by:)) == true else {
+            throw CommandError(
+                "\(needsOperator)\nNothing was changed."
+            )
+        }
+        let (folder, expires) = try directory.issue(for: user)
+        var lines = Lines("Wrote \(folder). The certificate expires on \(expires).")
+        if let prefix {
+            do {
+                try await context.withClient { client in
+                    try await add(granting: Array(prefix.utf8), client)
+                    guard try await !client.users.status().mustLogIn else { return }
+                    context.note(
+                        "warning: authentication is off, so every user may do everything. Run: holdfast auth enable --add-root"
+                    )
+                }
+            } catch let error as HoldfastError where error.code == .permissionDenied {
+                throw CommandError("\(needsOperator)\nOnly the certificate was written.")
+            } catch let error as HoldfastError {
+                throw CommandError(error, after: "\(folder) was written", "Run the command again to complete the user.")
+            }
+            lines.add("User \(user) may read and write the keys and locks that begin with \(prefix)")
+        }
+        try context.write(lines)
+        return .done
+    }
+
+    /// The user gets its role while that is empty, so a run that was interrupted can be repeated.
+    private func add(granting prefix: [UInt8], _ client: HoldfastClient) async throws {
+        let users = client.users
+        let (exists, roleExists) = (try await users.list().contains(user), try await users.roles().contains(user))
+        if try await !(exists ? users.roles(of: user) : []).contains(user) {
+            if roleExists, try await !users.permissions(of: user).isEmpty {
+                throw CommandError(
+                    "a role \(user) exists, and has permissions that this user does not have. Choose another name, or use `holdfast user add` and `holdfast user grant-role`.\nOnly the certificate was written."
+                )
+            }
+            let password = String(decoding: Base64.url.encode(SystemRandom.bytes(24)), as: UTF8.self)
+            if !exists { try await users.add(user, password: password) }
+            if !roleExists { try await users.addRole(user) }
+            try await users.grant(user, to: user)
+        }
+        try await users.grantPermission(.readAndWrite, on: .prefix(Key(prefix)), to: user)
+        let locks = ProtectedResource(kind: .lock, name: prefix, isPrefix: true)
+        _ = try await ResourcePermissionCommand(role: user, resource: locks, access: .readWrite).grant(with: client)
+    }
+}

@@ -1,0 +1,52 @@
+internal import ClusterSetup
+
+/// `setup`: writes the certificates and configuration files of a cluster.
+struct SetupCommand: LocalCommand {
+    private static let members = Flag(
+        "members", .text("NAME=HOST[:PORT],…"),
+        "members to add. PORT is for clients (default: 2379), and the next one for peers"
+    ).repeatable
+    private static let remove = Flag("remove", .list("NAME,…"), "members that have left the cluster").repeatable
+    private static let inPlace = Flag(
+        "in-place", "for a trial on this machine: members use the files in DIRECTORY, and keep their data there")
+    static let days = Flag<Int64>("days", .number(in: 1...7_300), "how long certificates are valid (default: 730)")
+
+    static let entry = CommandEntry(
+        local: "setup", ["DIRECTORY"], "write certificates and configuration files for a cluster with TLS",
+        details: """
+            Writes a folder for each member, to be copied to its /etc/holdfast, and one for the operator. Peers and clients
+            get separate CAs, and backups are encrypted. It connects to nothing, and prints the next steps.
+
+            Running it again renews all certificates, and adds the members that are new. It never replaces a CA, a key or
+            a configuration file. To correct a cluster that has never started, use a new DIRECTORY.
+            """,
+        flags: [members, remove, days, inPlace],
+        examples: [
+            .init("setup prod --members m1=10.0.0.1,m2=10.0.0.2,m3=10.0.0.3", "a new cluster"),
+            .init("setup prod --members m4=10.0.0.4", "a further member"),
+            .init("setup prod", "renew the certificates"),
+        ]
+    ) { given throws(UsageError) in try SetupCommand(given) }
+
+    private let path: String
+    private let added: [PlannedMember]
+    private let removed: [String]
+    private let validDays: Int64
+    private let isInPlace: Bool
+
+    private init(_ given: GivenArguments) throws(UsageError) {
+        path = try SnapshotPath.read(given)
+        (removed, validDays) = (try given.value(of: Self.remove) ?? [], try Self.days(in: given))
+        isInPlace = try given.has(Self.inPlace)
+        let list = try given.value(of: Self.members) ?? ""
+        do throws(SetupError) { added = try PlannedMember.list(list) } catch {
+            throw given.problem("--members: \(error)")
+        }
+    }
+
+    static func days(in given: GivenArguments) throws(UsageError) -> Int64 { try given.value(of: days) ?? 730 }
+
+    func run() throws -> String {
+        try SetupDirectory.run(path, members: added, removing: removed, days: validDays, isInPlace: isInPlace)
+    }
+}

@@ -1,0 +1,66 @@
+internal import LinuxSystem
+internal import ServerConfiguration
+
+extension ClusterPlan {
+    /// - Parameter folder: the absolute path of the member's folder.
+    func configuration(of member: PlannedMember, in folder: String) -> String {
+        func quoted(_ text: String) -> String { "'\(text.replacing("'", with: "''"))'" }
+        func file(_ name: String) -> String { quoted("\(isInPlace ? folder : "/etc/holdfast")/\(name)") }
+        // A machine often resolves its own name to a loopback address.
+        func listening(_ url: Endpoint) -> String {
+            if case .name = url.host { "https://0.0.0.0:\(url.port)" } else { "\(url)" }
+        }
+        return """
+            # Settings of the Holdfast member \(member.name). Each flag of `holdfast serve --help` is a key.
+            # `holdfast setup` has written this file, and keeps your changes.
+
+            name: \(quoted(member.name))
+            data-dir: \(isInPlace ? file("data") : "/var/lib/holdfast")
+
+            listen-client-urls: \(listening(member.client))
+            listen-peer-urls: \(listening(member.peer))
+            advertise-client-urls: \(member.client)
+
+            # These count only at the first start.
+            initial-advertise-peer-urls: \(member.peer)
+            initial-cluster: \(initialCluster(of: member))
+            initial-cluster-token: \(quoted(token))
+            initial-cluster-state: \(member.joins ? "existing" : "new")
+
+            # A backup every hour, and the log between them. Only the private key in authority/backup.key restores them.
+            backup-directory: \(isInPlace ? file("backups") : "/var/backups/holdfast")
+            backup-recipient: \(quoted(recipient))
+
+            client-transport-security:
+              cert-file: \(file("server.crt"))
+              key-file: \(file("server.key"))
+              trusted-ca-file: \(file("client-ca.crt"))
+              client-cert-auth: true
+
+            peer-transport-security:
+              cert-file: \(file("peer.crt"))
+              key-file: \(file("peer.key"))
+              trusted-ca-file: \(file("peer-ca.crt"))
+              client-cert-auth: true
+
+            """
+    }
+
+    /// A script for `.` of a shell.
+    func variables(of user: String, in folder: String) -> String {
+        """
+        # The variables of `holdfast` and its libraries for the user \(user). Load them with: . ./env
+        # bash and zsh find the folder of this file. For other shells, correct the path below if the folder has moved.
+        holdfast_folder=\(ShellWord.quoted(folder))
+        if [ -n "${BASH_VERSION-}${ZSH_VERSION-}" ]; then
+            holdfast_folder=$(dirname -- "$(realpath -s -- "${BASH_SOURCE:-$0}")")
+        fi
+        export HOLDFAST_ENDPOINTS=\(ShellWord.quoted(members.map(\.client.description).joined(separator: ",")))
+        export HOLDFAST_CACERT="$holdfast_folder/client-ca.crt"
+        export HOLDFAST_CERT="$holdfast_folder/user.crt"
+        export HOLDFAST_CERT_KEY="$holdfast_folder/user.key"
+        unset holdfast_folder
+
+        """
+    }
+}

@@ -1,0 +1,77 @@
+internal import ServerConfiguration
+
+/// What all runs of `setup` have said about a cluster.
+struct ClusterPlan {
+    private static let membersMax = 32
+
+    /// Distinguishes the cluster, and its CAs, from others.
+    private(set) var token = ""
+    /// The public key of the backups.
+    private(set) var recipient = ""
+    /// Whether members run in their folders, and not from the package's paths.
+    private(set) var isInPlace = false
+    /// In the order in which they were added.
+    private(set) var members: [PlannedMember] = []
+
+    init(token: String, recipient: String, isInPlace: Bool) {
+        (self.token, self.recipient, self.isInPlace) = (token, recipient, isInPlace)
+    }
+
+    /// Returns the members that are new. One that is both removed and given is replaced.
+    mutating func change(adding given: [PlannedMember], removing: [String]) throws(SetupError) -> [PlannedMember] {
+        let joins = !members.isEmpty
+        if let unknown = removing.first(where: { name in !members.contains { $0.name == name } }) {
+            throw SetupError("there is no member \(unknown), only \(members.map(\.name).joined(separator: ", "))")
+        }
+        members.removeAll { removing.contains($0.name) }
+        guard joins ? !members.isEmpty : !given.isEmpty else {
+            throw SetupError(joins ? "no member would be left" : "a new cluster needs --members NAME=HOST,…")
+        }
+        let kept = members.count
+        for var member in given where !members.contains(where: { $0.name == member.name && $0.client == member.client })
+        {
+            for (place, other) in members.enumerated() {
+                guard other.name != member.name else {
+                    let advice = place < kept ? ". To replace it by a new member, add --remove \(other.name)" : ""
+                    throw SetupError("\(other.name) has the address \(other.client.place) already\(advice)")
+                }
+                guard Set([other.client, other.peer]).isDisjoint(with: [member.client, member.peer]) else {
+                    throw SetupError("\(other.name) and \(member.name) share a port: each uses its port and the next")
+                }
+            }
+            member.joins = joins
+            members.append(member)
+            guard members.count <= Self.membersMax else { throw SetupError("at most \(Self.membersMax) members") }
+        }
+        return Array(members[kept...])
+    }
+
+    /// The `--initial-cluster` of a member: the cluster as it is at the member's first start.
+    func initialCluster(of member: PlannedMember) -> String {
+        let listed = member.joins ? members.prefix { $0 != member } + [member] : members.prefix { !$0.joins }
+        return listed.map { "\($0.name)=\($0.peer)" }.joined(separator: ",")
+    }
+
+    // MARK: The file
+
+    var text: String {
+        "token \(token)\nrecipient \(recipient)\nin-place \(isInPlace)\n"
+            + members.map { "\($0.joins ? "added" : "member") \($0.name)=\($0.client.place)\n" }.joined()
+    }
+
+    init(_ text: String) throws(SetupError) {
+        for line in text.split(separator: "\n") {
+            let words = line.split(separator: " ")
+            switch words.count == 2 ? words[0] : "" {
+            case "token": token = String(words[1])
+            case "recipient": recipient = String(words[1])
+            case "in-place": isInPlace = words[1] == "true"
+            case "member", "added":
+                members.append(try PlannedMember(words[1]))
+                members[members.count - 1].joins = words[0] == "added"
+            default: throw SetupError("the line \"\(line.prefix(80))\" is not valid")
+            }
+        }
+        guard !token.isEmpty, !recipient.isEmpty, !members.isEmpty else { throw SetupError("it is incomplete") }
+    }
+}

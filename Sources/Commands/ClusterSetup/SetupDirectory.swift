@@ -1,0 +1,140 @@
+internal import Age
+internal import LinuxSystem
+internal import ServerConfiguration
+internal import TLS
+
+/// The directory of `holdfast setup`.
+package struct SetupDirectory {
+    private static let planName = "cluster.txt"
+
+    private let path: String
+    private var plan: ClusterPlan
+    private let clients: Authority
+    private let peers: Authority
+    /// When new certificates expire. None outlasts its CA.
+    private let end: Int64
+
+    /// Opens one that exists.
+    package init(_ path: String, days: Int64) throws {
+        let file = SetupFile("\(path)/authority", Self.planName)
+        guard try Self.names(in: path).contains("authority") else {
+            throw SetupError(
+                "\(path)/authority is missing. Name the directory of `holdfast setup`, or put that folder back: new CAs would not match the cluster"
+            )
+        }
+        do { plan = try ClusterPlan(file.read()) } catch let error as SetupError {
+            throw SetupError("\(file.path): \(error)")
+        }
+        self.path = path
+        clients = try Authority("client-ca", in: "\(path)/authority")
+        peers = try Authority("peer-ca", in: "\(path)/authority")
+        end = min(SetupTime.now + days * 86_400, clients.ends, peers.ends)
+    }
+
+    /// Creates or updates the directory, and returns what the operator does next.
+    package static func run(_ path: String, members: [PlannedMember], removing: [String], days: Int64, isInPlace: Bool)
+        throws -> String
+    {
+        let isNew = try Set(names(in: path)).isDisjoint(with: ["authority", "members", "operator", "users"])
+        if isNew { try create(path, members: members, removing: removing, isInPlace: isInPlace) }
+        let lock = try DirectoryLock(Directory.open(path), name: ".lock")
+        var directory = try SetupDirectory(path, days: days)
+        guard !isInPlace || directory.plan.isInPlace else { throw SetupError("\(path) was made without --in-place") }
+        let added = try directory.plan.change(adding: members, removing: removing)
+        try directory.write(removing: removing)
+        _ = consume lock
+        return SetupReport(path: path, plan: directory.plan, end: directory.end)
+            .text(
+                isNew: isNew, added: added, removed: removing, changes: added.isEmpty ? [] : directory.changedSettings()
+            )
+    }
+
+    /// Makes or renews the folder of a user, and returns it with the day on which the certificate expires.
+    package func issue(for user: String) throws -> (folder: String, expires: String) {
+        try SetupError.check(name: user)
+        let folder = user == "root" ? "\(path)/operator" : "\(path)/users/\(user)"
+        try clients.issue(CertificateRequest(user, .client), as: "user", in: folder, until: end)
+        try SetupFile(folder, "env").write(plan.variables(of: user, in: Self.absolute(folder)))
+        return (folder, String(SetupTime.day(end)))
+    }
+
+    /// Whether a client with this CA file connects to this cluster, and not to another.
+    package func isTrusted(by file: String) -> Bool {
+        (try? CertificateFields.all(in: CredentialText(file, .certificates)))?.map(\.keyHash).contains(clients.keyHash)
+            ?? false
+    }
+
+    private static func create(_ path: String, members: [PlannedMember], removing: [String], isInPlace: Bool) throws {
+        let (key, token) = (try AgeIdentity(), "holdfast-" + String(SystemRandom.seed() >> 16, radix: 16))
+        var plan = ClusterPlan(token: token, recipient: "\(key.recipient)", isInPlace: isInPlace)
+        _ = try plan.change(adding: members, removing: removing)
+        let temporary = "\(path)/.\(token)"
+        for name in ["client-ca", "peer-ca"] { try Authority.create(name, of: token, in: temporary) }
+        try SetupFile(temporary, "backup.key").write(key.fileText)
+        try SetupFile(temporary, planName).write(plan.text)
+        let directory = try Directory.open(path)
+        try directory.rename(".\(token)", to: "authority")
+        try directory.flush()
+    }
+
+    /// The lines that the operator has added to the members' files.
+    private func changedSettings() -> [String] {
+        var changes: [String] = []
+        for member in plan.members {
+            let folder = "\(path)/members/\(member.name)"
+            let written = plan.configuration(of: member, in: (try? Self.absolute(folder)) ?? folder)
+            for line in ((try? SetupFile(folder, "holdfast.yaml").read()) ?? "").split(separator: "\n").map(String.init)
+            where !line.hasPrefix("#") && !line.hasPrefix("initial-") && !written.contains(line + "\n")
+                && !changes.contains(line)
+            {
+                changes.append(line)
+            }
+        }
+        return changes
+    }
+
+    private func write(removing: [String]) throws {
+        for name in removing where SetupFile("\(path)/members/\(name)/data/member", "lock").exists {
+            do { _ = try DirectoryLock(Directory.open("\(path)/members/\(name)/data/member")) } catch {
+                throw SetupError("\(error). First run: holdfast member remove \(name)")
+            }
+        }
+        for name in try Self.names(in: "\(path)/members") where removing.contains(name) {
+            // Not deleted, because with --in-place it has the member's data and backups.
+            _ = try Directory.create("\(path)/removed")
+            try Directory.open(path).rename("members/\(name)", to: "removed/\(name)-\(Clocks.realtime() / 1_000_000)")
+        }
+        try SetupFile("\(path)/authority", Self.planName).write(plan.text)
+        for member in plan.members {
+            let (folder, hosts) = ("\(path)/members/\(member.name)", [member.client.address])
+            // It is not valid for clients, so a member's name gives it no user's permissions.
+            let server = CertificateRequest(member.name, .server, hosts: hosts)
+            try clients.issue(server, as: "server", in: folder, until: end)
+            let peer = CertificateRequest(member.name, .serverAndClient, hosts: hosts)
+            try peers.issue(peer, as: "peer", in: folder, until: end)
+            let settings = SetupFile(folder, "holdfast.yaml")
+            if !settings.exists { try settings.write(plan.configuration(of: member, in: Self.absolute(folder))) }
+        }
+        _ = try issue(for: "root")
+        for user in try Self.names(in: "\(path)/users") where hasCertificate(user) { _ = try issue(for: user) }
+    }
+
+    /// A folder that was copied or renamed must not get the certificate of another user.
+    private func hasCertificate(_ user: String) -> Bool {
+        let found = try? CertificateFields.all(in: CredentialText("\(path)/users/\(user)/user.crt", .certificates))
+        return found?.first?.subject == "CN=\(user)"
+    }
+
+    private static func names(in folder: String) throws(SystemError) -> [String] {
+        do throws(SystemError) {
+            return try Directory.open(folder).items().map(\.name)
+        } catch {
+            guard error.errno == .noSuchFile else { throw error }
+            return []
+        }
+    }
+
+    private static func absolute(_ folder: String) throws -> String {
+        try Directory.open(folder).absolutePath ?? folder
+    }
+}

@@ -1,0 +1,53 @@
+internal import Bytes
+internal import LinuxSystem
+internal import ServerConfiguration
+
+/// The output of `holdfast setup`.
+struct SetupReport {
+    let path: String
+    let plan: ClusterPlan
+    let end: Int64
+
+    func text(isNew: Bool, added: [PlannedMember], removed: [String], changes: [String]) -> String {
+        var lines = [
+            "\(isNew ? "Wrote" : "Renewed") the certificates in \(path). They expire on \(SetupTime.day(end))."
+        ]
+        if isNew {
+            lines += ["", "Start the members:"] + plan.members.flatMap(start)
+            lines += ["", "Then turn on authentication:", "  . \(word("operator/env"))"]
+            lines += ["  holdfast auth enable --add-root", ""]
+            lines.append("Keep a safe copy of \(path)/authority. It has the CAs, and the only key to the backups.")
+        } else if !plan.isInPlace {
+            lines.append(
+                "Copy the folders to the members and users before the old certificates expire. No member needs a restart."
+            )
+        }
+        for name in removed {
+            lines += ["", "If \(name) is still in the cluster, remove it:", "  holdfast member remove \(name)"]
+        }
+        if !changes.isEmpty {
+            lines += ["", "Other members have these settings. Add those that a new member needs to its holdfast.yaml:"]
+            lines += changes.map { "  \($0)" }
+        }
+        for member in added {
+            lines += ["", "Add \(member.name) to the running cluster, and start it with an empty data directory:"]
+            lines += ["  holdfast member add \(member.name) --peer-urls \(ShellWord.quoted("\(member.peer)"))"]
+            lines += start(member)
+        }
+        return lines.map { $0.printable + "\n" }.joined()
+    }
+
+    private func start(_ member: PlannedMember) -> [String] {
+        guard !plan.isInPlace else {
+            return ["  holdfast serve --config-file \(word("members/\(member.name)/holdfast.yaml")) &"]
+        }
+        let host = member.client.address
+        let target = ShellWord.quoted("root@\(host.contains(":") ? "[\(host)]" : host):/etc/holdfast/")
+        return [
+            "  rsync -a --chown=holdfast:holdfast \(word("members/\(member.name)/")) \(target)",
+            "  ssh root@\(host) systemctl enable --now --no-block holdfast",
+        ]
+    }
+
+    private func word(_ name: String) -> String { ShellWord.quoted("\(path)/\(name)") }
+}

@@ -1,0 +1,119 @@
+"""`holdfast setup` and `holdfast cert`, and what members say about their certificates."""
+
+import json
+import shutil
+import ssl
+import subprocess
+from pathlib import Path
+
+from harness import Lab, attempt, expect, run, skip, wait_until
+from harness.api import Endpoint, rejection
+from harness.certificates import Authority
+from harness.namespaces import private_network
+
+MEMBERS = "m1=127.0.0.1,m2=localhost:4001,root=[::1]:4003"
+EXPIRY = "holdfast_certificate_expiry_timestamp_seconds"
+
+
+def contents(folder: str) -> dict[str, bytes]:
+    """Without the lock file, which has the ID of the last process."""
+    files = [file for file in Path(folder).rglob("*") if file.is_file() and file.name != ".lock"]
+    return {str(file.relative_to(folder)): file.read_bytes() for file in files}
+
+
+def verifies(ca: str, file: str, purpose: str) -> bool:
+    return attempt("openssl", "verify", "-x509_strict", "-purpose", purpose, "-CAfile", f"prod/authority/{ca}.crt",
+                   f"prod/{file}.crt").returncode == 0
+
+
+def test_files(lab: Lab) -> None:
+    run(lab.holdfast, "setup", "prod", "--members", MEMBERS)
+    run(lab.holdfast, "cert", "issue", "prod", "shop", "--days", 5)
+    expect("only the owner can read them", {file.stat().st_mode & 0o077 for file in Path("prod").rglob("*")}, {0})
+    uses = {(ca, file, purpose) for ca in ["client-ca", "peer-ca"] for purpose in ["sslserver", "sslclient"]
+            for file in ["members/root/server", "members/root/peer", "users/shop/user"] if verifies(ca, file, purpose)}
+    expect("no member is a user, and no user a member", uses, {
+        ("client-ca", "members/root/server", "sslserver"), ("client-ca", "users/shop/user", "sslclient"),
+        ("peer-ca", "members/root/peer", "sslserver"), ("peer-ca", "members/root/peer", "sslclient")})
+    for file, texts in [("users/shop/user.crt", ["for a client", "CN=shop", "in 5 days"]),
+                        ("members/m2/server.crt", ["for a server", "DNS:localhost", "in 730 days"]),
+                        ("authority/peer-ca.crt", ["of a CA"]), ("authority/peer-ca.key", ["a private key"]),
+                        ("authority/backup.key", [run("age-keygen", "-y", "prod/authority/backup.key")])]:
+        shown = run(lab.holdfast, "cert", "show", f"prod/{file}")
+        expect(f"cert show {file}", [text for text in texts if text not in shown], [])
+
+    with open("prod/members/m1/holdfast.yaml", "a", encoding="utf-8") as settings:
+        settings.write("log-level: warn\n")
+    before = contents("prod")
+    run(lab.holdfast, "setup", "prod", "--members", MEMBERS)
+    renewed = contents("prod")
+    expect("a second run changes only the certificates", {name for name in renewed if renewed[name] != before[name]},
+           {name for name in before if name.endswith(".crt") and "-ca." not in name})
+    for words in ["--members m1=10.0.0.9", "--members m4=127.0.0.1:2380", "--members ../m4=10.0.0.4", "--remove m9",
+                  "--members m4=0.0.0.0", "--members m4", "--remove m1,m2,root", "--in-place"]:
+        done = attempt(lab.holdfast, "setup", "prod", *words.split())
+        expect(f"rejected: {done.stderr.splitlines()[0]}", done.returncode != 0 and contents("prod") == renewed)
+    expect("a new member's operator learns of changed settings",
+           "yaml:\n  log-level: warn\n\n" in run(lab.holdfast, "setup", "prod", "--members", "m4=10.0.0.4"))
+    for damage in [lambda: shutil.copy("prod/authority/client-ca.key", "prod/authority/peer-ca.key"),
+                   Path("prod/authority/peer-ca.key").unlink, lambda: shutil.rmtree("prod/authority")]:
+        damage()
+        damaged, done = contents("prod"), attempt(lab.holdfast, "setup", "prod", "--members", MEMBERS)
+        expect(f"no CA is replaced: {done.stderr.strip()}", done.returncode == 1 and contents("prod") == damaged)
+
+
+def test_shared_ca_and_its_expiry(lab: Lab) -> None:
+    clients, peers = Authority(lab.folder, "clients"), Authority(lab.folder, "peers")
+    own = clients.issue("member")
+    ending = run("openssl", "req", "-x509", "-key", peers.key, "-subj", "/CN=ending", "-days", 3)
+    for peer_cas, is_bad in [(peers.file.read_text(), False), (ending + clients.file.read_text(), True)]:
+        Path("bundle.crt").write_text(peer_cas)
+        member = lab.cluster(1, tls=clients.client_context(own), peer_scheme="https", flags=[
+            "--cert-file", own.file, "--key-file", own.key, "--trusted-ca-file", clients.file,
+            "--peer-cert-file", own.file, "--peer-key-file", own.key, "--peer-trusted-ca-file", "bundle.crt"])[0]
+        member.start()
+        expect(f"a warning of a shared CA: {is_bad}", "have the same CA" in member.process.output(), is_bad)
+        check = attempt(lab.holdfast, "check", "--endpoints", member.url, "--timeout", "60s", "--cacert", clients.file,
+                        "--cert", own.file, "--cert-key", own.key)
+        expect(f"`check` warns of the CA: {is_bad}", "a CA in bundle.crt expires" in check.stdout, is_bad)
+        end = run("openssl", "x509", "-enddate", "-noout", "-in", "bundle.crt").strip().removeprefix("notAfter=")
+        expect("the metric has its end", member.metrics()[f'{EXPIRY}{{file="bundle.crt",kind="ca"}}'],
+               ssl.cert_time_to_seconds(end))
+
+
+def test_users_and_renewal(lab: Lab) -> None:
+    if not private_network():
+        return skip("certificates: this machine allows no network namespaces")
+    folder = "it's $ours"
+
+    def call(user: str, *words: str) -> subprocess.CompletedProcess[str]:
+        return attempt("bash", "-c", '. "$1/env" && "${@:2}" --timeout 60s', "-", user, lab.holdfast, *words,
+                       stdin="secret\n")
+
+    run(lab.holdfast, "setup", folder, "--members", "m1=127.0.0.1", "--in-place", "--days", 3)
+    lab.start("m1", lab.holdfast, "serve", "--config-file", f"{folder}/members/m1/holdfast.yaml")
+    operator = f"{folder}/operator"
+    for words in 2 * [["auth", "enable", "--add-root"], ["cert", "issue", folder, "shop", "--grant", "shop/"]]:
+        done = call(operator, *words)
+        expect(f"{words[0]} {words[1]} {done.stderr}", done.returncode, 0)
+    shutil.move(f"{folder}/users/shop", "moved")
+    expect("the user may write only its keys",
+           [call("moved", "put", key, "1").returncode for key in ["shop/a", "other"]], [0, 1])
+
+    context = ssl.create_default_context(cafile="moved/client-ca.crt")
+    context.load_cert_chain("moved/user.crt", "moved/user.key")
+    api = Endpoint(2379, tls=context)
+    expect("the JSON API asks for a token", "needs a token" in rejection(api.get, "shop/a"))
+    watch = api.request("POST", "/v3/watch", json.dumps({"create_request": {"key": "YQ=="}}))
+    expect("so does a watch", b"needs a token" in watch.getresponse().readline())
+    watch.close()
+    call(operator, "user", "passwd", "shop")
+    api.log_in("shop", "secret")
+    expect("with a password it serves the user", api.get("shop/a"), "1")
+
+    check = call(operator, "check")
+    expect("`check` warns of both certificates", (check.returncode, check.stdout.count(".crt expires on")), (1, 2))
+    run(lab.holdfast, "setup", folder)
+    wait_until("a renewal ends the warning", lambda: call(operator, "check").returncode == 0)
+    run(lab.holdfast, "setup", folder, "--members", "m2=127.0.0.2")
+    expect("a running member keeps its folder", "in use" in call(operator, "setup", folder, "--remove", "m1").stderr)
