@@ -450,6 +450,30 @@ def test_entered_in_another_task(lab: Lab) -> None:
         asyncio.run(main())
 
 
+def test_blocking_block_in_other_threads(lab: Lab) -> None:
+    """Web frameworks run each step of a generator in a thread of a pool."""
+    member = lab.member().start()
+
+    def steps(holdfast: Client) -> Iterator[None]:
+        with holdfast.lock("job", ttl=TTL):
+            yield
+            holdfast.put("key", "stale")
+
+    def in_thread(step: Callable[[], object]) -> None:
+        asyncio.run(asyncio.to_thread(step))
+
+    with connect(member) as holdfast:
+        in_thread((lost := steps(holdfast)).__next__)
+        member.call("lease/revoke", ID=member.call("lease/leases")["leases"][0]["ID"])
+        with raises("a later step", client.LockLost):
+            in_thread(lost.__next__)
+        expect("its write was fenced", member.get("key"), None)
+        next(closed := steps(holdfast))
+        in_thread(closed.close)
+        holdfast.put("key", "free")
+        expect("the entering thread writes after another has ended the block", member.get("key"), "free")
+
+
 def test_abandoned_generator(lab: Lab) -> None:
     holdfast = AsyncClient(Settings(lab.member().start().url, timeout=DEADLINE_SECONDS))
     closed = asyncio.Event()

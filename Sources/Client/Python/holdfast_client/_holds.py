@@ -3,8 +3,10 @@
 import contextlib
 import contextvars
 import copy
+import gc
 import math
 import threading
+import weakref
 from collections.abc import AsyncIterator, Callable
 from typing import TypeVar
 
@@ -66,6 +68,8 @@ class Hold:
         self._deadline = math.inf
         self._reason = ""
         self._has_left_block, self._was_valid_at_exit = False, False
+        #: The context that has entered its block.
+        self._context: weakref.ref[contextvars.Context] | None = None
         self._listeners: list[Callable[[], None]] = []
         if parent:
             parent._listeners.append(self._follow_parent)
@@ -198,6 +202,17 @@ _BLOCKS: dict[Hold, Interrupter] = {}
 _Client = TypeVar("_Client", bound="Sessions")
 
 
+def _current_context() -> "weakref.ref[contextvars.Context] | None":
+    """Python has no function for this, but the token of a variable refers to it."""
+    referents = gc.get_referents(SCOPE.set(SCOPE.get()))
+    return next((weakref.ref(one) for one in referents if isinstance(one, contextvars.Context)), None)
+
+
+def _has_ended_here(hold: Hold) -> bool:
+    """Whether this context has entered its block, and another has ended it."""
+    return hold._has_left_block and hold._context is not None and hold._context is _current_context()
+
+
 class Sessions:
     """The part of the client on which the others build."""
 
@@ -216,13 +231,19 @@ class Sessions:
 
     def _holds(self) -> list[Hold]:
         """The child of a fork forgets the scopes of its parent."""
+        if any(map(_has_ended_here, SCOPE.get())):
+            SCOPE.set(tuple(hold for hold in SCOPE.get() if not _has_ended_here(hold)))
         return list(dict.fromkeys([*self._bound, *(hold for hold in SCOPE.get() if not hold._is_inherited)]))
 
     def _orphans(self) -> list[Hold]:
-        """The open blocks that have outlived the task that entered them. Any write may come from one of them."""
+        """The open blocks that have outlived the task or thread that entered them. Any write may come from one."""
         if any(hold.fence for hold in self._bound):
             return []
-        return [hold for hold, entered in _BLOCKS.copy().items() if entered.has_task_ended() and not hold._is_inherited]
+        return [
+            hold
+            for hold, entered in _BLOCKS.copy().items()
+            if (entered.has_task_ended() or (hold._context and hold._context() is None)) and not hold._is_inherited
+        ]
 
     def _is_free_of(self, hold: Hold) -> bool:
         """Whether its block has ended without a loss, and this code does not depend on it beyond the block."""
@@ -347,6 +368,7 @@ class Sessions:
         interrupter = self._runtime.interrupter()
         hold._listeners.append(interrupter.fire)
         SCOPE.set((*SCOPE.get(), hold))
+        hold._context = _current_context()
         if hold.fence:
             _BLOCKS[hold] = interrupter
         try:

@@ -1,5 +1,6 @@
 """The runtime for threads. The core's coroutines never suspend here: each of their waits blocks."""
 
+import asyncio
 import contextlib
 import contextvars
 import os
@@ -110,6 +111,12 @@ class _Connection:
 class _Interrupter:
     """A thread cannot be stopped from outside."""
 
+    def __init__(self) -> None:
+        self._task = None
+        # Blocking code can run in a task too.
+        with contextlib.suppress(RuntimeError):
+            self._task = asyncio.current_task()
+
     def fire(self) -> None:
         pass
 
@@ -117,7 +124,7 @@ class _Interrupter:
         pass
 
     def has_task_ended(self) -> bool:
-        return False
+        return self._task is not None and self._task.done()
 
     def end(self, error: BaseException | None = None) -> bool:
         return False
