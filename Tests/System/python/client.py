@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import contextvars
 import http.client
 import itertools
 import pickle
@@ -462,16 +463,62 @@ def test_blocking_block_in_other_threads(lab: Lab) -> None:
     def in_thread(step: Callable[[], object]) -> None:
         asyncio.run(asyncio.to_thread(step))
 
-    with connect(member) as holdfast:
-        in_thread((lost := steps(holdfast)).__next__)
-        member.call("lease/revoke", ID=member.call("lease/leases")["leases"][0]["ID"])
-        with raises("a later step", client.LockLost):
-            in_thread(lost.__next__)
-        expect("its write was fenced", member.get("key"), None)
+    with connect(member) as holdfast, ThreadPoolExecutor(1) as pool:
+        ways = [in_thread, lambda step: pool.submit(step).result(), lambda step: step()]
+        for first, second in itertools.product(ways, ways):
+            first((lost := steps(holdfast)).__next__)
+            member.call("lease/revoke", ID=member.call("lease/leases")["leases"][0]["ID"])
+            with raises("a later step", client.LockLost):
+                second(lost.__next__)
+        with raises("a block that a pool has entered", client.LockLost), contextlib.ExitStack() as stack:
+            pool.submit(stack.enter_context, holdfast.lock("job", ttl=TTL)).result()
+            member.call("lease/revoke", ID=member.call("lease/leases")["leases"][0]["ID"])
+            holdfast.put("key", "stale")
+        expect("the writes were fenced", member.get("key"), None)
         next(closed := steps(holdfast))
         in_thread(closed.close)
         holdfast.put("key", "free")
         expect("the entering thread writes after another has ended the block", member.get("key"), "free")
+
+
+def test_blocks_do_not_end_unnoticed(lab: Lab) -> None:
+    member = lab.member().start()
+    with connect(member) as holdfast, contextlib.ExitStack() as stack:
+
+        async def enter() -> client.Hold:
+            return stack.enter_context(holdfast.lock("job", ttl=TTL))
+
+        @holdfast.lock("other", ttl=TTL)
+        def steps() -> Iterator[None]:
+            yield
+
+        with raises("a decorated generator", TypeError):
+            steps()
+        with holdfast.lock("job", ttl=TTL):
+            outliving = contextvars.copy_context()
+        expect("a blocking lock outlasts the event loop in which it was entered", asyncio.run(enter()).valid)
+        with raises("the lock is taken", client.Busy):
+            outliving.run(holdfast.lock("job", ttl=TTL, wait=0).__enter__)
+        with raises("a failed attempt leaves the old token", client.LockLost):
+            outliving.run(holdfast.put, "key", "stale")
+
+
+def test_loss_in_a_generator(lab: Lab) -> None:
+    member = lab.member().start()
+
+    async def items(holdfast: AsyncClient) -> AsyncIterator[None]:
+        async with holdfast.lock("job", ttl=TTL):
+            yield
+
+    async def read() -> None:
+        holdfast = AsyncClient(Settings(member.url, timeout=DEADLINE_SECONDS))
+        async with holdfast, contextlib.aclosing(items(holdfast)) as generator:
+            async for _ in generator:
+                member.call("lease/revoke", ID=member.call("lease/leases")["leases"][0]["ID"])
+                await asyncio.sleep(DEADLINE_SECONDS)
+
+    with raises("its reader", client.LockLost):
+        asyncio.run(read())
 
 
 def test_abandoned_generator(lab: Lab) -> None:

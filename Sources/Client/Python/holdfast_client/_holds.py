@@ -3,15 +3,14 @@
 import contextlib
 import contextvars
 import copy
-import gc
 import math
 import threading
-import weakref
 from collections.abc import AsyncIterator, Callable
 from typing import TypeVar
 
 from . import _wire
 from ._cluster import SILENCE_SECONDS, Call, Check, Cluster, log, seconds_left, unchecked
+from ._origin import Origin
 from ._runtime import Backoff, Cancelled, Interrupter, Task
 from ._wire import JSON
 from .errors import HoldfastError, LimitReached, LockLost, NotFound, Outcome, Unavailable
@@ -68,8 +67,7 @@ class Hold:
         self._deadline = math.inf
         self._reason = ""
         self._has_left_block, self._was_valid_at_exit = False, False
-        #: The context that has entered its block.
-        self._context: weakref.ref[contextvars.Context] | None = None
+        self._origin: Origin | None = None
         self._listeners: list[Callable[[], None]] = []
         if parent:
             parent._listeners.append(self._follow_parent)
@@ -197,20 +195,15 @@ class Session(Hold):
 
 
 SCOPE = contextvars.ContextVar[tuple[Hold, ...]]("holdfast_scope", default=())
-#: The open blocks of this process that have a fencing token.
+#: The open blocks of this process.
 _BLOCKS: dict[Hold, Interrupter] = {}
 _Client = TypeVar("_Client", bound="Sessions")
 
 
-def _current_context() -> "weakref.ref[contextvars.Context] | None":
-    """Python has no function for this, but the token of a variable refers to it."""
-    referents = gc.get_referents(SCOPE.set(SCOPE.get()))
-    return next((weakref.ref(one) for one in referents if isinstance(one, contextvars.Context)), None)
-
-
 def _has_ended_here(hold: Hold) -> bool:
-    """Whether this context has entered its block, and another has ended it."""
-    return hold._has_left_block and hold._context is not None and hold._context is _current_context()
+    """Whether this context has entered its block, and is past it: the block has ended, or the pool's job has."""
+    origin = hold._origin
+    return origin is not None and (hold._has_left_block or origin.has_ended()) and origin.is_this_context()
 
 
 class Sessions:
@@ -233,7 +226,9 @@ class Sessions:
         """The child of a fork forgets the scopes of its parent."""
         if any(map(_has_ended_here, SCOPE.get())):
             SCOPE.set(tuple(hold for hold in SCOPE.get() if not _has_ended_here(hold)))
-        return list(dict.fromkeys([*self._bound, *(hold for hold in SCOPE.get() if not hold._is_inherited)]))
+        scope = list(SCOPE.get())
+        scope += [hold for hold in _BLOCKS.copy() if hold._origin and hold._origin.is_this_generator()]
+        return list(dict.fromkeys([*self._bound, *(hold for hold in scope if not hold._is_inherited)]))
 
     def _orphans(self) -> list[Hold]:
         """The open blocks that have outlived the task or thread that entered them. Any write may come from one."""
@@ -242,7 +237,8 @@ class Sessions:
         return [
             hold
             for hold, entered in _BLOCKS.copy().items()
-            if (entered.has_task_ended() or (hold._context and hold._context() is None)) and not hold._is_inherited
+            if hold.fence and not hold._is_inherited
+            if entered.has_task_ended() or (hold._origin and hold._origin.has_ended())
         ]
 
     def _is_free_of(self, hold: Hold) -> bool:
@@ -368,14 +364,17 @@ class Sessions:
         interrupter = self._runtime.interrupter()
         hold._listeners.append(interrupter.fire)
         SCOPE.set((*SCOPE.get(), hold))
-        hold._context = _current_context()
-        if hold.fence:
-            _BLOCKS[hold] = interrupter
+        hold._origin = Origin()
+        _BLOCKS[hold] = interrupter
         try:
             hold.check()
             yield
         except Cancelled as error:
             if not interrupter.end(error):
+                raise
+        except GeneratorExit as error:
+            # The loss has cancelled the task that reads a generator with this block, and that task now closes it.
+            if not (hold._origin.is_this_context() and interrupter.end(error)):
                 raise
         finally:
             interrupter.end()

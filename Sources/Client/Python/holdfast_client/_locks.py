@@ -232,11 +232,12 @@ class Locks(Keys):
         held = [hold.fence for hold in self._holds() if hold.valid and hold._cluster is self._cluster]
         if any(fence.rpartition("=")[0] == entry.resource for fence in (*held, *self._cluster.configuration.fences)):
             raise InvalidRequest(f"this code holds the {entry.title} already, and could wait for itself")
-        # A task that has outlived the block of this lock no longer depends on that hold.
+        # A task that has outlived the block of this lock no longer depends on that hold, once it has the lock again.
         earlier = [hold for hold in SCOPE.get() if hold._has_left_block and hold.fence.startswith(f"{entry.resource}=")]
         SCOPE.set(tuple(hold for hold in SCOPE.get() if hold not in earlier))
         entry.check_scope = self._check()
-        async with contextlib.AsyncExitStack() as scopes:
+        async with contextlib.AsyncExitStack() as unless_taken, contextlib.AsyncExitStack() as scopes:
+            unless_taken.callback(lambda: SCOPE.set((*SCOPE.get(), *earlier)))
             backoff = Backoff(self._runtime)
             while not (session := await self._acquire(entry, given, ttl, until, scopes)):
                 await scopes.aclose()
@@ -244,6 +245,7 @@ class Locks(Keys):
                 # The cleanup of the last attempt may still use its entry.
                 entry = copy.copy(entry)
                 entry.token, entry.request = 0, None
+            unless_taken.pop_all()
             hold = Hold(self._cluster, entry.title, session, entry.resource, entry.token)
             hold._deadline = self._until(max_hold)
             tasks = [self._runtime.spawn(self._watch_entry(hold, entry), f"holdfast {entry.title}")]

@@ -7,6 +7,7 @@ import os
 import random
 import socket
 import ssl
+import sys
 import threading
 import types
 from collections.abc import Awaitable, Callable, Coroutine
@@ -20,11 +21,16 @@ _WAIT_SECONDS_MAX = 86_400
 
 
 def run_blocking(work: Awaitable[_Result]) -> _Result:
+    # An event loop of this thread would adopt the core's generators, and end their blocks when it ends.
+    hooks = sys.get_asyncgen_hooks()
     try:
+        sys.set_asyncgen_hooks(None, None)
         next(work.__await__())
     except StopIteration as end:
         result: _Result = end.value
         return result
+    finally:
+        sys.set_asyncgen_hooks(*hooks)
     raise RuntimeError("a coroutine of the blocking client has suspended")
 
 

@@ -3,7 +3,6 @@
 import asyncio
 import contextlib
 import contextvars
-import gc
 import os
 import random
 import socket
@@ -16,6 +15,7 @@ from typing import Any, cast
 
 from ._cluster import Cluster, log
 from ._names import Names
+from ._origin import current_context
 from ._partitions import Partitions
 from ._runtime import Cancelled, clock, keep_alive
 from ._settings import Configuration, Settings
@@ -178,20 +178,10 @@ def _has_other_cause(error: BaseException | None) -> bool:
     return False
 
 
-def _current_context() -> contextvars.Context:
-    """The context itself, not a copy. Before Python 3.12 a task does not show it, but a variable's token has it."""
-    if (task := asyncio.current_task()) and hasattr(task, "get_context"):
-        return cast(contextvars.Context, task.get_context())
-    probe = contextvars.ContextVar[None]("holdfast_probe")
-    probe.reset(token := probe.set(None))
-    found = (each for each in gc.get_referents(token) if isinstance(each, contextvars.Context))
-    return next(found, contextvars.Context())
-
-
 class _Interrupter:
     def __init__(self) -> None:
         self._task, self._has_fired = asyncio.current_task(), False
-        self._earlier, self._context = self._cancellations(self._task), _current_context()
+        self._earlier, self._context = self._cancellations(self._task), current_context()
         if self._task:
             self._task.add_done_callback(self._warn)
 

@@ -6,7 +6,7 @@ import functools
 import inspect
 import threading
 from collections.abc import Awaitable, Callable, Iterator
-from typing import Concatenate, Generic, ParamSpec, TypeVar
+from typing import Any, Concatenate, Generic, ParamSpec, TypeVar
 
 from ._cluster import Cluster
 from ._holds import Hold
@@ -62,12 +62,33 @@ def _method(
     return call
 
 
+class _Block(contextlib.AbstractContextManager[_Result]):
+    def __init__(self, make: Callable[[], contextlib.AbstractContextManager[_Result]]) -> None:
+        self._make, self._manager = make, make()
+
+    def __enter__(self) -> _Result:
+        return self._manager.__enter__()
+
+    def __exit__(self, *error: Any) -> None:
+        self._manager.__exit__(*error)
+
+    def __call__(self, function: Callable[_Arguments, _Inner]) -> Callable[_Arguments, _Inner]:
+        @functools.wraps(function)
+        def call(*arguments: _Arguments.args, **keywords: _Arguments.kwargs) -> _Inner:
+            with self._make():
+                result = function(*arguments, **keywords)
+            if inspect.isgenerator(result) or inspect.iscoroutine(result) or inspect.isasyncgen(result):
+                raise TypeError("a generator or coroutine would run after its decorator's block: use `with` inside it")
+            return result
+
+        return call
+
+
 def _block(
     method: Callable[Concatenate[Core, _Arguments], contextlib.AbstractAsyncContextManager[_Inner]],
     convert: Callable[[_Inner], _Result],
 ) -> Callable[Concatenate["Client", _Arguments], contextlib.AbstractContextManager[_Result]]:
     @contextlib.contextmanager
-    @functools.wraps(method)
     def enter(client: "Client", /, *arguments: _Arguments.args, **keywords: _Arguments.kwargs) -> Iterator[_Result]:
         manager = method(client._core, *arguments, **keywords)
         inner = run_blocking(manager.__aenter__())
@@ -78,7 +99,11 @@ def _block(
             raise
         run_blocking(manager.__aexit__(None, None, None))
 
-    return enter
+    @functools.wraps(method)
+    def block(client: "Client", /, *arguments: _Arguments.args, **keywords: _Arguments.kwargs) -> _Block[_Result]:
+        return _Block(lambda: enter(client, *arguments, **keywords))
+
+    return block
 
 
 def _same(value: _Result) -> _Result:
