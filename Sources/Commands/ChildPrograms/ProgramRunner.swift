@@ -132,27 +132,45 @@ package final class ProgramRunner: Sendable {
     /// Sets what happens before the program gets a stop signal.
     func beforeStop(_ withdraw: @escaping @Sendable () async -> Void) { state.withLock { $0.withdraw = withdraw } }
 
+    private func start(
+        under supervisor: Supervisor, in session: Session?, _ variables: [String: String], _ input: [UInt8]?
+    )
+        async throws -> (Int, any SupervisedProcess)
+    {
+        while true {
+            try Task.checkCancellation()
+            try supervisor.checkStart()
+            var mayWait = false
+            do {
+                // Under the lock, so that a stop signal either prevents the start or reaches the program.
+                return try state.withLock { state -> (Int, any SupervisedProcess) in
+                    guard state.lifeCycle.stop == nil else { throw CancellationError() }
+                    // At the limit on tasks the other programs make room, because those with an input end by themselves.
+                    mayWait = input?.isEmpty == false && !state.programs.isEmpty
+                    let start = ProgramStart(
+                        command: settings.command, variables: variables, input: input,
+                        sharesTerminal: state.lifeCycle.sharesTerminal)
+                    let process = settings.command.isEmpty ? NoProgram() : try launcher.start(start)
+                    state.started += 1
+                    state.programs[state.started] = Program(process: process, session: session)
+                    _ = state.lifeCycle.step(.programStarted)
+                    return (state.started, process)
+                }
+            } catch {
+                guard mayWait else { throw error }
+                try await HoldfastClock().sleep(for: .milliseconds(200))
+            }
+        }
+    }
+
     /// Returns when the program and all its children have ended.
     ///
     /// - Parameter session: nil for a program that goes on through an outage.
     func runProgram(in session: Session?, variables: [String: String], input: [UInt8]? = nil) async throws
         -> Supervisor.Ending
     {
-        try Task.checkCancellation()
         let supervisor = Supervisor(settings.command.isEmpty ? nil : session, grace: settings.grace)
-        try supervisor.checkStart()
-        // Under the lock, so that a stop signal either prevents the start or reaches the program.
-        let (number, process) = try state.withLock { state -> (Int, any SupervisedProcess) in
-            guard state.lifeCycle.stop == nil else { throw CancellationError() }
-            let start = ProgramStart(
-                command: settings.command, variables: variables, input: input,
-                sharesTerminal: state.lifeCycle.sharesTerminal)
-            let process = settings.command.isEmpty ? NoProgram() : try launcher.start(start)
-            state.started += 1
-            state.programs[state.started] = Program(process: process, session: session)
-            _ = state.lifeCycle.step(.programStarted)
-            return (state.started, process)
-        }
+        let (number, process) = try await start(under: supervisor, in: session, variables, input)
         defer {
             state.withLock { state in
                 state.programs[number] = nil

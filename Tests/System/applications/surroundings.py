@@ -148,6 +148,18 @@ def test_limit_on_tasks_with_blocked_errors(lab: Lab) -> None:
     os.close(pipe)
 
 
+def test_limit_on_tasks_in_a_consumer_group(lab: Lab) -> None:
+    if not (limited := with_few_tasks(54323)):
+        return
+    member = lab.member().start()
+    run(*command(member, "topic configure events"))
+    run(*command(member, "topic publish events --lines"), stdin="".join(f"{number}\n" for number in range(40)))
+    words = "topic consume events all --group --partitions 24 --key-field 1"
+    worker = lab.start("worker", *limited, *command(member, words, "sh", "-c", "echo processed; exec sleep 1"))
+    wait_until("all are processed", lambda: not worker.is_running() or worker.output().count("processed") >= 40)
+    expect("programs wait for the end of others", worker.is_running())
+
+
 def test_limit_on_tasks(lab: Lab) -> None:
     """Some programs start although the thread that would wait for them cannot."""
     if not (limited := with_few_tasks(54321)):
