@@ -12,7 +12,7 @@ package struct SetupDirectory {
     private let clients: Authority
     private let peers: Authority
     /// When new certificates expire. None outlasts its CA.
-    private let end: Int64
+    private var end: Int64
 
     /// Opens one that exists.
     package init(_ path: String, days: Int64) throws {
@@ -116,13 +116,15 @@ package struct SetupDirectory {
             if !settings.exists { try settings.write(plan.configuration(of: member, in: Self.absolute(folder))) }
         }
         _ = try issue(for: "root")
-        for user in try Self.names(in: "\(path)/users") where hasCertificate(user) { _ = try issue(for: user) }
-    }
-
-    /// A folder that was copied or renamed must not get the certificate of another user.
-    private func hasCertificate(_ user: String) -> Bool {
-        let found = try? CertificateFields.all(in: CredentialText("\(path)/users/\(user)/user.crt", .certificates))
-        return found?.first?.subject == "CN=\(user)"
+        for user in try Self.names(in: "\(path)/users") {
+            let old = try? CertificateFields.all(in: CredentialText("\(path)/users/\(user)/user.crt", .certificates))[0]
+            // A folder that was copied or renamed must not get the certificate of another user.
+            guard let old, old.subject == "CN=\(user)" else { continue }
+            // A certificate for a few days must not become one for years.
+            var own = self
+            own.end = min(end, SetupTime.now + max((old.ends - old.begins) / 86_400, 1) * 86_400)
+            _ = try own.issue(for: user)
+        }
     }
 
     private static func names(in folder: String) throws(SystemError) -> [String] {

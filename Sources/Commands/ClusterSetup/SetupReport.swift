@@ -10,7 +10,7 @@ struct SetupReport {
 
     func text(isNew: Bool, added: [PlannedMember], removed: [String], changes: [String]) -> String {
         var lines = [
-            "\(isNew ? "Wrote" : "Renewed") the certificates in \(path). They expire on \(SetupTime.day(end))."
+            "\(isNew ? "Wrote" : "Renewed") the certificates in \(path). Those of the members and the operator expire on \(SetupTime.day(end))."
         ]
         if isNew {
             lines += ["", "Start the members:"] + plan.members.flatMap(start)

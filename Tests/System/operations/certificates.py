@@ -49,6 +49,7 @@ def test_files(lab: Lab) -> None:
     renewed = contents("prod")
     expect("a second run changes only the certificates", {name for name in renewed if renewed[name] != before[name]},
            {name for name in before if name.endswith(".crt") and "-ca." not in name})
+    expect("a short certificate stays short", "5 days" in run(lab.holdfast, "cert", "show", "prod/users/shop/user.crt"))
     for words in ["--members m1=10.0.0.9", "--members m4=127.0.0.1:2380", "--members ../m4=10.0.0.4", "--remove m9",
                   "--members m4=0.0.0.0", "--members m4", "--remove m1,m2,root", "--in-place"]:
         done = attempt(lab.holdfast, "setup", "prod", *words.split())

@@ -101,7 +101,7 @@ def follow_page() -> None:
     shell(block("cert show"))
     for number in [1, 2, 3]:
         renewed = Path(f"prod/members/m{number}/server.crt").read_text()
-        connect = f"openssl s_client -connect 10.9.0.{number}:2379 -cert $HOLDFAST_CERT -key $HOLDFAST_CERT_KEY"
+        connect = f": | openssl s_client -connect 10.9.0.{number}:2379 -cert $HOLDFAST_CERT -key $HOLDFAST_CERT_KEY"
         wait_until(f"m{number} uses its new certificate", lambda text=renewed, call=connect: text in shell(call))
 
     shell(block("m4="))
