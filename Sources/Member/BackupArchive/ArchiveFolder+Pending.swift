@@ -3,7 +3,8 @@ internal import LinuxSystem
 /// The files that `--backup-command` has not stored yet. Each has an empty marker, so that a restart forgets none.
 extension ArchiveFolder {
     private static let markerSuffix = ".pending"
-    private var markersPath: String { "\(path)/pending" }
+    /// Hidden, because a command may copy all files of the folder.
+    private var markersPath: String { "\(path)/.pending" }
 
     /// Gives a complete and durable file its name.
     func publish(_ temporaryName: String, as name: String) throws {
@@ -37,6 +38,8 @@ extension ArchiveFolder {
     public func removeStrayMarkers() {
         for name in markedNames() where !has(name) { removeMarker(of: name) }
     }
+
+    public func isPending(_ name: String) -> Bool { has(".pending/" + name + Self.markerSuffix) }
 
     public func has(_ name: String) -> Bool { (try? FileStamp(of: "\(path)/\(name)")) != nil }
 

@@ -99,7 +99,8 @@ public struct ArchiveFolder: Hashable, Sendable {
 
     /// If this fails, the next start makes one more backup.
     public func record(destination text: String) {
-        try? Directory.open(path).replace(Self.destinationName, with: Array(text.utf8), by: "destination.tmp")
+        try? Directory.open(path).replace(
+            Self.destinationName, with: Array(text.utf8), by: "destination.tmp", isDurable: true)
     }
 
     func open(_ name: String) throws -> AgeReader { try AgeReader("\(path)/\(name)", identities: identities) }
@@ -120,8 +121,9 @@ public struct ArchiveFolder: Hashable, Sendable {
         return try ArchiveError.translating {
             let directory = try Directory.open(path)
             return try (old.map(\.name) + logs.map(\.name)).count { name in
+                let wasPending = marksPending && removeMarker(of: name)
                 try directory.remove(name)
-                return marksPending && removeMarker(of: name)
+                return wasPending
             }
         }
     }

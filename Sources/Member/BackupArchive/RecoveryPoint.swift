@@ -101,9 +101,10 @@ public struct RecoveryPoint: Sendable {
         return replay.state
     }
 
-    /// Whether authentication is enabled in the latest state of this history that the files give.
-    public func isAuthenticatingAtEnd(of path: String, identities: [AgeIdentity]) -> Bool {
+    /// Whether authentication is enabled in the latest state of this history that the files give; nil if that needs another key.
+    public func isAuthenticatingAtEnd(of path: String, identities: [AgeIdentity]) -> Bool? {
         for range in ((try? RestorableRange.all(at: path, identities: identities)) ?? []).reversed() {
+            guard range.keyError == nil else { return nil }
             guard let end = Self.endState(of: range), [0, end.history.id].contains(state.history.id) else { continue }
             return end.auth.isEnabled
         }

@@ -290,6 +290,6 @@ private final class Archiver {
         #expect([15, 35, 45].map { member.rebuild(.time((Archiver.start + $0) * 1_000)) } == [9, 9, nil])
         let (backups, logs) = member.folder.pending()
         #expect(backups.count == 2 && logs.count == 4)
-        #expect(try Directory.open(member.folder.path + "/pending").items().count == 6)
+        #expect(try Directory.open(member.folder.path + "/.pending").items().count == 6)
     }
 }

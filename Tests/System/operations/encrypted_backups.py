@@ -6,7 +6,7 @@ import os
 import shutil
 from pathlib import Path
 
-from harness import ROOT, Lab, attempt, expect, programs, run, wait_until
+from harness import ROOT, Lab, attempt, expect, programs, run, skip, wait_until
 from harness.api import Message
 from harness.checks import Word
 from harness.examples import example
@@ -108,7 +108,8 @@ def test_moments_across_a_change_of_keys(lab: Lab) -> None:
     member.kill()
     expect("no file has the marker", with_marker("backups"), [])
     expect("the old key restores its moments",
-           restored(lab, "backups", "--to-revision", revisions[4], "--identity", "old"), middle)
+           restored(lab, "backups", "--to-revision", revisions[4], "--identity", "old", "--allow-no-auth"), middle)
+    expect_rejected(lab, "may enable authentication", "backups", "--to-revision", revisions[4], "--identity", "old")
     expect("the new key restores a later one",
            restored(lab, "backups", "--to-revision", last, "--identity", "new"), end)
     expect_rejected(lab, "another key", "backups", "--to-revision", last, "--identity", "old")
@@ -152,6 +153,54 @@ def test_slow_command_after_an_outage(lab: Lab) -> None:
     Path("store-backup").unlink()
     script(COPY)
     wait_until("the first backup arrives too", Path("store", listed(lab, "backups")[0]["path"]).exists)
+
+
+def test_odd_commands(lab: Lab) -> None:
+    os.mkdir("store")
+    # It always fails for the first log file.
+    picky = 'case $1 in *.log) [ -e bad ] || echo "$1" >bad; if grep -qxF "$1" bad; then exit 1; fi; esac\ncp '
+    member = lab.member(*SCHEDULE).start("--backup-command", script(COPY.replace("cp ", picky)))
+    wait_until("later files pass one that fails", lambda: member.put("key") and list(Path("store").rglob("*.log")))
+    member.stop()
+    for flags, text, warning in [([], 'rm "$1"; exit 1', "failed"), (SCHEDULE, "exec sleep 50", " s behind")]:
+        member = lab.member(*flags, "--backup-directory", "others", "--backup-interval", "2s",
+                            "--backup-command", script(f"#!/bin/sh\n{text}\n")).start()
+        check = [lab.holdfast, "check", "--endpoints", member.endpoint]
+        wait_until(f"`check` warns of `{text}`", lambda check=check, words=warning: words in attempt(*check).stdout)
+        member.stop()
+
+
+def test_full_disk(lab: Lab) -> None:
+    with lab.small_disk("backups", "3m") as is_mounted:
+        if not is_mounted:
+            return skip("encrypted-backups: a small file system cannot be mounted")
+        command = script(COPY.replace("cp ", "echo storing && cp "))
+        member = lab.member(*SCHEDULE, "--backup-interval", "2s", "--backup-command", command).start()
+        member.put("large", "x" * 500_000)
+        wait_until("backups fail", lambda: member.metrics()["holdfast_backup_failures_total"])
+        member.stop()
+        for output in Path("backups").rglob("command-output*"):
+            output.unlink()
+        attempt("dd", "if=/dev/zero", "of=backups/filler", "bs=4k", "count=1000")
+        os.mkdir("store")
+        member.start()
+        wait_until("a command that prints still stores", lambda: listed(lab, "store/backups"))
+        member.stop()
+        member.start("--backup-keep", 1).process.wait_for_output("backup verified")
+        member.stop()
+
+
+def test_start_without_the_command(lab: Lab) -> None:
+    """Two of the three members stop again before it is their turn to make a backup."""
+    os.mkdir("store")
+    cluster = lab.cluster()
+    for command in [["--backup-command", script(COPY)], [], ["--backup-command", script(COPY)]]:
+        cluster.flags = [*SCHEDULE, *command]
+        revision = cluster.start().leader().put("key")
+        wait_until("each member has a folder", lambda: len(list(Path("backups").glob("*"))) == 3)
+        for folder in Path("backups").iterdir():
+            wait_for_revision(lab, f"store/{folder}" if command else str(folder), revision)
+        cluster.kill()
 
 
 def test_moment_from_a_bucket(lab: Lab) -> None:

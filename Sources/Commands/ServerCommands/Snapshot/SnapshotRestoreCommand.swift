@@ -157,10 +157,15 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
                 try StoredBackup(file, reading, identities: identities)
             }
         if target != nil, !allowsNoAuthentication, !stored.contents.state.auth.isEnabled,
-            stored.point?.isAuthenticatingAtEnd(of: file, identities: identities) == true
+            case let isEnabledLater = stored.point?.isAuthenticatingAtEnd(of: file, identities: identities),
+            isEnabledLater != false
         {
+            let cause =
+                isEnabledLater == nil
+                ? "later files need another --identity, and may enable authentication"
+                : "authentication was enabled after this moment"
             throw SnapshotError(
-                "authentication was enabled after this moment, so everybody could use the restored cluster. Add --allow-no-auth, and enable it again before clients come; nothing was changed"
+                "\(cause), so everybody could use the restored cluster. Add --allow-no-auth, and enable it again before clients come; nothing was changed"
             )
         }
         let continuation: StoredBackup.Continuation =

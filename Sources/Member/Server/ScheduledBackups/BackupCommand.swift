@@ -21,38 +21,54 @@ struct BackupCommand: Sendable {
         var failure: String?
         /// Set if the program works, but does not keep up.
         var delay: String?
+        var hasStored = false
         var hasMore = false
     }
 
     /// Runs the program for the newest pending backup, and then for the oldest log files, until it is time to look for a new backup.
     @_optimize(none)
     func storePending(in folder: ArchiveFolder, isCancelled: () -> Bool) -> Outcome {
-        var failure: String?
+        var outcome = Outcome()
         func store(_ name: String) -> Bool {
             guard !isCancelled() else { return false }
-            // `--backup-keep` may delete a file meanwhile.
-            if folder.has(name), let error = run(name, in: folder, isCancelled: isCancelled), folder.has(name) {
-                failure = error
-                return false
+            // `--backup-keep` may delete a file at any time, and removes its marker first.
+            guard folder.isPending(name) else { return true }
+            guard let error = run(name, in: folder, isCancelled: isCancelled) else {
+                outcome.hasStored = true
+                folder.removeMarker(of: name)
+                return true
             }
-            folder.removeMarker(of: name)
-            return true
+            if folder.isPending(name) { outcome.failure = error }
+            // The program may have moved it.
+            if !folder.has(name) { folder.removeMarker(of: name) }
+            return false
         }
-        let (backups, logs) = folder.pending()
+        /// Returns the first that is still pending.
+        func store(inTurn names: [String]) -> String? {
+            let end = Clocks.monotonic() + Self.turnNanoseconds
+            return names.first { Clocks.monotonic() > end || !store($0) }
+        }
+        var (backups, logs) = folder.pending()
         if settings.logSeconds == nil {
             // Such a program may keep only the last file that it gets.
             for name in backups.dropLast() + logs { folder.removeMarker(of: name) }
+            (backups, logs) = (backups.suffix(1), [])
         }
-        _ = backups.last.map(store)
-        let end = Clocks.monotonic() + Self.turnNanoseconds
-        let left = settings.logSeconds == nil ? nil : logs.first { Clocks.monotonic() > end || !store($0) }
-        guard !isCancelled() else { return Outcome() }
-        let age = left.flatMap(ArchiveFolder.unixSeconds).map { ScheduledBackups.unixSeconds - $0 } ?? 0
-        let isLate = age > min(settings.intervalSeconds, Self.delaySecondsMax) + (settings.logSeconds ?? 0)
-        return Outcome(
-            failure: failure,
-            delay: isLate ? "\(path) is \(age) s behind. If that grows, raise --backup-log-interval" : nil,
-            hasMore: left != nil || backups.count > 1)
+        // A file that always fails must not hold up the others, so they are tried from the other end.
+        if let newest = backups.last, !store(newest), backups.count > 1 { _ = store(backups[0]) }
+        let left = store(inTurn: logs)
+        if let left, outcome.failure != nil { _ = store(inTurn: logs.reversed().prefix { $0 != left }) }
+        outcome.delay = left.flatMap(ArchiveFolder.unixSeconds).flatMap { delay(of: ScheduledBackups.unixSeconds - $0) }
+        outcome.hasMore = left != nil || backups.count > 1
+        return isCancelled() ? Outcome() : outcome
+    }
+
+    /// The warning for a log file that has waited this long; nil if that is normal.
+    func delay(of seconds: Int64) -> String? {
+        guard let logSeconds = settings.logSeconds,
+            seconds > min(settings.intervalSeconds, Self.delaySecondsMax) + logSeconds
+        else { return nil }
+        return "\(path) is \(seconds) s behind. Check that it does not hang, or raise --backup-log-interval"
     }
 
     /// Runs the program with the path of a file, and waits for it. Returns why it failed, or nil.
@@ -61,8 +77,11 @@ struct BackupCommand: Sendable {
         let outputName = name.contains(".log") ? Self.logOutputName : Self.outputName
         do {
             let input = try File.open("/dev/null", .read)
-            let output = try Directory.open(folder.path).open(outputName, .create)
-            try output.truncate(to: 0)
+            // A program whose output fails may give up, and with a full disk the uploads matter most.
+            let hasRoom = try Directory.open(folder.path).freeBytes() >= 64 << 10
+            let output = try File.open(
+                hasRoom ? "\(folder.path)/\(outputName)" : "/dev/null", hasRoom ? .create : .readWrite)
+            if hasRoom { try output.truncate(to: 0) }
             let child = try input.withRaw { input in
                 try output.withRaw { output in
                     try ChildProcess(
@@ -80,8 +99,8 @@ struct BackupCommand: Sendable {
                 _ = try child.wait()
                 return "\(path) did not end within \(secondsMax) s and was killed"
             }
-            return ending == .exited(code: 0)
-                ? nil : "\(path) failed; its output is in \(folder.path)/\(outputName)"
+            let place = hasRoom ? "is in \(folder.path)/\(outputName)" : "was dropped, because the backup disk is full"
+            return ending == .exited(code: 0) ? nil : "\(path) failed; its output \(place)"
         } catch {
             return "\(error)"
         }

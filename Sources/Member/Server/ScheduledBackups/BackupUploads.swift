@@ -5,6 +5,7 @@ struct BackupUploads {
     /// Files may be left from before a restart.
     private var hasWork = true
     private(set) var isRunning = false
+    private(set) var runningSeconds: Int64 = 0
     private var pause = 0
     private var secondsLeft = 0
 
@@ -13,7 +14,10 @@ struct BackupUploads {
     /// A new backup does not wait for the end of a pause.
     mutating func backupSaved() { (hasWork, secondsLeft) = (true, 0) }
 
-    mutating func secondPassed() { secondsLeft = max(secondsLeft - 1, 0) }
+    mutating func secondPassed() {
+        secondsLeft = max(secondsLeft - 1, 0)
+        if isRunning { runningSeconds += 1 }
+    }
 
     /// Returns whether a run begins now.
     mutating func begin() -> Bool {
@@ -22,8 +26,11 @@ struct BackupUploads {
         return true
     }
 
-    mutating func ended(hasFailed: Bool, hasMore: Bool) {
+    mutating func ended(_ outcome: BackupCommand.Outcome) {
+        let hasFailed = outcome.failure != nil
+        runningSeconds = 0
+        if outcome.hasStored { pause = 0 }
         pause = hasFailed ? min(max(2 * pause, Self.pauseSeconds.lowerBound), Self.pauseSeconds.upperBound) : 0
-        (isRunning, hasWork, secondsLeft) = (false, hasWork || hasFailed || hasMore, pause)
+        (isRunning, hasWork, secondsLeft) = (false, hasWork || hasFailed || outcome.hasMore, pause)
     }
 }

@@ -85,14 +85,18 @@ final class ScheduledBackups {
         submit(to: backupThread) { [folder] in
             if folder.marksPending { folder.removeStrayMarkers() }
             let last = try? folder.backups().last
-            return (last?.unixSeconds, try? folder.end(), last == nil ? "" : folder.destination)
-        } then: { [unowned self] time, end, destination in
-            // With the log alone, a new key or a new command could restore nothing.
-            hasNewDestination = destination != settings.destination
+            // With the log alone, a new key or a new command could restore nothing. Nor could the old ones, if they come back.
+            let isNew = (last == nil ? "" : folder.destination) != settings.destination
+            if isNew, last != nil { folder.record(destination: "changing\n") }
+            return (last?.unixSeconds, try? folder.end(), isNew)
+        } then: { [unowned self] time, end, isNew in
+            hasNewDestination = isNew
             (phase, schedule.lastGood, schedule.hasGap) = (.idle, time, end == nil || hasNewDestination)
             if let end { beginCollecting(after: end) }
         }
     }
+
+    private var command: BackupCommand? { settings.command.map { BackupCommand(path: $0, settings: settings) } }
 
     static var unixSeconds: Int64 { Int64(Clocks.realtime() / 1_000_000_000) }
 
@@ -107,6 +111,7 @@ final class ScheduledBackups {
         openSeconds? += 1
         if let openSeconds, openSeconds >= settings.logSeconds ?? 0 { closeLog() }
         uploads.secondPassed()
+        if let delay = command?.delay(of: uploads.runningSeconds) { metrics.commandFailure = delay }
         defer { if phase == .idle || settings.logSeconds != nil { storePending() } }
         guard phase == .idle, node.raft.leader != nil, !node.state.isApplying, !node.isInstallingSnapshot,
             member.host.condition.unmet.isDisjoint(with: .read.subtracting(.voter)),
@@ -275,9 +280,11 @@ final class ScheduledBackups {
             }
             // Entries without a backup before them are of no use.
             if hadGap { chunk = nil }
-            (phase, metrics.failure) = (.idle, error.message)
+            metrics.failure = error.message
             metrics.failures += 1
             member.log.error("backup failed", ["error": .text(error.message)])
+            // A lower --backup-keep must make room on a full disk.
+            if schedule.lastGood == nil { phase = .idle } else { prune() }
         }
     }
 
@@ -289,8 +296,12 @@ final class ScheduledBackups {
             ["file": .text("\(folder.path)/\(backup.name)"), "ms": .unsigned(nanoseconds / 1_000_000)])
         uploads.backupSaved()
         storePending()
-        let destination = hasNewDestination ? settings.destination : nil
+        prune(recording: hasNewDestination ? settings.destination : nil)
         hasNewDestination = false
+    }
+
+    @_optimize(none)
+    private func prune(recording destination: String? = nil) {
         submit(to: backupThread) { [folder, keep = settings.keep, period = schedule.period] in
             if let destination { folder.record(destination: destination) }
             return Result { () throws(ArchiveError) in try folder.prune(keeping: keep) { period($0 - 1) } }
@@ -306,15 +317,15 @@ final class ScheduledBackups {
 
     @_optimize(none)
     private func storePending() {
-        guard let commandThread, let path = settings.command, !shared.isStopping.load(ordering: .relaxed),
+        guard let commandThread, let command, !shared.isStopping.load(ordering: .relaxed),
             uploads.begin()
         else { return }
-        let command = BackupCommand(path: path, settings: settings)
         submit(to: commandThread) { [shared, folder] in
             command.storePending(in: folder) { shared.isStopping.load(ordering: .relaxed) }
         } then: { [unowned self] outcome in
-            uploads.ended(hasFailed: outcome.failure != nil, hasMore: outcome.hasMore)
-            metrics.commandFailure = outcome.failure ?? outcome.delay
+            uploads.ended(outcome)
+            metrics.commandFailure =
+                outcome.failure ?? outcome.delay ?? (outcome.hasStored ? nil : metrics.commandFailure)
             guard let failure = outcome.failure else { return }
             member.log.error("--backup-command failed", ["error": .text(failure)])
         }
