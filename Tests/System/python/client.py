@@ -298,6 +298,8 @@ def test_asyncio(lab: Lab) -> None:
             await holdfast.put("k", "late")
         async with holdfast.lock("job", ttl=TTL):
             await holdfast.put("k", "under a lock of its own")
+        with raises("and has the old token again afterwards", client.LockLost):
+            await holdfast.put("k", "late")
 
     released = asyncio.Event()
 
@@ -494,6 +496,20 @@ def test_blocks_do_not_end_unnoticed(lab: Lab) -> None:
 
         with raises("a decorated generator", TypeError):
             steps()
+        with raises("a decorated context manager", TypeError):
+            holdfast.lock("other", ttl=TTL)(contextlib.contextmanager(steps.__wrapped__))()
+
+        def callback(_: object) -> None:
+            with holdfast.lock("other", ttl=TTL):
+                holdfast.put("key", "in a callback")
+                started.append(contextvars.copy_context())
+
+        started, added = list[contextvars.Context](), threading.Event()
+        with ThreadPoolExecutor(1) as pool:
+            pool.submit(added.wait).add_done_callback(callback)
+            added.set()
+        with raises("a task that a block in a job's callback has started", client.LockLost):
+            started[0].run(holdfast.put, "key", "stale")
         with holdfast.lock("job", ttl=TTL):
             outliving = contextvars.copy_context()
         expect("a blocking lock outlasts the event loop in which it was entered", asyncio.run(enter()).valid)

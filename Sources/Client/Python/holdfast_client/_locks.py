@@ -5,6 +5,7 @@ import copy
 import math
 import os
 import socket
+import sys
 import threading
 from collections.abc import AsyncIterator, Callable
 
@@ -232,12 +233,12 @@ class Locks(Keys):
         held = [hold.fence for hold in self._holds() if hold.valid and hold._cluster is self._cluster]
         if any(fence.rpartition("=")[0] == entry.resource for fence in (*held, *self._cluster.configuration.fences)):
             raise InvalidRequest(f"this code holds the {entry.title} already, and could wait for itself")
-        # A task that has outlived the block of this lock no longer depends on that hold, once it has the lock again.
+        # A task that has outlived the block of this lock does not depend on that hold while it has the lock again.
         earlier = [hold for hold in SCOPE.get() if hold._has_left_block and hold.fence.startswith(f"{entry.resource}=")]
         SCOPE.set(tuple(hold for hold in SCOPE.get() if hold not in earlier))
         entry.check_scope = self._check()
-        async with contextlib.AsyncExitStack() as unless_taken, contextlib.AsyncExitStack() as scopes:
-            unless_taken.callback(lambda: SCOPE.set((*SCOPE.get(), *earlier)))
+        async with contextlib.AsyncExitStack() as afterwards, contextlib.AsyncExitStack() as scopes:
+            afterwards.callback(lambda: SCOPE.set((*SCOPE.get(), *earlier)))
             backoff = Backoff(self._runtime)
             while not (session := await self._acquire(entry, given, ttl, until, scopes)):
                 await scopes.aclose()
@@ -245,7 +246,6 @@ class Locks(Keys):
                 # The cleanup of the last attempt may still use its entry.
                 entry = copy.copy(entry)
                 entry.token, entry.request = 0, None
-            unless_taken.pop_all()
             hold = Hold(self._cluster, entry.title, session, entry.resource, entry.token)
             hold._deadline = self._until(max_hold)
             tasks = [self._runtime.spawn(self._watch_entry(hold, entry), f"holdfast {entry.title}")]
@@ -308,7 +308,8 @@ class Locks(Keys):
             session.check()
             yield session
         finally:
-            if not session._is_inherited:
+            # No thread starts while the interpreter ends. The entry then goes with its session.
+            if not session._is_inherited and not sys.is_finalizing():
                 give_up()
                 await done.wait(min(self._cluster.configuration.timeout, release_seconds(entry.check_scope)))
 

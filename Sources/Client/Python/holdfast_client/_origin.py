@@ -39,6 +39,8 @@ def _generators() -> set[tuple[int, types.CodeType]]:
         (id(frame), frame.f_code)
         for frame in _stack()
         if frame.f_code.co_flags & (inspect.CO_GENERATOR | inspect.CO_ASYNC_GENERATOR)
+        # It has no `with`, and the ID of its frame is soon that of another.
+        and frame.f_code.co_name != "<genexpr>"
         and not str(frame.f_globals.get("__name__")).startswith("holdfast_client.")
     }
 
@@ -49,7 +51,8 @@ def _job() -> "weakref.ref[concurrent.futures.Future[object]] | None":
         if frame.f_globals.get("__name__") == "concurrent.futures.thread" and frame.f_code.co_name == "run":
             future = getattr(frame.f_locals.get("self"), "future", None)
             if isinstance(future, concurrent.futures.Future):
-                return weakref.ref(future)
+                # The callbacks of a job run after its end.
+                return None if future.done() else weakref.ref(future)
     return None
 
 

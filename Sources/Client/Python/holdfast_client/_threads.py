@@ -157,6 +157,10 @@ class ThreadRuntime:
 
     def spawn(self, work: Coroutine[Any, Any, None], name: str) -> _Task:
         task = _Task()
+        # Before Python 3.12 the start of a thread would wait for ever.
+        if sys.is_finalizing():
+            work.close()
+            return task
 
         def run() -> None:
             _TASK.set(task)

@@ -62,11 +62,23 @@ def _method(
     return call
 
 
+def _is_unfinished(function: Callable[..., object], result: object) -> bool:
+    """Whether the call has returned before the function's body ran."""
+    inner = inspect.unwrap(function)
+    lazy = (contextlib.AbstractContextManager, contextlib.AbstractAsyncContextManager)
+    yields = inspect.isgeneratorfunction(inner) or inspect.isasyncgenfunction(inner)
+    if inspect.isgenerator(result):
+        return result.gi_code.co_name != "<genexpr>"
+    return inspect.iscoroutine(result) or inspect.isasyncgen(result) or (yields and isinstance(result, lazy))
+
+
 class _Block(contextlib.AbstractContextManager[_Result]):
     def __init__(self, make: Callable[[], contextlib.AbstractContextManager[_Result]]) -> None:
-        self._make, self._manager = make, make()
+        self._make, self._manager, self._entered = make, make(), threading.Lock()
 
     def __enter__(self) -> _Result:
+        if not self._entered.acquire(blocking=False):
+            raise RuntimeError("this block was entered before: call the client's method again for each `with`")
         return self._manager.__enter__()
 
     def __exit__(self, *error: Any) -> None:
@@ -77,7 +89,7 @@ class _Block(contextlib.AbstractContextManager[_Result]):
         def call(*arguments: _Arguments.args, **keywords: _Arguments.kwargs) -> _Inner:
             with self._make():
                 result = function(*arguments, **keywords)
-            if inspect.isgenerator(result) or inspect.iscoroutine(result) or inspect.isasyncgen(result):
+            if _is_unfinished(function, result):
                 raise TypeError("a generator or coroutine would run after its decorator's block: use `with` inside it")
             return result
 
@@ -175,7 +187,8 @@ class Client:
             raise TypeError("work is a coroutine function: use AsyncClient")
 
         async def run(partition: Partition) -> None:
-            work(partition)
+            if _is_unfinished(work, work(partition)):
+                raise TypeError("work has returned a coroutine or a generator, which nothing would run")
 
         run_blocking(self._core.join(group, name, run, stop=stop, ttl=ttl, metadata=metadata, weight=weight, zone=zone))
 
