@@ -758,6 +758,52 @@ def test_partitions(lab: Lab) -> None:
         holdfast.join("orders", "a", lambda _: 1 / 0, ttl=TTL)
 
 
+def test_ends_of_work(lab: Lab) -> None:
+    member, stop = lab.member().start(), threading.Event()
+    holdfast, start = connect(member), threading.Thread.start
+    holdfast.create_group("orders", 4)
+    holdfast.create_group("single", 1)
+
+    def fail(partition: Partition) -> None:
+        stop.set()
+        partition.stopped.wait()
+        raise ValueError
+
+    def start_no_work(thread: threading.Thread) -> None:
+        if "partition" in thread.name:
+            raise RuntimeError
+        start(thread)
+
+    with raises("work that fails as the member stops", ValueError):
+        holdfast.join("single", "a", fail, stop=stop, ttl=TTL)
+    with mock.patch.object(threading.Thread, "start", start_no_work), raises("no thread for the work", RuntimeError):
+        holdfast.join("single", "a", fail, ttl=TTL)
+    with raises("the errors of a TaskGroup", client.Unavailable), holdfast.session(ttl=TTL) as session:
+        raise ExceptionGroup("tasks", [client.Unavailable("one"), ExceptionGroup("more", [client.LockLost("two")])])
+    with raises("a write with a session that has ended", client.LockLost):
+        holdfast.put("key", "value", session=session)
+
+    steps = list[str]()
+
+    async def work(_: Partition) -> None:
+        steps.append("began")
+        try:
+            await asyncio.sleep(DEADLINE_SECONDS)
+        finally:
+            for _turn in range(20):
+                await asyncio.sleep(0)
+            steps.append("cleaned up")
+
+    async def main() -> None:
+        worker = AsyncClient(Settings(member.url, timeout=DEADLINE_SECONDS))
+        joined = asyncio.create_task(worker.join("orders", "a", work, ttl=TTL))
+        while len(steps) < 4 and not joined.done():
+            await asyncio.sleep(0.01)
+
+    asyncio.run(main())
+    expect("the end of the loop cancels the work only once", steps.count("cleaned up"), 4)
+
+
 def test_second_interrupt(lab: Lab) -> None:
     holdfast, running, may_return = connect(lab.member().start()), threading.Event(), threading.Event()
     holdfast.create_group("orders", 1)

@@ -183,7 +183,8 @@ class Session(Hold):
             while self.valid:
                 left = self._deadline - runtime.now()
                 await runtime.signal().wait(min(max(left - 0.6 * self.ttl, self.ttl / 20), left))
-                await self._cluster.run_urgent(self._renew, self._deadline - runtime.now())
+                if self.valid:
+                    await self._cluster.run_urgent(self._renew, self._deadline - runtime.now())
         except Cancelled:
             # Not at once: asyncio cancels all tasks at its end, and the application's must stay cancelled.
             if not self._reason:
@@ -198,6 +199,13 @@ SCOPE = contextvars.ContextVar[tuple[Hold, ...]]("holdfast_scope", default=())
 #: The open blocks of this process.
 _BLOCKS: dict[Hold, Interrupter] = {}
 _Client = TypeVar("_Client", bound="Sessions")
+
+
+def _leaves(error: BaseException) -> list[BaseException]:
+    """The errors in an exception group, which Python 3.10 has only as a package."""
+    if type(error).__name__ != "ExceptionGroup":
+        return [error]
+    return [leaf for inner in getattr(error, "exceptions", ()) for leaf in _leaves(inner)] or [error]
 
 
 def _has_ended_here(hold: Hold) -> bool:
@@ -273,6 +281,10 @@ class Sessions:
                 call = await self._write_call(path, message, *holds)
                 call.takes_id = takes_id
                 return await self._cluster.call(call)
+            except NotFound as error:
+                if not error.message.endswith("requested lease not found"):
+                    raise
+                raise LockLost(f"the session of this write is lost: {error.message}", error.outcome) from None
             except LockLost as error:
                 if not self._may_write_again(error, holds):
                     raise
@@ -376,6 +388,13 @@ class Sessions:
             # The loss has cancelled the task that reads a generator with this block, and that task now closes it.
             if not (hold._origin.is_this_context() and interrupter.end(error)):
                 raise
+        except Exception as error:
+            # A TaskGroup wraps the errors after which a service starts again.
+            leaves = _leaves(error)
+            passing = [leaf for leaf in leaves if isinstance(leaf, LockLost | Unavailable) and leaf is not error]
+            if len(passing) < len(leaves):
+                raise
+            raise max(passing, key=lambda leaf: leaf.outcome is Outcome.UNKNOWN) from error
         finally:
             interrupter.end()
             _BLOCKS.pop(hold, None)

@@ -80,14 +80,21 @@ class _Member:
         self._running: dict[int, Partition] = {}
         #: The epoch in which each partition was last released. The table shows that later.
         self._released: dict[int, int] = {}
-        self._report_due = 0.0
+        self._report_due, self._is_leaving, self._are_all_cancelled = 0.0, False, False
         session._has_work = self._has_work
 
     def _has_work(self) -> bool:
         return not all(partition._has_ended for partition in self._running.values())
 
     async def run(self, stop: threading.Event) -> None:
-        follower = self._client._runtime.spawn(self._follow(), f"holdfast group {self._group}")
+        async def follow() -> None:
+            try:
+                await self._follow()
+            except Cancelled:
+                self._are_all_cancelled = True
+                raise
+
+        follower = self._client._runtime.spawn(follow(), f"holdfast group {self._group}")
         try:
             while not stop.is_set():
                 self._check()
@@ -97,7 +104,14 @@ class _Member:
                     self._wake.clear()
                     await self._settle(self._table)
                 await self._report()
+        except Cancelled:
+            # The end of `asyncio.run` cancels all tasks. A second cancellation would interrupt their cleanup.
+            await self._client._runtime.signal().wait(0)
+            for partition in self._running.values() if self._are_all_cancelled else ():
+                partition.stopped.set()
+            raise
         finally:
+            self._is_leaving = True
             for partition in self._running.values():
                 partition._stop()
             try:
@@ -108,6 +122,8 @@ class _Member:
                 follower.cancel()
                 for partition in self._running.values():
                     partition._lose("its member has left", is_expected=True)
+        if self._failure:
+            raise self._failure
 
     async def _follow(self) -> None:
         client, backoff = self._client, Backoff(self._client._runtime)
@@ -175,14 +191,21 @@ class _Member:
                     self._failure = self._failure or error
                 elif not isinstance(error, Cancelled | LockLost):
                     log.warning("the work on %s has failed while it stopped", partition.name, exc_info=True)
+                    self._failure = self._failure or (error if self._is_leaving else None)
             finally:
                 if partition._interrupter:
                     partition._interrupter.end()
                 partition._interrupter, partition._has_ended = None, True
                 self._wake.set()
 
-        self._running[partition.number] = partition
-        self._client._runtime.spawn(work(), f"holdfast {partition.name}")
+        self._running[partition.number], working = partition, work()
+        try:
+            self._client._runtime.spawn(working, f"holdfast {partition.name}")
+        except RuntimeError:
+            # No thread can start.
+            working.close()
+            partition._has_ended = True
+            raise
 
     async def _report(self) -> None:
         client = self._client

@@ -175,7 +175,7 @@ class Client:
         self,
         group: str,
         name: str,
-        work: Callable[[Partition], None],
+        work: Callable[[Partition], object],
         *,
         stop: threading.Event | None = None,
         ttl: float = 10,
