@@ -767,22 +767,37 @@ def test_ends_of_work(lab: Lab) -> None:
     def fail(partition: Partition) -> None:
         stop.set()
         partition.stopped.wait()
-        raise ValueError
+        raise failure("the last write")
 
     def start_no_work(thread: threading.Thread) -> None:
         if "partition" in thread.name:
             raise RuntimeError
         start(thread)
 
-    with raises("work that fails as the member stops", ValueError):
-        holdfast.join("single", "a", fail, stop=stop, ttl=TTL)
+    for failure in [ValueError, client.Unavailable, client.LockLost]:
+        stop.clear()
+        with raises("work that fails as the member stops", failure):
+            holdfast.join("single", "a", fail, stop=stop, ttl=TTL)
     with mock.patch.object(threading.Thread, "start", start_no_work), raises("no thread for the work", RuntimeError):
         holdfast.join("single", "a", fail, ttl=TTL)
     with raises("the errors of a TaskGroup", client.Unavailable), holdfast.session(ttl=TTL) as session:
         raise ExceptionGroup("tasks", [client.Unavailable("one"), ExceptionGroup("more", [client.LockLost("two")])])
-    with raises("a write with a session that has ended", client.LockLost):
+    with raises("a write with a session that was revoked", client.LockLost), holdfast.session(ttl=TTL) as session:
+        member.call("lease/revoke", ID=session.lease)
         holdfast.put("key", "value", session=session)
 
+    async def lose_at_the_stop(partition: Partition) -> None:
+        stop.set()
+        try:
+            await asyncio.sleep(DEADLINE_SECONDS)
+        finally:
+            partition._lose("the test ends it")
+            await asyncio.sleep(DEADLINE_SECONDS)
+
+    stop.clear()
+    with raises("a loss that cancels the last cleanup", client.LockLost):
+        worker = AsyncClient(Settings(member.url, timeout=DEADLINE_SECONDS))
+        asyncio.run(worker.join("single", "a", lose_at_the_stop, stop=stop, ttl=TTL))
     steps = list[str]()
 
     async def work(_: Partition) -> None:

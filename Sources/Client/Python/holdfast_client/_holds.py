@@ -19,6 +19,8 @@ from .errors import HoldfastError, LimitReached, LockLost, NotFound, Outcome, Un
 _SAFE_PART = 0.95
 #: Work that goes on until it is stopped waits for the end of these.
 PASSING = (Unavailable, LimitReached)
+#: A service starts again after these.
+RESTARTING = (LockLost, *PASSING)
 #: For a last request of a caller whose time is over. It outlasts a change of leader.
 BRIEF_SECONDS = 4.0
 # For a release inside a hold that is lost. It goes on in the background.
@@ -282,7 +284,8 @@ class Sessions:
                 call.takes_id = takes_id
                 return await self._cluster.call(call)
             except NotFound as error:
-                if not error.message.endswith("requested lease not found"):
+                is_in_session = any(isinstance(hold, Session) for hold in holds)
+                if not (is_in_session and error.message.endswith("requested lease not found")):
                     raise
                 raise LockLost(f"the session of this write is lost: {error.message}", error.outcome) from None
             except LockLost as error:
@@ -391,7 +394,7 @@ class Sessions:
         except Exception as error:
             # A TaskGroup wraps the errors after which a service starts again.
             leaves = _leaves(error)
-            passing = [leaf for leaf in leaves if isinstance(leaf, LockLost | Unavailable) and leaf is not error]
+            passing = [leaf for leaf in leaves if isinstance(leaf, RESTARTING) and leaf is not error]
             if len(passing) < len(leaves):
                 raise
             raise max(passing, key=lambda leaf: leaf.outcome is Outcome.UNKNOWN) from error

@@ -1,18 +1,19 @@
 """Members of a partition group, which share work."""
 
+import contextlib
 import heapq
 import math
 import threading
 from collections.abc import Awaitable, Callable, Mapping
 
 from . import _wire
-from ._cluster import Call, Cluster, log, seconds_left
-from ._holds import PASSING, SCOPE, Hold, LossEvent, Session, check_of
+from ._cluster import Call, Check, Cluster, log, seconds_left
+from ._holds import PASSING, RESTARTING, SCOPE, Hold, LossEvent, Session, check_of
 from ._keys import Keys
 from ._routing import PartitionTable
 from ._runtime import Backoff, Cancelled, Interrupter
 from ._wire import JSON, Bytes
-from .errors import Conflict, HoldfastError, LockLost, NotFound, Unavailable
+from .errors import Conflict, HoldfastError, LockLost, NotFound, Outcome, Unavailable
 
 _PARTITIONS = "/holdfast/v1/partitions"
 _KEYS_REPORTED_MAX, _LOADS_REPORTED_MAX = 16, 512
@@ -81,12 +82,21 @@ class _Member:
         #: The epoch in which each partition was last released. The table shows that later.
         self._released: dict[int, int] = {}
         self._report_due, self._is_leaving, self._are_all_cancelled = 0.0, False, False
+        #: What the work has raised, except while a partition moved.
+        self.errors: list[BaseException] = []
         session._has_work = self._has_work
 
     def _has_work(self) -> bool:
         return not all(partition._has_ended for partition in self._running.values())
 
     async def run(self, stop: threading.Event) -> None:
+        def check() -> float:
+            if self._failure:
+                raise self._failure
+            if stop.is_set():
+                raise LockLost("the member is leaving")
+            return self._check()
+
         async def follow() -> None:
             try:
                 await self._follow()
@@ -95,19 +105,20 @@ class _Member:
                 raise
 
         follower = self._client._runtime.spawn(follow(), f"holdfast group {self._group}")
+        is_ending = False
         try:
             while not stop.is_set():
-                self._check()
-                if self._failure:
-                    raise self._failure
+                check()
                 if await self._wake.wait(_POLL_SECONDS) and self._table:
                     self._wake.clear()
-                    await self._settle(self._table)
+                    await self._settle(self._table, check)
                 await self._report()
         except Cancelled:
             # The end of `asyncio.run` cancels all tasks. A second cancellation would interrupt their cleanup.
-            await self._client._runtime.signal().wait(0)
-            for partition in self._running.values() if self._are_all_cancelled else ():
+            with contextlib.suppress(Cancelled):
+                await self._client._runtime.signal().wait(0)
+            is_ending = self._are_all_cancelled
+            for partition in self._running.values() if is_ending else ():
                 partition.stopped.set()
             raise
         finally:
@@ -117,13 +128,13 @@ class _Member:
             try:
                 while self._has_work():
                     self._wake.clear()
-                    await self._wake.wait(_POLL_SECONDS)
+                    # A task that awaits this one passes its own cancellation on.
+                    with contextlib.suppress(*([Cancelled] if is_ending else [])):
+                        await self._wake.wait(_POLL_SECONDS)
             finally:
                 follower.cancel()
                 for partition in self._running.values():
                     partition._lose("its member has left", is_expected=True)
-        if self._failure:
-            raise self._failure
 
     async def _follow(self) -> None:
         client, backoff = self._client, Backoff(self._client._runtime)
@@ -144,7 +155,7 @@ class _Member:
                 self._failure = self._failure or error
                 return
 
-    async def _settle(self, table: PartitionTable) -> None:
+    async def _settle(self, table: PartitionTable, check: Check) -> None:
         """Starts and stops work as the table requires. A partition is released only after its work has returned."""
         # A member that waits for an earlier one with its name is not in the table yet.
         if not any(number <= self._number and member.name == self._name for number, member in table._members.items()):
@@ -175,7 +186,7 @@ class _Member:
                 "epochs": [*releases.values()],
             }
             await self._client._persist(
-                f"group {self._group}", self._check, f"{_PARTITIONS}/release", request, is_write=True
+                f"group {self._group}", check, f"{_PARTITIONS}/release", request, is_write=True
             )
 
     def _start(self, partition: Partition) -> None:
@@ -187,11 +198,14 @@ class _Member:
                     async with self._client._inside(partition):
                         await self._work(partition)
             except BaseException as error:
+                if (self._is_leaving or not partition.stopped.is_set()) and not isinstance(error, Cancelled):
+                    self.errors.append(error)
+                elif self._is_leaving and not partition.valid:
+                    self.errors.append(LockLost(f"{partition.name} was lost before its work ended", Outcome.UNKNOWN))
                 if not partition.stopped.is_set():
                     self._failure = self._failure or error
                 elif not isinstance(error, Cancelled | LockLost):
                     log.warning("the work on %s has failed while it stopped", partition.name, exc_info=True)
-                    self._failure = self._failure or (error if self._is_leaving else None)
             finally:
                 if partition._interrupter:
                     partition._interrupter.end()
@@ -276,17 +290,31 @@ class Partitions(Keys):
             "knows_ranges": True,
         }
         stop, backoff, check = stop or threading.Event(), Backoff(self._runtime), self._check()
+        joined: _Member | None = None
+
+        def check_until_stop() -> float:
+            if stop.is_set() and not joined:
+                raise Unavailable("the member was stopped before it had joined")
+            return check()
+
         while not stop.is_set():
             check()
+            joined = None
             try:
-                async with self._session(ttl, check) as session:
+                async with self._session(ttl, check_until_stop) as session:
                     number = await self._join({"group": group, "member": member, "lease": session.lease})
-                    await _Member(self, session, group, name, number, work).run(stop)
-            except (LockLost, *PASSING) as error:
+                    joined = _Member(self, session, group, name, number, work)
+                    await joined.run(stop)
+            except RESTARTING as error:
                 if isinstance(error, LockLost) and error.code and self._cluster.configuration.fences:
                     raise
-                log.warning("joining group %s again after: %s", group, error.message)
-                await backoff.pause(seconds_left(check))
+                if joined and not all(isinstance(each, RESTARTING) for each in joined.errors):
+                    break
+                if not stop.is_set():
+                    log.warning("joining group %s again after: %s", group, error.message)
+                    await backoff.pause(seconds_left(check))
+        if joined and joined.errors:
+            raise min(joined.errors, key=lambda error: isinstance(error, RESTARTING))
 
     async def _join(self, request: JSON) -> int:
         try:
