@@ -794,6 +794,12 @@ def test_ends_of_work(lab: Lab) -> None:
             partition._lose("the test ends it")
             await asyncio.sleep(DEADLINE_SECONDS)
 
+    def fail_at_a_loss(partition: Partition) -> None:
+        partition._lose("the test ends it")
+        raise ValueError
+
+    with raises("work that fails after a loss", ValueError):
+        holdfast.join("single", "a", fail_at_a_loss, ttl=TTL)
     stop.clear()
     with raises("a loss that cancels the last cleanup", client.LockLost):
         worker = AsyncClient(Settings(member.url, timeout=DEADLINE_SECONDS))

@@ -81,8 +81,9 @@ class _Member:
         self._running: dict[int, Partition] = {}
         #: The epoch in which each partition was last released. The table shows that later.
         self._released: dict[int, int] = {}
-        self._report_due, self._is_leaving, self._are_all_cancelled = 0.0, False, False
-        #: What the work has raised, except while a partition moved.
+        self._report_due, self._are_all_cancelled = 0.0, False
+        self._goes_on: Callable[[], bool] = lambda: False
+        #: What the work has raised.
         self.errors: list[BaseException] = []
         session._has_work = self._has_work
 
@@ -105,7 +106,7 @@ class _Member:
                 raise
 
         follower = self._client._runtime.spawn(follow(), f"holdfast group {self._group}")
-        is_ending = False
+        is_ending, self._goes_on = False, lambda: self._session.valid and not stop.is_set()
         try:
             while not stop.is_set():
                 check()
@@ -122,7 +123,7 @@ class _Member:
                 partition.stopped.set()
             raise
         finally:
-            self._is_leaving = True
+            self._goes_on = lambda: False
             for partition in self._running.values():
                 partition._stop()
             try:
@@ -189,6 +190,27 @@ class _Member:
                 f"group {self._group}", check, f"{_PARTITIONS}/release", request, is_write=True
             )
 
+    def _record(self, error: BaseException, partition: Partition) -> None:
+        """An error of the work ends this session's member. `join` decides what follows."""
+        if isinstance(error, Cancelled):
+            # It may have been handled already, so it is only logged.
+            if isinstance(earlier := error.__context__, Exception):
+                log.warning("the work on %s was cancelled after an error", partition.name, exc_info=earlier)
+            if not partition.valid:
+                error = LockLost(f"{partition.name} was lost before its work ended", Outcome.UNKNOWN)
+            elif partition.stopped.is_set():
+                return
+            else:
+                error = RuntimeError(f"the work on {partition.name} was cancelled, but not by the client")
+        elif not isinstance(error, LockLost):
+            log.warning("the work on %s has failed", partition.name, exc_info=error)
+        # The loss of one partition, or a failed last write in a move, is no reason to give up the others.
+        if isinstance(error, RESTARTING) and partition.stopped.is_set() and self._goes_on():
+            log.warning("the work on %s has ended with: %s", partition.name, error)
+            return
+        self.errors.append(error)
+        self._failure = self._failure or error
+
     def _start(self, partition: Partition) -> None:
         async def work() -> None:
             try:
@@ -198,14 +220,7 @@ class _Member:
                     async with self._client._inside(partition):
                         await self._work(partition)
             except BaseException as error:
-                if (self._is_leaving or not partition.stopped.is_set()) and not isinstance(error, Cancelled):
-                    self.errors.append(error)
-                elif self._is_leaving and not partition.valid:
-                    self.errors.append(LockLost(f"{partition.name} was lost before its work ended", Outcome.UNKNOWN))
-                if not partition.stopped.is_set():
-                    self._failure = self._failure or error
-                elif not isinstance(error, Cancelled | LockLost):
-                    log.warning("the work on %s has failed while it stopped", partition.name, exc_info=True)
+                self._record(error, partition)
             finally:
                 if partition._interrupter:
                     partition._interrupter.end()
@@ -291,6 +306,8 @@ class Partitions(Keys):
         }
         stop, backoff, check = stop or threading.Event(), Backoff(self._runtime), self._check()
         joined: _Member | None = None
+        # Those of the last session in which the member had joined.
+        errors: list[BaseException] = []
 
         def check_until_stop() -> float:
             if stop.is_set() and not joined:
@@ -304,17 +321,18 @@ class Partitions(Keys):
                 async with self._session(ttl, check_until_stop) as session:
                     number = await self._join({"group": group, "member": member, "lease": session.lease})
                     joined = _Member(self, session, group, name, number, work)
+                    errors = joined.errors
                     await joined.run(stop)
             except RESTARTING as error:
                 if isinstance(error, LockLost) and error.code and self._cluster.configuration.fences:
                     raise
-                if joined and not all(isinstance(each, RESTARTING) for each in joined.errors):
+                if not all(isinstance(each, RESTARTING) for each in errors):
                     break
                 if not stop.is_set():
                     log.warning("joining group %s again after: %s", group, error.message)
                     await backoff.pause(seconds_left(check))
-        if joined and joined.errors:
-            raise min(joined.errors, key=lambda error: isinstance(error, RESTARTING))
+        if errors:
+            raise min(errors, key=lambda error: isinstance(error, RESTARTING))
 
     async def _join(self, request: JSON) -> int:
         try:
