@@ -804,6 +804,14 @@ def test_ends_of_work(lab: Lab) -> None:
     with raises("a loss that cancels the last cleanup", client.LockLost):
         worker = AsyncClient(Settings(member.url, timeout=DEADLINE_SECONDS))
         asyncio.run(worker.join("single", "a", lose_at_the_stop, stop=stop, ttl=TTL))
+
+    async def in_a_thread(partition: Partition) -> None:
+        others = [partition.to_thread(partition.stopped.wait) for _ in range(40)]
+        await asyncio.gather(*others, partition.to_thread(lambda: fail(partition)))
+
+    stop.clear()
+    with raises("cancelled work waits for all its threads", failure := KeyError):
+        asyncio.run(worker.join("single", "a", in_a_thread, stop=stop, ttl=TTL))
     steps = list[str]()
 
     async def work(_: Partition) -> None:

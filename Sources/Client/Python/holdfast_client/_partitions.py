@@ -1,10 +1,14 @@
 """Members of a partition group, which share work."""
 
+import asyncio
+import concurrent.futures
 import contextlib
+import contextvars
 import heapq
 import math
 import threading
 from collections.abc import Awaitable, Callable, Mapping
+from typing import Any, TypeVar
 
 from . import _wire
 from ._cluster import Call, Check, Cluster, log, seconds_left
@@ -15,6 +19,7 @@ from ._runtime import Backoff, Cancelled, Interrupter
 from ._wire import JSON, Bytes
 from .errors import Conflict, HoldfastError, LockLost, NotFound, Outcome, Unavailable
 
+_Result = TypeVar("_Result")
 _PARTITIONS = "/holdfast/v1/partitions"
 _KEYS_REPORTED_MAX, _LOADS_REPORTED_MAX = 16, 512
 #: How often a member looks at its `stop`.
@@ -31,6 +36,8 @@ class Partition(Hold):
         #: Set when the work has to return: the partition is to move, or is lost. Its writes count until the loss.
         self.stopped: threading.Event = LossEvent(self)
         self._table, self._has_ended = table, False
+        #: The calls of `to_thread` whose result nobody has taken.
+        self._threads: set[concurrent.futures.Future[Any]] = set()
         self._interrupter: Interrupter | None = None
         self._load: JSON | None = None
         self._listeners.append(self.stopped.set)
@@ -55,6 +62,23 @@ class Partition(Hold):
             "keys": [_wire.encode(key) for key, _ in hottest],
             "key_loads_milli": [round(value * 1000) for _, value in hottest],
         }
+
+    async def to_thread(self, function: Callable[[], _Result]) -> _Result:
+        """Runs the function in a thread of its own. It must return once `stopped` is set: the next owner waits for it.
+
+        await partition.to_thread(lambda: process(partition))
+        """
+        if self._has_ended:
+            raise LockLost(f"the work on {self.name} has ended")
+        # Not in the loop's executor, which has fewer threads than a member can have partitions.
+        pool, loop = concurrent.futures.ThreadPoolExecutor(1), asyncio.get_running_loop()
+        running, done = pool.submit(contextvars.copy_context().run, function), asyncio.Event()
+        pool.shutdown(wait=False)
+        self._threads.add(running)
+        running.add_done_callback(lambda _: loop.is_closed() or loop.call_soon_threadsafe(done.set))
+        await done.wait()
+        self._threads.discard(running)
+        return running.result()
 
     def _stop(self) -> None:
         if not self.stopped.is_set():
@@ -192,21 +216,22 @@ class _Member:
 
     def _record(self, error: BaseException, partition: Partition) -> None:
         """An error of the work ends this session's member. `join` decides what follows."""
+        earlier: BaseException | None = error
+        while isinstance(earlier, Cancelled | LockLost):
+            earlier = earlier.__context__
+        # An error that another has replaced is only logged, because an `except` may have been handling it.
+        if earlier:
+            log.warning("the work on %s has had an error", partition.name, exc_info=earlier)
         if isinstance(error, Cancelled):
-            # It may have been handled already, so it is only logged.
-            if isinstance(earlier := error.__context__, Exception):
-                log.warning("the work on %s was cancelled after an error", partition.name, exc_info=earlier)
             if not partition.valid:
                 error = LockLost(f"{partition.name} was lost before its work ended", Outcome.UNKNOWN)
             elif partition.stopped.is_set():
                 return
             else:
                 error = RuntimeError(f"the work on {partition.name} was cancelled, but not by the client")
-        elif not isinstance(error, LockLost):
-            log.warning("the work on %s has failed", partition.name, exc_info=error)
+        log.warning("the work on %s has ended with: %r", partition.name, error)
         # The loss of one partition, or a failed last write in a move, is no reason to give up the others.
         if isinstance(error, RESTARTING) and partition.stopped.is_set() and self._goes_on():
-            log.warning("the work on %s has ended with: %s", partition.name, error)
             return
         self.errors.append(error)
         self._failure = self._failure or error
@@ -224,6 +249,12 @@ class _Member:
             finally:
                 if partition._interrupter:
                     partition._interrupter.end()
+                while not all(thread.done() for thread in partition._threads):
+                    with contextlib.suppress(Cancelled):
+                        await self._client._runtime.signal().wait(_POLL_SECONDS)
+                for thread in partition._threads:
+                    if failure := thread.exception():
+                        self._record(failure, partition)
                 partition._interrupter, partition._has_ended = None, True
                 self._wake.set()
 
