@@ -61,6 +61,9 @@ struct PermissionModel {
         case .expireLeases, .registry(.partitions, nil), .registry(.unique(.convert), nil),
             .registry(.unique(.resume), nil):
             break
+        // The leader makes a revision with this one key, so that it can compact the revision before.
+        case .policy(.reclaim(.registryHistory)) where outcome.changes.map(\.current.key) == [Reclaim.revisionKey]:
+            break
         default:
             guard isEnabled, !outcome.changes.isEmpty else { return }
             find("entry \(index) changes keys without a user")
