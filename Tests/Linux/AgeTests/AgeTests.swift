@@ -60,7 +60,7 @@ import Testing
         #expect(throws: AgeError.self) { try open(long + [0]) }
     }
 
-    @Test func `each of many recipients opens a file, and nobody else`() throws {
+    @Test func `each of many recipients opens a file, and no other key does`() throws {
         let keys = try (0..<20).map { _ in try AgeIdentity() }
         let file = try encrypt([7], to: keys.map(\.recipient))
         for one in [keys[0], keys[19]] { #expect(try open(file, with: [key, one]).read(9, at: 0) == [7]) }

@@ -214,7 +214,7 @@ def test_moment_from_a_bucket(lab: Lab) -> None:
         "MINIO_UPDATE": "off", "HOME": str(lab.folder)}).wait_for_output("API:")
     Path("rclone.conf").write_text("[store]\ntype = s3\nprovider = Minio\naccess_key_id = tester\n"
                                    f"secret_access_key = of the test\nendpoint = http://{address}\n")
-    # rclone 1.60 fails if this is set, also without TLS.
+    # This user's own CAs are not for the test's server.
     os.environ.pop("AWS_CA_BUNDLE", None)
     key = ["--identity", "backup.key"]
     cluster = lab.cluster(flags=[*SCHEDULE, "--backup-recipient", new_key("backup.key"),

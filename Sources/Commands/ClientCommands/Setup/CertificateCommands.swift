@@ -34,7 +34,7 @@ private struct CertificateIssueCommand: ClientCommand {
         details: """
             DIRECTORY is that of `holdfast setup`. Writes the certificate, its key and the variables to DIRECTORY/users/USER.
             Only --grant connects to the cluster, with the operator's variables. A new user gets a random password that
-            nobody knows; for the JSON API, set one with `holdfast user passwd`.
+            is not printed; for the JSON API, set one with `holdfast user passwd`.
             """,
         flags: [grant, SetupCommand.days],
         examples: [.init("cert issue prod shop --grant shop/", "a user for an application")]
