@@ -97,14 +97,13 @@ def test_stops_after_restore(lab: Lab) -> None:
     pair = Pair(lab)
     relay = pair.start()
     pair.publish(3)
+    position = "relay/orders: next offset 4, 0 behind"
+    wait_until("the source shows the relay", lambda: position in holdfast(pair.a, "topic info orders"))
     backup = pair.a.save_backup()
     pair.wait(pair.publish(2))
     go_back(pair.a, backup)
     expect("it stops, and says why", (relay.exit_code(), "was restored" in relay.output()), (1, True))
-    expect(
-        "the jump of the offsets is no lag",
-        holdfast(pair.a, "topic info orders").split(", ")[-1] in ["0 behind\n", "3 behind\n"],
-    )
+    expect("the jump of the offsets is no lag", holdfast(pair.a, "topic info orders").split(", ")[-1], "0 behind\n")
     last = pair.publish(2)
     expect("it does so at each start", (pair.start().exit_code(), len(messages(pair.b))), (1, 5))
     run(*pair.words, "--reset", "continue")
