@@ -803,7 +803,7 @@ def test_ends_of_work(lab: Lab) -> None:
     stop.clear()
     with raises("a loss that cancels the last cleanup", client.LockLost):
         worker = AsyncClient(Settings(member.url, timeout=DEADLINE_SECONDS))
-        asyncio.run(worker.join("single", "a", lose_at_the_stop, stop=stop, ttl=TTL))
+        asyncio.run(worker.join("single", "a", lose_at_the_stop, stop=stop, ttl=TTL, grace=0))
 
     async def in_a_thread(partition: Partition) -> None:
         others = [partition.to_thread(partition.stopped.wait) for _ in range(40)]
@@ -811,7 +811,7 @@ def test_ends_of_work(lab: Lab) -> None:
 
     stop.clear()
     with raises("cancelled work waits for all its threads", failure := KeyError):
-        asyncio.run(worker.join("single", "a", in_a_thread, stop=stop, ttl=TTL))
+        asyncio.run(worker.join("single", "a", in_a_thread, stop=stop, ttl=TTL, grace=0))
     steps = list[str]()
 
     async def work(_: Partition) -> None:
@@ -831,6 +831,32 @@ def test_ends_of_work(lab: Lab) -> None:
 
     asyncio.run(main())
     expect("the end of the loop cancels the work only once", steps.count("cleaned up"), 4)
+
+
+def test_grace_period(lab: Lab) -> None:
+    member, stop, steps = lab.member().start(), threading.Event(), list[str]()
+    holdfast = AsyncClient(Settings(member.url, timeout=DEADLINE_SECONDS))
+    connect(member).create_group("single", 1)
+
+    async def finish(partition: Partition) -> None:
+        expect("a wait can time out", await partition.wait_stopped(0), False)
+        stop.set()
+        expect("or end at the stop", await partition.wait_stopped())
+        await holdfast.put("last", "written")
+
+    async def ignore(_: Partition) -> None:
+        stop.set()
+        try:
+            await asyncio.sleep(DEADLINE_SECONDS)
+        except asyncio.CancelledError:
+            steps.append("cancelled")
+            raise
+
+    for work, grace in [(finish, TTL), (ignore, 0.01)]:
+        stop.clear()
+        asyncio.run(holdfast.join("single", "a", work, stop=stop, ttl=TTL, grace=grace))
+    expect("work that returns in time makes its last write", member.get("last"), "written")
+    expect("other work is cancelled", steps, ["cancelled"])
 
 
 def test_second_interrupt(lab: Lab) -> None:

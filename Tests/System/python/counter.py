@@ -68,7 +68,7 @@ def work(partition: Partition) -> None:
 
 
 async def work_in_task(partition: Partition) -> None:
-    while True:
+    while not partition.stopped.is_set():
         await count_in_task(f"p{partition.number}", partition)
 
 

@@ -36,11 +36,12 @@ class Partition(Hold):
         #: Set when the work has to return: the partition is to move, or is lost. Its writes count until the loss.
         self.stopped: threading.Event = LossEvent(self)
         self._table, self._has_ended = table, False
-        #: The calls of `to_thread` whose result nobody has taken.
+        #: The calls of `to_thread` whose result was not taken.
         self._threads: set[concurrent.futures.Future[Any]] = set()
         self._interrupter: Interrupter | None = None
         self._load: JSON | None = None
-        self._listeners.append(self.stopped.set)
+        self._stopping = cluster.runtime.signal()
+        self._listeners.append(self._set_stopped)
 
     def contains(self, key: Bytes) -> bool:
         """Its keys stay the same while its work runs."""
@@ -63,6 +64,15 @@ class Partition(Hold):
             "key_loads_milli": [round(value * 1000) for _, value in hottest],
         }
 
+    async def wait_stopped(self, timeout: float | None = None) -> bool:
+        """`stopped.wait` for asyncio. Returns whether the work has to return.
+
+        while not await partition.wait_stopped(1):
+            await process(partition)
+        """
+        await self._stopping.wait(math.inf if timeout is None else timeout)
+        return self.stopped.is_set()
+
     async def to_thread(self, function: Callable[[], _Result]) -> _Result:
         """Runs the function in a thread of its own. It must return once `stopped` is set: the next owner waits for it.
 
@@ -80,11 +90,25 @@ class Partition(Hold):
         self._threads.discard(running)
         return running.result()
 
-    def _stop(self) -> None:
-        if not self.stopped.is_set():
-            self.stopped.set()
-            if self._interrupter:
+    def _set_stopped(self) -> None:
+        self.stopped.set()
+        self._stopping.set()
+
+    def _stop(self, grace: float) -> None:
+        def cancel() -> None:
+            # A loss has cancelled it already.
+            if self._interrupter and self.valid:
+                if grace:
+                    log.warning("cancelling the work on %s, which has not returned within grace=%s", self.name, grace)
                 self._interrupter.fire()
+
+        if self.stopped.is_set():
+            return
+        self._set_stopped()
+        if not grace:
+            cancel()
+        elif grace < math.inf:
+            self._cluster.runtime.call_later(grace, cancel)
 
 
 Work = Callable[[Partition], Awaitable[None]]
@@ -93,9 +117,11 @@ Work = Callable[[Partition], Awaitable[None]]
 class _Member:
     """A member of a group during one session."""
 
-    def __init__(self, client: "Partitions", session: Session, group: str, name: str, number: int, work: Work) -> None:
+    def __init__(
+        self, client: "Partitions", session: Session, group: str, name: str, number: int, work: Work, grace: float
+    ) -> None:
         self._client, self._session, self._group, self._work = client, session, group, work
-        self._name, self._number = name, number
+        self._name, self._number, self._grace = name, number, grace
         #: What the caller of `join` holds.
         self._outer = client._holds()
         self._check = check_of(session, *self._outer)
@@ -144,12 +170,12 @@ class _Member:
                 await self._client._runtime.signal().wait(0)
             is_ending = self._are_all_cancelled
             for partition in self._running.values() if is_ending else ():
-                partition.stopped.set()
+                partition._set_stopped()
             raise
         finally:
             self._goes_on = lambda: False
             for partition in self._running.values():
-                partition._stop()
+                partition._stop(self._grace)
             try:
                 while self._has_work():
                     self._wake.clear()
@@ -191,7 +217,7 @@ class _Member:
             was_stopped = False
             if partition:
                 if assignment.is_recalled or not is_own or assignment.epoch != partition.token:
-                    partition._stop()
+                    partition._stop(self._grace)
                 if not partition.stopped.is_set() or not partition._has_ended:
                     continue
                 # The cluster may have withdrawn the recall, but work that has stopped does not go on.
@@ -249,13 +275,14 @@ class _Member:
             finally:
                 if partition._interrupter:
                     partition._interrupter.end()
+                partition._interrupter = None
                 while not all(thread.done() for thread in partition._threads):
                     with contextlib.suppress(Cancelled):
                         await self._client._runtime.signal().wait(_POLL_SECONDS)
                 for thread in partition._threads:
                     if failure := thread.exception():
                         self._record(failure, partition)
-                partition._interrupter, partition._has_ended = None, True
+                partition._has_ended = True
                 self._wake.set()
 
         self._running[partition.number], working = partition, work()
@@ -315,6 +342,7 @@ class Partitions(Keys):
         metadata: Bytes = b"",
         weight: int = 1,
         zone: str = "",
+        grace: float = 5,
     ) -> None:
         """Runs `work` for each partition that this member gets, until `stop` is set, or an exception.
 
@@ -324,9 +352,11 @@ class Partitions(Keys):
 
             holdfast.join("orders", "worker-1", work)
 
-        Each partition has a thread or task. When it has to move, `stopped` is set and a task is cancelled; the next
-        owner begins after `work` has returned. The member joins again after an outage. While another member has the
-        name it waits, and then gets that one's partitions.
+        Each partition has a thread or task. When it has to move, `stopped` is set; the next owner begins after `work`
+        has returned. The member joins again after an outage. While another member has the name it waits, and then
+        gets that one's partitions.
+
+        grace: only for asyncio. A task that has not returned so many seconds after `stopped` is cancelled.
         """
         member = {
             "name": name,
@@ -351,7 +381,7 @@ class Partitions(Keys):
             try:
                 async with self._session(ttl, check_until_stop) as session:
                     number = await self._join({"group": group, "member": member, "lease": session.lease})
-                    joined = _Member(self, session, group, name, number, work)
+                    joined = _Member(self, session, group, name, number, work, grace)
                     errors = joined.errors
                     await joined.run(stop)
             except RESTARTING as error:
