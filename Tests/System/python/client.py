@@ -859,6 +859,64 @@ def test_grace_period(lab: Lab) -> None:
     expect("other work is cancelled", steps, ["cancelled"])
 
 
+def test_blocks_around_work(lab: Lab) -> None:
+    member, stop, steps = lab.member().start(), threading.Event(), list[object]()
+    holdfast = AsyncClient(Settings(member.url, timeout=DEADLINE_SECONDS))
+    connect(member).create_group("single", 1)
+
+    async def in_a_lock(partition: Partition) -> None:
+        def work() -> None:
+            stop.set()
+            partition.stopped.wait()
+            steps.append(lock.lost.wait(0.3))
+
+        async with holdfast.lock("job", ttl=TTL) as lock:
+            await partition.to_thread(work)
+
+    asyncio.run(holdfast.join("single", "a", in_a_lock, stop=stop, ttl=TTL, grace=0))
+    expect("a lock around a thread outlasts it", steps, [False])
+
+    async def lose_the_lock() -> None:
+        async def work(_: Partition) -> None:
+            lock._lose("the test ends it")
+            await asyncio.sleep(DEADLINE_SECONDS)
+            steps.append("ran on")
+
+        async with holdfast.lock("job", ttl=TTL) as lock:
+            await holdfast.join("single", "a", work, ttl=TTL, grace=None)
+
+    with raises("a lock around the member is lost", client.LockLost):
+        asyncio.run(lose_the_lock())
+    expect("its work gets no grace period", "ran on" not in steps)
+
+    async def end_the_loop() -> None:
+        async def work(partition: Partition) -> None:
+            began.set()
+            try:
+                await asyncio.sleep(DEADLINE_SECONDS)
+            finally:
+                await asyncio.sleep(0.05)
+                steps.append("not renewed" if partition._parent._keeper.done() else "renewed")
+
+        began = asyncio.Event()
+        steps.append(asyncio.create_task(holdfast.join("single", "a", work, ttl=TTL)))
+        await began.wait()
+
+    asyncio.run(end_the_loop())
+    expect("work keeps its session at the end of the loop", steps[-1], "renewed")
+    spawn = holdfast._runtime.spawn
+
+    def cancel_at_once(work: object, name: str) -> object:
+        task = spawn(work, name)
+        if "partition" in name:
+            for each in asyncio.all_tasks():
+                each.cancel()
+        return task
+
+    with mock.patch.object(holdfast._runtime, "spawn", cancel_at_once), raises("no first step", asyncio.CancelledError):
+        asyncio.run(holdfast.join("single", "a", in_a_lock, ttl=TTL))
+
+
 def test_second_interrupt(lab: Lab) -> None:
     holdfast, running, may_return = connect(lab.member().start()), threading.Event(), threading.Event()
     holdfast.create_group("orders", 1)

@@ -179,15 +179,24 @@ class Session(Hold):
         elif self.valid:
             self._renewed(renewal.sent_at, renewal.login)
 
+    async def _keep_while(self, is_needed: Callable[[], bool], poll_seconds: float) -> None:
+        runtime, due = self._cluster.runtime, math.inf
+        while self.valid and is_needed():
+            due = min(due, max(self._deadline - 0.6 * self.ttl, runtime.now() + self.ttl / 20), self._deadline)
+            left = due - runtime.now()
+            await runtime.signal().wait(min(left, poll_seconds))
+            if self.valid and left <= poll_seconds:
+                await self._cluster.run_urgent(self._renew, self._deadline - runtime.now())
+                due = math.inf
+
     async def _keep(self) -> None:
         runtime = self._cluster.runtime
         try:
-            while self.valid:
-                left = self._deadline - runtime.now()
-                await runtime.signal().wait(min(max(left - 0.6 * self.ttl, self.ttl / 20), left))
-                if self.valid:
-                    await self._cluster.run_urgent(self._renew, self._deadline - runtime.now())
+            await self._keep_while(lambda: True, math.inf)
         except Cancelled:
+            # The end of `asyncio.run` waits for the work.
+            with contextlib.suppress(Cancelled):
+                await self._keep_while(self._has_work, 0.1)
             # Not at once: asyncio cancels all tasks at its end, and the application's must stay cancelled.
             if not self._reason:
                 runtime.call_later(self._deadline - runtime.now(), lambda: self._lose("its renewals were cancelled"))

@@ -35,7 +35,8 @@ class Partition(Hold):
         self.number = number
         #: Set when the work has to return: the partition is to move, or is lost. Its writes count until the loss.
         self.stopped: threading.Event = LossEvent(self)
-        self._table, self._has_ended = table, False
+        self._table, self._has_begun, self._has_ended = table, False, False
+        self._stopped_at, self._is_overdue = math.inf, False
         #: The calls of `to_thread` whose result was not taken.
         self._threads: set[concurrent.futures.Future[Any]] = set()
         self._interrupter: Interrupter | None = None
@@ -76,7 +77,9 @@ class Partition(Hold):
     async def to_thread(self, function: Callable[[], _Result]) -> _Result:
         """Runs the function in a thread of its own. It must return once `stopped` is set: the next owner waits for it.
 
-        await partition.to_thread(lambda: process(partition))
+            await partition.to_thread(lambda: process(partition))
+
+        A cancellation sets `stopped` and waits for the function, so that no block around the call ends before it.
         """
         if self._has_ended:
             raise LockLost(f"the work on {self.name} has ended")
@@ -86,7 +89,13 @@ class Partition(Hold):
         pool.shutdown(wait=False)
         self._threads.add(running)
         running.add_done_callback(lambda _: loop.is_closed() or loop.call_soon_threadsafe(done.set))
-        await done.wait()
+        try:
+            await done.wait()
+        finally:
+            while not running.done():
+                self._set_stopped()
+                with contextlib.suppress(Cancelled):
+                    await done.wait()
         self._threads.discard(running)
         return running.result()
 
@@ -95,20 +104,17 @@ class Partition(Hold):
         self._stopping.set()
 
     def _stop(self, grace: float) -> None:
-        def cancel() -> None:
-            # A loss has cancelled it already.
-            if self._interrupter and self.valid:
-                if grace:
-                    log.warning("cancelling the work on %s, which has not returned within grace=%s", self.name, grace)
-                self._interrupter.fire()
-
-        if self.stopped.is_set():
-            return
+        """The member calls it again and again until the work has returned."""
+        now = self._cluster.runtime.now()
+        self._stopped_at = min(self._stopped_at, now)
         self._set_stopped()
-        if not grace:
-            cancel()
-        elif grace < math.inf:
-            self._cluster.runtime.call_later(grace, cancel)
+        if now >= self._stopped_at + grace and not self._is_overdue and (interrupter := self._interrupter):
+            self._is_overdue = True
+            if grace:
+                log.warning("the work on %s has not returned %s s after `stopped`", self.name, grace)
+            # A loss has cancelled it already.
+            if self.valid:
+                interrupter.fire()
 
 
 Work = Callable[[Partition], Awaitable[None]]
@@ -138,10 +144,26 @@ class _Member:
         session._has_work = self._has_work
 
     def _has_work(self) -> bool:
-        return not all(partition._has_ended for partition in self._running.values())
+        """A task that is cancelled before its first step never begins. One that begins after `stopped` does nothing."""
+        return any(partition._has_begun and not partition._has_ended for partition in list(self._running.values()))
+
+    def _supervise(self, is_leaving: bool) -> None:
+        lost = next((hold for hold in self._outer if not hold.valid), None)
+        for partition in self._running.values():
+            if lost:
+                partition._lose(f"{lost.name} is lost", is_expected=True)
+            if is_leaving or partition._stopped_at < math.inf:
+                # The end of `asyncio.run` cancels all tasks. A second cancellation would interrupt their cleanup.
+                partition._stop(math.inf if self._are_all_cancelled else self._grace)
+
+    async def _await_other_cancellations(self) -> None:
+        """After one turn of the loop `_are_all_cancelled` is right."""
+        with contextlib.suppress(Cancelled):
+            await self._client._runtime.signal().wait(0)
 
     async def run(self, stop: threading.Event) -> None:
         def check() -> float:
+            self._supervise(is_leaving=False)
             if self._failure:
                 raise self._failure
             if stop.is_set():
@@ -156,7 +178,7 @@ class _Member:
                 raise
 
         follower = self._client._runtime.spawn(follow(), f"holdfast group {self._group}")
-        is_ending, self._goes_on = False, lambda: self._session.valid and not stop.is_set()
+        self._goes_on = lambda: self._session.valid and not stop.is_set()
         try:
             while not stop.is_set():
                 check()
@@ -165,23 +187,18 @@ class _Member:
                     await self._settle(self._table, check)
                 await self._report()
         except Cancelled:
-            # The end of `asyncio.run` cancels all tasks. A second cancellation would interrupt their cleanup.
-            with contextlib.suppress(Cancelled):
-                await self._client._runtime.signal().wait(0)
-            is_ending = self._are_all_cancelled
-            for partition in self._running.values() if is_ending else ():
-                partition._set_stopped()
+            await self._await_other_cancellations()
             raise
         finally:
             self._goes_on = lambda: False
-            for partition in self._running.values():
-                partition._stop(self._grace)
+            self._supervise(is_leaving=True)
             try:
                 while self._has_work():
                     self._wake.clear()
                     # A task that awaits this one passes its own cancellation on.
-                    with contextlib.suppress(*([Cancelled] if is_ending else [])):
+                    with contextlib.suppress(*([Cancelled] if self._are_all_cancelled else [])):
                         await self._wake.wait(_POLL_SECONDS)
+                    self._supervise(is_leaving=True)
             finally:
                 follower.cancel()
                 for partition in self._running.values():
@@ -251,7 +268,7 @@ class _Member:
         if isinstance(error, Cancelled):
             if not partition.valid:
                 error = LockLost(f"{partition.name} was lost before its work ended", Outcome.UNKNOWN)
-            elif partition.stopped.is_set():
+            elif partition.stopped.is_set() or self._are_all_cancelled:
                 return
             else:
                 error = RuntimeError(f"the work on {partition.name} was cancelled, but not by the client")
@@ -264,6 +281,7 @@ class _Member:
 
     def _start(self, partition: Partition) -> None:
         async def work() -> None:
+            partition._has_begun = True
             try:
                 SCOPE.set(tuple(self._outer))
                 partition._interrupter = self._client._runtime.interrupter()
@@ -271,6 +289,8 @@ class _Member:
                     async with self._client._inside(partition):
                         await self._work(partition)
             except BaseException as error:
+                if isinstance(error, Cancelled):
+                    await self._await_other_cancellations()
                 self._record(error, partition)
             finally:
                 if partition._interrupter:
@@ -291,7 +311,6 @@ class _Member:
         except RuntimeError:
             # No thread can start.
             working.close()
-            partition._has_ended = True
             raise
 
     async def _report(self) -> None:
@@ -342,7 +361,7 @@ class Partitions(Keys):
         metadata: Bytes = b"",
         weight: int = 1,
         zone: str = "",
-        grace: float = 5,
+        grace: float | None = 5,
     ) -> None:
         """Runs `work` for each partition that this member gets, until `stop` is set, or an exception.
 
@@ -358,6 +377,9 @@ class Partitions(Keys):
 
         grace: only for asyncio. A task that has not returned so many seconds after `stopped` is cancelled.
         """
+        grace = math.inf if grace is None else grace
+        if not grace >= 0:
+            raise ValueError("grace must be at least 0 seconds, or None for no limit")
         member = {
             "name": name,
             "weight": weight,

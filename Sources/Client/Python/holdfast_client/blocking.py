@@ -190,9 +190,7 @@ class Client:
             if _is_unfinished(work, work(partition)):
                 raise TypeError("work has returned a coroutine or a generator, which nothing would run")
 
-        run_blocking(
-            self._core.join(group, name, run, stop=stop, ttl=ttl, metadata=metadata, weight=weight, zone=zone, grace=0)
-        )
+        run_blocking(self._core.join(group, name, run, stop=stop, ttl=ttl, metadata=metadata, weight=weight, zone=zone))
 
     join.__doc__ = Core.join.__doc__
 
