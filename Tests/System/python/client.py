@@ -917,6 +917,30 @@ def test_blocks_around_work(lab: Lab) -> None:
         asyncio.run(holdfast.join("single", "a", in_a_lock, ttl=TTL))
 
 
+def test_threads_keep_their_locks(lab: Lab) -> None:
+    member, stop, held = lab.member().start(), threading.Event(), list[bool]()
+    holdfast = AsyncClient(Settings(member.url, timeout=DEADLINE_SECONDS))
+    connect(member).create_group("single", 1)
+
+    async def work(partition: Partition) -> None:
+        def outlast() -> None:
+            stop.set()
+            lock.lost.wait()
+            time.sleep(0.2)
+            held.append("places" in member.call("/holdfast/v1/locks/describe", name=f"job{len(held)}"))
+
+        async with (
+            holdfast.session(ttl=TTL) as session,
+            holdfast.lock(f"job{len(held)}", ttl=TTL, session=session if held else None) as lock,
+        ):
+            await asyncio.gather(partition.to_thread(outlast), asyncio.sleep(DEADLINE_SECONDS))
+
+    for _ in range(2):
+        stop.clear()
+        asyncio.run(holdfast.join("single", "a", work, stop=stop, ttl=TTL, grace=0))
+    expect("a lock waits for a thread that outlasts its block, also in a shared session", held, [True, True])
+
+
 def test_second_interrupt(lab: Lab) -> None:
     holdfast, running, may_return = connect(lab.member().start()), threading.Event(), threading.Event()
     holdfast.create_group("orders", 1)

@@ -5,7 +5,7 @@ import contextvars
 import copy
 import math
 import threading
-from collections.abc import AsyncIterator, Callable
+from collections.abc import AsyncIterator, Callable, Iterator
 from typing import TypeVar
 
 from . import _wire
@@ -27,6 +27,7 @@ BRIEF_SECONDS = 4.0
 _RELEASE_SECONDS_MIN = 0.25
 # A wait does not count the time in which the machine is suspended.
 _WAIT_SECONDS_MAX = 1.0
+_WORK_POLL_SECONDS = 0.1
 
 
 class LossEvent(threading.Event):
@@ -71,6 +72,8 @@ class Hold:
         self._has_left_block, self._was_valid_at_exit = False, False
         self._origin: Origin | None = None
         self._listeners: list[Callable[[], None]] = []
+        #: The work that relies on it, each with the time at which `max_hold` ends that.
+        self._work: dict[object, float] = {}
         if parent:
             parent._listeners.append(self._follow_parent)
 
@@ -92,6 +95,15 @@ class Hold:
     @property
     def _is_inherited(self) -> bool:
         return self._cluster.runtime.process() != self._process
+
+    def _has_work(self) -> bool:
+        return any(self._cluster.runtime.now() < until for until in list(self._work.values()))
+
+    async def _await_work(self) -> None:
+        while self._has_work():
+            # The end of `asyncio.run` waits for the work too, and the release must still follow.
+            with contextlib.suppress(Cancelled):
+                await self._cluster.runtime.signal().wait(_WORK_POLL_SECONDS)
 
     def _valid_until(self) -> float:
         return min(self._deadline, self._parent._valid_until() if self._parent else math.inf)
@@ -145,8 +157,6 @@ class Session(Hold):
         #: The locks and elections in which it has an entry, or may have.
         self._resources: dict[str, object] = {}
         self._keeper: Task | None = None
-        #: Whether work in other tasks relies on it. That can outlast its block, as after a second Ctrl-C.
-        self._has_work: Callable[[], bool] = lambda: False
         self._trouble, self._is_gone = "", False
         self._login: str | None = None
         self._renewal: Call | None = None
@@ -196,7 +206,7 @@ class Session(Hold):
         except Cancelled:
             # The end of `asyncio.run` waits for the work.
             with contextlib.suppress(Cancelled):
-                await self._keep_while(self._has_work, 0.1)
+                await self._keep_while(self._has_work, _WORK_POLL_SECONDS)
             # Not at once: asyncio cancels all tasks at its end, and the application's must stay cancelled.
             if not self._reason:
                 runtime.call_later(self._deadline - runtime.now(), lambda: self._lose("its renewals were cancelled"))
@@ -204,6 +214,19 @@ class Session(Hold):
         except Exception as error:
             self._lose(f"its renewals have failed: {error!r}")
         self._lose(self._why_lost())
+
+
+@contextlib.contextmanager
+def relying_on(*holds: Hold) -> Iterator[None]:
+    """For work that the client runs. Its holds go to no other process before it ends, even if their blocks end."""
+    with contextlib.ExitStack() as entries:
+        for hold in holds:
+            session, key = hold._parent, object()
+            until = hold._deadline + session.ttl / 3 if isinstance(session, Session) else math.inf
+            for each in {hold, session or hold}:
+                each._work[key] = until
+                entries.callback(each._work.pop, key)
+        yield
 
 
 SCOPE = contextvars.ContextVar[tuple[Hold, ...]]("holdfast_scope", default=())
@@ -350,9 +373,7 @@ class Sessions:
         raise Unavailable("each lease had used up half of its TTL when it was granted")
 
     async def _revoke_after_work(self, session: Session) -> None:
-        backoff = Backoff(self._runtime)
-        while session._has_work():
-            await backoff.pause()
+        await session._await_work()
         await self._revoke(session)
 
     async def _revoke(self, session: Session, at_most: float = math.inf) -> None:

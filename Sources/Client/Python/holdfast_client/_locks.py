@@ -28,6 +28,7 @@ class _Entry:
     def __init__(self, client: "Locks", title: str, resource: str) -> None:
         self.client, self.title, self.resource = client, title, resource
         self.token, self.key = 0, b""
+        self.hold: Hold | None = None
         #: The write that creates it.
         self.request: Call | None = None
         #: Checks the holds around it, and those together with its session. A wait ends with any of them.
@@ -246,7 +247,7 @@ class Locks(Keys):
                 # The cleanup of the last attempt may still use its entry.
                 entry = copy.copy(entry)
                 entry.token, entry.request = 0, None
-            hold = Hold(self._cluster, entry.title, session, entry.resource, entry.token)
+            hold = entry.hold = Hold(self._cluster, entry.title, session, entry.resource, entry.token)
             hold._deadline = self._until(max_hold)
             tasks = [self._runtime.spawn(self._watch_entry(hold, entry), f"holdfast {entry.title}")]
             if max_hold is not None:
@@ -294,6 +295,8 @@ class Locks(Keys):
         done, once = self._runtime.signal(), threading.Lock()
 
         async def clean_up() -> None:
+            if entry.hold:
+                await entry.hold._await_work()
             await self._leave(entry, session)
             del session._resources[entry.resource]
             done.set()

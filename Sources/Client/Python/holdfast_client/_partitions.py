@@ -5,6 +5,7 @@ import concurrent.futures
 import contextlib
 import contextvars
 import heapq
+import inspect
 import math
 import threading
 from collections.abc import Awaitable, Callable, Mapping
@@ -12,7 +13,7 @@ from typing import Any, TypeVar
 
 from . import _wire
 from ._cluster import Call, Check, Cluster, log, seconds_left
-from ._holds import PASSING, RESTARTING, SCOPE, Hold, LossEvent, Session, check_of
+from ._holds import PASSING, RESTARTING, SCOPE, Hold, LossEvent, Session, check_of, relying_on
 from ._keys import Keys
 from ._routing import PartitionTable
 from ._runtime import Backoff, Cancelled, Interrupter
@@ -79,25 +80,32 @@ class Partition(Hold):
 
             await partition.to_thread(lambda: process(partition))
 
-        A cancellation sets `stopped` and waits for the function, so that no block around the call ends before it.
+        A cancellation sets `stopped` and waits for the function. So do the next holders of locks around the call.
         """
         if self._has_ended:
             raise LockLost(f"the work on {self.name} has ended")
+        if inspect.iscoroutinefunction(function):
+            raise TypeError("a thread would not run this coroutine function: await it instead")
         # Not in the loop's executor, which has fewer threads than a member can have partitions.
         pool, loop = concurrent.futures.ThreadPoolExecutor(1), asyncio.get_running_loop()
         running, done = pool.submit(contextvars.copy_context().run, function), asyncio.Event()
         pool.shutdown(wait=False)
         self._threads.add(running)
         running.add_done_callback(lambda _: loop.is_closed() or loop.call_soon_threadsafe(done.set))
-        try:
-            await done.wait()
-        finally:
-            while not running.done():
-                self._set_stopped()
-                with contextlib.suppress(Cancelled):
-                    await done.wait()
+        with relying_on(self, *SCOPE.get()):
+            try:
+                await done.wait()
+            finally:
+                while not running.done():
+                    self._set_stopped()
+                    with contextlib.suppress(Cancelled):
+                        await done.wait()
         self._threads.discard(running)
         return running.result()
+
+    @property
+    def _must_stop(self) -> bool:
+        return self._stopped_at < math.inf or not self.valid
 
     def _set_stopped(self) -> None:
         self.stopped.set()
@@ -139,9 +147,9 @@ class _Member:
         self._released: dict[int, int] = {}
         self._report_due, self._are_all_cancelled = 0.0, False
         self._goes_on: Callable[[], bool] = lambda: False
+        self._restarts = Backoff(client._runtime)
         #: What the work has raised.
         self.errors: list[BaseException] = []
-        session._has_work = self._has_work
 
     def _has_work(self) -> bool:
         """A task that is cancelled before its first step never begins. One that begins after `stopped` does nothing."""
@@ -268,13 +276,13 @@ class _Member:
         if isinstance(error, Cancelled):
             if not partition.valid:
                 error = LockLost(f"{partition.name} was lost before its work ended", Outcome.UNKNOWN)
-            elif partition.stopped.is_set() or self._are_all_cancelled:
+            elif partition._must_stop or self._are_all_cancelled:
                 return
             else:
                 error = RuntimeError(f"the work on {partition.name} was cancelled, but not by the client")
         log.warning("the work on %s has ended with: %r", partition.name, error)
         # The loss of one partition, or a failed last write in a move, is no reason to give up the others.
-        if isinstance(error, RESTARTING) and partition.stopped.is_set() and self._goes_on():
+        if isinstance(error, RESTARTING) and partition._must_stop and self._goes_on():
             return
         self.errors.append(error)
         self._failure = self._failure or error
@@ -302,10 +310,18 @@ class _Member:
                 for thread in partition._threads:
                     if failure := thread.exception():
                         self._record(failure, partition)
-                partition._has_ended = True
-                self._wake.set()
+                # A cancelled `to_thread` has stopped it. It starts again, and may do the same.
+                if partition.stopped.is_set() and not partition._must_stop and not self._failure:
+                    with contextlib.suppress(Cancelled):
+                        await self._restarts.pause()
 
-        self._running[partition.number], working = partition, work()
+        async def work_with_holds() -> None:
+            with relying_on(partition, *self._outer):
+                await work()
+            partition._has_ended = True
+            self._wake.set()
+
+        self._running[partition.number], working = partition, work_with_holds()
         try:
             self._client._runtime.spawn(working, f"holdfast {partition.name}")
         except RuntimeError:
