@@ -806,12 +806,11 @@ def test_ends_of_work(lab: Lab) -> None:
         asyncio.run(worker.join("single", "a", lose_at_the_stop, stop=stop, ttl=TTL, grace=0))
 
     async def in_a_thread(partition: Partition) -> None:
-        others = [partition.to_thread(partition.stopped.wait) for _ in range(40)]
-        await asyncio.gather(*others, partition.to_thread(lambda: fail(partition)))
+        await asyncio.to_thread(fail, partition)
 
     stop.clear()
-    with raises("cancelled work waits for all its threads", failure := KeyError):
-        asyncio.run(worker.join("single", "a", in_a_thread, stop=stop, ttl=TTL, grace=0))
+    with raises("work that waits for a thread is not cancelled", failure := KeyError):
+        asyncio.run(worker.join("single", "a", in_a_thread, stop=stop, ttl=TTL))
     steps = list[str]()
 
     async def work(_: Partition) -> None:
@@ -852,7 +851,7 @@ def test_grace_period(lab: Lab) -> None:
             steps.append("cancelled")
             raise
 
-    for work, grace in [(finish, TTL), (ignore, 0.01)]:
+    for work, grace in [(finish, None), (ignore, 0.01)]:
         stop.clear()
         asyncio.run(holdfast.join("single", "a", work, stop=stop, ttl=TTL, grace=grace))
     expect("work that returns in time makes its last write", member.get("last"), "written")
@@ -871,9 +870,9 @@ def test_blocks_around_work(lab: Lab) -> None:
             steps.append(lock.lost.wait(0.3))
 
         async with holdfast.lock("job", ttl=TTL) as lock:
-            await partition.to_thread(work)
+            await asyncio.to_thread(work)
 
-    asyncio.run(holdfast.join("single", "a", in_a_lock, stop=stop, ttl=TTL, grace=0))
+    asyncio.run(holdfast.join("single", "a", in_a_lock, stop=stop, ttl=TTL))
     expect("a lock around a thread outlasts it", steps, [False])
 
     async def lose_the_lock() -> None:
@@ -883,7 +882,7 @@ def test_blocks_around_work(lab: Lab) -> None:
             steps.append("ran on")
 
         async with holdfast.lock("job", ttl=TTL) as lock:
-            await holdfast.join("single", "a", work, ttl=TTL, grace=None)
+            await holdfast.join("single", "a", work, ttl=TTL)
 
     with raises("a lock around the member is lost", client.LockLost):
         asyncio.run(lose_the_lock())
@@ -917,30 +916,6 @@ def test_blocks_around_work(lab: Lab) -> None:
         asyncio.run(holdfast.join("single", "a", in_a_lock, ttl=TTL))
 
 
-def test_threads_keep_their_locks(lab: Lab) -> None:
-    member, stop, held = lab.member().start(), threading.Event(), list[bool]()
-    holdfast = AsyncClient(Settings(member.url, timeout=DEADLINE_SECONDS))
-    connect(member).create_group("single", 1)
-
-    async def work(partition: Partition) -> None:
-        def outlast() -> None:
-            stop.set()
-            lock.lost.wait()
-            time.sleep(0.2)
-            held.append("places" in member.call("/holdfast/v1/locks/describe", name=f"job{len(held)}"))
-
-        async with (
-            holdfast.session(ttl=TTL) as session,
-            holdfast.lock(f"job{len(held)}", ttl=TTL, session=session if held else None) as lock,
-        ):
-            await asyncio.gather(partition.to_thread(outlast), asyncio.sleep(DEADLINE_SECONDS))
-
-    for _ in range(2):
-        stop.clear()
-        asyncio.run(holdfast.join("single", "a", work, stop=stop, ttl=TTL, grace=0))
-    expect("a lock waits for a thread that outlasts its block, also in a shared session", held, [True, True])
-
-
 def test_second_interrupt(lab: Lab) -> None:
     holdfast, running, may_return = connect(lab.member().start()), threading.Event(), threading.Event()
     holdfast.create_group("orders", 1)
@@ -952,11 +927,19 @@ def test_second_interrupt(lab: Lab) -> None:
             raise interrupts.pop()
         return wait(*arguments)
 
-    with mock.patch.object(signal, "wait", interrupted), raises("a second Ctrl-C ends the wait", KeyboardInterrupt):
+    with (
+        raises("a second Ctrl-C ends the wait", KeyboardInterrupt),
+        holdfast.lock("own", ttl=TTL),
+        holdfast.session(ttl=TTL) as session,
+        holdfast.lock("shared", session=session),
+        mock.patch.object(signal, "wait", interrupted),
+    ):
         holdfast.join("orders", "a", lambda _: (running.set(), may_return.wait()), ttl=TTL)
+    expect("the locks around it stay", len(holdfast.get_prefix("\0holdfast/lock/")), 2)
     expect("work that runs keeps its partition", bool(holdfast.partition_table("orders").owner_of("k")))
     may_return.set()
     wait_until("the member leaves after its work", lambda: not holdfast.partition_table("orders").members)
+    wait_until("and the locks go", lambda: not holdfast.get_prefix("\0holdfast/lock/"))
 
 
 def test_routing_after_splits(lab: Lab) -> None:

@@ -350,6 +350,7 @@ class Sessions:
             raise ValueError("ttl must be at least 0.1 seconds, and at most 10^9")
         session = await self._grant(ttl, around)
         try:
+            session._keeper = self._runtime.spawn(session._keep(), f"holdfast {session.name}")
             yield session
         finally:
             if session.valid and session._has_work():
@@ -368,7 +369,6 @@ class Sessions:
             session._cluster_id = _wire.cluster_id(response)
             session._renewed(began, grant.login)
             if session._deadline - self._runtime.now() > ttl / 2:
-                session._keeper = self._runtime.spawn(session._keep(), f"holdfast {session.name}")
                 return session
         raise Unavailable("each lease had used up half of its TTL when it was granted")
 
@@ -407,11 +407,11 @@ class Sessions:
             SCOPE.set(tuple(other for other in SCOPE.get() if other is not hold))
 
         interrupter = self._runtime.interrupter()
-        hold._listeners.append(interrupter.fire)
-        SCOPE.set((*SCOPE.get(), hold))
         hold._origin = Origin()
-        _BLOCKS[hold] = interrupter
         try:
+            hold._listeners.append(interrupter.fire)
+            SCOPE.set((*SCOPE.get(), hold))
+            _BLOCKS[hold] = interrupter
             hold.check()
             yield
         except Cancelled as error:

@@ -314,7 +314,8 @@ class Locks(Keys):
             # No thread starts while the interpreter ends. The entry then goes with its session.
             if not session._is_inherited and not sys.is_finalizing():
                 give_up()
-                await done.wait(min(self._cluster.configuration.timeout, release_seconds(entry.check_scope)))
+                if not (entry.hold and entry.hold._has_work()):
+                    await done.wait(min(self._cluster.configuration.timeout, release_seconds(entry.check_scope)))
 
     async def _leave(self, entry: _Entry, session: Session) -> None:
         try:

@@ -1,15 +1,10 @@
 """Members of a partition group, which share work."""
 
-import asyncio
-import concurrent.futures
 import contextlib
-import contextvars
 import heapq
-import inspect
 import math
 import threading
 from collections.abc import Awaitable, Callable, Mapping
-from typing import Any, TypeVar
 
 from . import _wire
 from ._cluster import Call, Check, Cluster, log, seconds_left
@@ -20,11 +15,11 @@ from ._runtime import Backoff, Cancelled, Interrupter
 from ._wire import JSON, Bytes
 from .errors import Conflict, HoldfastError, LockLost, NotFound, Outcome, Unavailable
 
-_Result = TypeVar("_Result")
 _PARTITIONS = "/holdfast/v1/partitions"
 _KEYS_REPORTED_MAX, _LOADS_REPORTED_MAX = 16, 512
 #: How often a member looks at its `stop`.
 _POLL_SECONDS = 0.1
+_WARNING_SECONDS = 5
 
 
 class Partition(Hold):
@@ -37,9 +32,7 @@ class Partition(Hold):
         #: Set when the work has to return: the partition is to move, or is lost. Its writes count until the loss.
         self.stopped: threading.Event = LossEvent(self)
         self._table, self._has_begun, self._has_ended = table, False, False
-        self._stopped_at, self._is_overdue = math.inf, False
-        #: The calls of `to_thread` whose result was not taken.
-        self._threads: set[concurrent.futures.Future[Any]] = set()
+        self._stopped_at, self._has_warned = math.inf, False
         self._interrupter: Interrupter | None = None
         self._load: JSON | None = None
         self._stopping = cluster.runtime.signal()
@@ -75,38 +68,6 @@ class Partition(Hold):
         await self._stopping.wait(math.inf if timeout is None else timeout)
         return self.stopped.is_set()
 
-    async def to_thread(self, function: Callable[[], _Result]) -> _Result:
-        """Runs the function in a thread of its own. It must return once `stopped` is set: the next owner waits for it.
-
-            await partition.to_thread(lambda: process(partition))
-
-        A cancellation sets `stopped` and waits for the function. So do the next holders of locks around the call.
-        """
-        if self._has_ended:
-            raise LockLost(f"the work on {self.name} has ended")
-        if inspect.iscoroutinefunction(function):
-            raise TypeError("a thread would not run this coroutine function: await it instead")
-        # Not in the loop's executor, which has fewer threads than a member can have partitions.
-        pool, loop = concurrent.futures.ThreadPoolExecutor(1), asyncio.get_running_loop()
-        running, done = pool.submit(contextvars.copy_context().run, function), asyncio.Event()
-        pool.shutdown(wait=False)
-        self._threads.add(running)
-        running.add_done_callback(lambda _: loop.is_closed() or loop.call_soon_threadsafe(done.set))
-        with relying_on(self, *SCOPE.get()):
-            try:
-                await done.wait()
-            finally:
-                while not running.done():
-                    self._set_stopped()
-                    with contextlib.suppress(Cancelled):
-                        await done.wait()
-        self._threads.discard(running)
-        return running.result()
-
-    @property
-    def _must_stop(self) -> bool:
-        return self._stopped_at < math.inf or not self.valid
-
     def _set_stopped(self) -> None:
         self.stopped.set()
         self._stopping.set()
@@ -116,13 +77,12 @@ class Partition(Hold):
         now = self._cluster.runtime.now()
         self._stopped_at = min(self._stopped_at, now)
         self._set_stopped()
-        if now >= self._stopped_at + grace and not self._is_overdue and (interrupter := self._interrupter):
-            self._is_overdue = True
-            if grace:
-                log.warning("the work on %s has not returned %s s after `stopped`", self.name, grace)
-            # A loss has cancelled it already.
-            if self.valid:
-                interrupter.fire()
+        if now >= self._stopped_at + _WARNING_SECONDS and not self._has_ended and not self._has_warned:
+            self._has_warned = True
+            log.warning("the next owner of %s waits: its work must return once `stopped` is set", self.name)
+        # A loss has cancelled it already.
+        if now >= self._stopped_at + grace and self.valid and (interrupter := self._interrupter):
+            interrupter.fire()
 
 
 Work = Callable[[Partition], Awaitable[None]]
@@ -147,7 +107,6 @@ class _Member:
         self._released: dict[int, int] = {}
         self._report_due, self._are_all_cancelled = 0.0, False
         self._goes_on: Callable[[], bool] = lambda: False
-        self._restarts = Backoff(client._runtime)
         #: What the work has raised.
         self.errors: list[BaseException] = []
 
@@ -160,7 +119,7 @@ class _Member:
         for partition in self._running.values():
             if lost:
                 partition._lose(f"{lost.name} is lost", is_expected=True)
-            if is_leaving or partition._stopped_at < math.inf:
+            if is_leaving or partition.stopped.is_set():
                 # The end of `asyncio.run` cancels all tasks. A second cancellation would interrupt their cleanup.
                 partition._stop(math.inf if self._are_all_cancelled else self._grace)
 
@@ -271,18 +230,18 @@ class _Member:
         while isinstance(earlier, Cancelled | LockLost):
             earlier = earlier.__context__
         # An error that another has replaced is only logged, because an `except` may have been handling it.
-        if earlier:
+        if isinstance(earlier, Exception):
             log.warning("the work on %s has had an error", partition.name, exc_info=earlier)
         if isinstance(error, Cancelled):
             if not partition.valid:
                 error = LockLost(f"{partition.name} was lost before its work ended", Outcome.UNKNOWN)
-            elif partition._must_stop or self._are_all_cancelled:
+            elif partition.stopped.is_set() or self._are_all_cancelled:
                 return
             else:
                 error = RuntimeError(f"the work on {partition.name} was cancelled, but not by the client")
         log.warning("the work on %s has ended with: %r", partition.name, error)
         # The loss of one partition, or a failed last write in a move, is no reason to give up the others.
-        if isinstance(error, RESTARTING) and partition._must_stop and self._goes_on():
+        if isinstance(error, RESTARTING) and partition.stopped.is_set() and self._goes_on():
             return
         self.errors.append(error)
         self._failure = self._failure or error
@@ -290,38 +249,23 @@ class _Member:
     def _start(self, partition: Partition) -> None:
         async def work() -> None:
             partition._has_begun = True
+            interrupter = partition._interrupter = self._client._runtime.interrupter()
             try:
                 SCOPE.set(tuple(self._outer))
-                partition._interrupter = self._client._runtime.interrupter()
-                if not partition.stopped.is_set():
-                    async with self._client._inside(partition):
-                        await self._work(partition)
+                with relying_on(partition, *self._outer):
+                    if not partition.stopped.is_set():
+                        async with self._client._inside(partition):
+                            await self._work(partition)
             except BaseException as error:
                 if isinstance(error, Cancelled):
                     await self._await_other_cancellations()
                 self._record(error, partition)
             finally:
-                if partition._interrupter:
-                    partition._interrupter.end()
-                partition._interrupter = None
-                while not all(thread.done() for thread in partition._threads):
-                    with contextlib.suppress(Cancelled):
-                        await self._client._runtime.signal().wait(_POLL_SECONDS)
-                for thread in partition._threads:
-                    if failure := thread.exception():
-                        self._record(failure, partition)
-                # A cancelled `to_thread` has stopped it. It starts again, and may do the same.
-                if partition.stopped.is_set() and not partition._must_stop and not self._failure:
-                    with contextlib.suppress(Cancelled):
-                        await self._restarts.pause()
+                interrupter.end()
+                partition._has_ended = True
+                self._wake.set()
 
-        async def work_with_holds() -> None:
-            with relying_on(partition, *self._outer):
-                await work()
-            partition._has_ended = True
-            self._wake.set()
-
-        self._running[partition.number], working = partition, work_with_holds()
+        self._running[partition.number], working = partition, work()
         try:
             self._client._runtime.spawn(working, f"holdfast {partition.name}")
         except RuntimeError:
@@ -377,7 +321,7 @@ class Partitions(Keys):
         metadata: Bytes = b"",
         weight: int = 1,
         zone: str = "",
-        grace: float | None = 5,
+        grace: float | None = None,
     ) -> None:
         """Runs `work` for each partition that this member gets, until `stop` is set, or an exception.
 
