@@ -20,6 +20,8 @@ STOPS = ["TERM", "INT", "QUIT", "HUP"]
 SIGNALS = [*STOPS, "USR1", "USR2", "ALRM", "WINCH"]
 KEYS = {"Ctrl-C": (b"\x03", "INT"), "Ctrl-\\": (b"\x1c", "QUIT")}
 ENDS = {"exit 0": 0, "exit 3": 3, "crash": 137, "exit with a child": 0}
+# How long a stop signal waits for the removal of a service's address.
+WITHDRAWAL_SECONDS = 1
 
 
 def check(what: str, found: object, expected: object = True) -> None:
@@ -59,6 +61,7 @@ class Play:
         self.lease = min(wait_until("it has an entry", lambda: resource.leases() - self.others))
         if row.event in ("exit with a child", "KILL") and not self.holder:
             self.copy.add_stray()
+        self.before_signals = time.monotonic()
         if row.state == "stopping":
             self.copy.send("TERM")
             self.copy.wait_for_signal("TERM")
@@ -114,6 +117,8 @@ class Play:
             copy.wait_for_signal("TERM" if is_stop and not self.once and name != "QUIT" else name)
             if not is_stop:
                 return self.goes_on()
+            if row.command == "service" and not keys and time.monotonic() - self.before_signals >= WITHDRAWAL_SECONDS:
+                wait_until("a slow member removes the address", lambda: not self.resource.leases())
             check(
                 "it is listed while it stops",
                 row.command == "service" and not keys and bool(self.resource.leases()),

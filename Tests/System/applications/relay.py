@@ -43,6 +43,7 @@ class Pair:
     def __init__(self, lab: Lab, limits: str = "") -> None:
         self.lab, self.a, self.b = lab, lab.cluster(1, name="a").start(), lab.cluster(1, name="b").start()
         self.words = [str(lab.holdfast), "relay", "orders", "--from", self.a.endpoints, "--to", self.b.endpoints]
+        self.words += ["--timeout", "60s"]
         self.sent: list[str] = []
         self.started = 0
         holdfast(self.a, f"topic configure orders {limits}")

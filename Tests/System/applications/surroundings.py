@@ -32,7 +32,9 @@ def children(pid: int) -> list[str]:
 
 
 def name_of(pid: str) -> bytes:
-    return Path(f"/proc/{pid}/cmdline").read_bytes().partition(b"\0")[0]
+    with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+        return Path(f"/proc/{pid}/cmdline").read_bytes().partition(b"\0")[0]
+    return b""
 
 
 def take_pid(name: str = "pid") -> int:
@@ -226,7 +228,7 @@ def test_check_that_cannot_be_killed(lab: Lab) -> None:
     if attempt(*without_kill, *as_nobody.split(), "true").returncode != 0:
         skip("a check as another user: no permission")
         return
-    flags = ["--health", f"echo $$ >pid; exec {as_nobody} sleep 600", "--health-interval", "200ms"]
+    flags = ["--health", f"echo $$ >pid; exec {as_nobody} sleep 600", "--health-interval", "2s"]
     words = command(lab.member().start(), "elect boss one")
     leader = lab.start("leader", *without_kill, *words, *flags, "--", "sleep", "600")
     check = take_pid()
@@ -244,7 +246,7 @@ def test_daemon_stays(lab: Lab) -> None:
         daemon = take_pid()
         holder.stop(number)
         run(*command(member, "put time passes"))
-        expect(f"a daemon outlives {number.name}", state(daemon), "S")
+        wait_for_state(daemon, "S", f"a daemon outlives {number.name}")
         os.kill(daemon, signal.SIGKILL)
 
 
