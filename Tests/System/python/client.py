@@ -916,6 +916,45 @@ def test_blocks_around_work(lab: Lab) -> None:
         asyncio.run(holdfast.join("single", "a", in_a_lock, ttl=TTL))
 
 
+def test_join_outlasts_a_block(lab: Lab) -> None:
+    member, stop, steps = lab.member().start(), threading.Event(), list[str]()
+    holdfast = AsyncClient(Settings(member.url, timeout=DEADLINE_SECONDS))
+    began, joins = asyncio.Semaphore(0), list[asyncio.Task[None]]()
+
+    async def inner(partition: Partition) -> None:
+        began.release()
+        await partition.wait_stopped()
+        await asyncio.sleep(0.2)
+        await holdfast.put("last", "written")
+        steps.append("ended")
+
+    async def start(_: object) -> None:
+        joins.append(asyncio.create_task(holdfast.join("inner", "a", inner, ttl=TTL)))
+        await began.acquire()
+        stop.set()
+
+    async def cancel_itself(partition: Partition) -> None:
+        stop.set()
+        await partition.wait_stopped()
+        raise asyncio.CancelledError
+
+    async def main() -> None:
+        for group in ["inner", "outer"]:
+            await holdfast.create_group(group, 1)
+        await holdfast.join("outer", "a", start, stop=stop, ttl=TTL)
+        expect("a partition waits for a member inside it", steps, ["ended"])
+        async with holdfast.session(ttl=TTL) as session:
+            await start(session)
+        for join in joins:
+            with raises("the end of the block stops the member", client.LockLost):
+                await join
+        stop.clear()
+        with raises("a cancellation that is not the client's is an error", RuntimeError):
+            await holdfast.join("outer", "a", cancel_itself, stop=stop, ttl=TTL)
+
+    asyncio.run(main())
+
+
 def test_second_interrupt(lab: Lab) -> None:
     holdfast, running, may_return = connect(lab.member().start()), threading.Event(), threading.Event()
     holdfast.create_group("orders", 1)

@@ -32,7 +32,7 @@ class Partition(Hold):
         #: Set when the work has to return: the partition is to move, or is lost. Its writes count until the loss.
         self.stopped: threading.Event = LossEvent(self)
         self._table, self._has_begun, self._has_ended = table, False, False
-        self._stopped_at, self._has_warned = math.inf, False
+        self._stopped_at, self._has_warned, self._was_cancelled = math.inf, False, False
         self._interrupter: Interrupter | None = None
         self._load: JSON | None = None
         self._stopping = cluster.runtime.signal()
@@ -82,10 +82,18 @@ class Partition(Hold):
             log.warning("the next owner of %s waits: its work must return once `stopped` is set", self.name)
         # A loss has cancelled it already.
         if now >= self._stopped_at + grace and self.valid and (interrupter := self._interrupter):
+            self._was_cancelled = True
             interrupter.fire()
 
 
 Work = Callable[[Partition], Awaitable[None]]
+
+
+def _check_open(holds: list[Hold]) -> None:
+    """A session or a partition stays valid after its block, until the work that relies on it has stopped."""
+    for hold in holds:
+        if hold.stopped.is_set() if isinstance(hold, Partition) else hold._has_left_block:
+            raise LockLost(f"{hold.name} has ended")
 
 
 class _Member:
@@ -135,6 +143,7 @@ class _Member:
                 raise self._failure
             if stop.is_set():
                 raise LockLost("the member is leaving")
+            _check_open(self._outer)
             return self._check()
 
         async def follow() -> None:
@@ -235,7 +244,7 @@ class _Member:
         if isinstance(error, Cancelled):
             if not partition.valid:
                 error = LockLost(f"{partition.name} was lost before its work ended", Outcome.UNKNOWN)
-            elif partition.stopped.is_set() or self._are_all_cancelled:
+            elif partition._was_cancelled or self._are_all_cancelled:
                 return
             else:
                 error = RuntimeError(f"the work on {partition.name} was cancelled, but not by the client")
@@ -262,6 +271,7 @@ class _Member:
                 self._record(error, partition)
             finally:
                 interrupter.end()
+                await partition._await_work()
                 partition._has_ended = True
                 self._wake.set()
 
@@ -359,6 +369,7 @@ class Partitions(Keys):
 
         while not stop.is_set():
             check()
+            _check_open(self._holds())
             joined = None
             try:
                 async with self._session(ttl, check_until_stop) as session:

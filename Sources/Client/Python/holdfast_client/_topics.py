@@ -196,7 +196,7 @@ class Topics(Locks):
                 for message in messages:
                     send_mail(message.text)
 
-        Asking for the next message commits the one before. Before a `break`, call `messages.commit()`.
+        Asking for the next message commits the one before. Before you leave the block, call `messages.commit()`.
         Of several processes one holds the consumer's lock, and the others wait as in `lock`.
         """
         async with self.lock(f"holdfast/consumers/{topic}/{consumer.replace('/', '%2F')}", wait=wait, ttl=ttl) as lock:
