@@ -45,7 +45,7 @@ final class CallCheck: CallObservation {
 
     func makeStreamCheck() throws -> (any StreamCheck)? {
         switch call.method {
-        case .watch: try WatchCheck(decode(call.message), of: call.user)
+        case .watch: try WatchCheck(decode(call.message), of: call.user, fields: call.fields)
         case .topicsSubscribe: try SubscriptionCheck(decode(call.message))
         default: nil
         }

@@ -1,4 +1,5 @@
 internal import EtcdAPI
+internal import HoldfastAPI
 internal import MVCC
 internal import Protobuf
 internal import Simulation
@@ -18,13 +19,33 @@ struct WatchCheck: StreamCheck {
     private var isCancelled = false
     private var fragments: [Event] = []
     private let user: String?
+    /// The member of a partition group that has asked for only its own changes.
+    private let follower: Int64?
 
-    init(_ first: WatchRequest, of user: String?) {
+    init(_ first: WatchRequest, of user: String?, fields: [(name: String, value: String)]) {
+        follower = fields.first { $0.name == PartitionWatch.field }.flatMap { Int64($0.value) }
         self.user = user
         if case .create(let create) = first.request { (request, next) = (create, create.startRevision) }
     }
 
     func mayEnd(with code: String, in window: Window) -> Bool { true }
+
+    private func mayLeaveOut(_ current: EtcdAPI.KeyValue, after previous: EtcdAPI.KeyValue?) -> Bool {
+        guard let follower else { return false }
+        let folder = String(decoding: current.key.dropFirst(request.key.count).dropLast(8), as: UTF8.self)
+        if folder == "member/" || folder == "successor/" {
+            return current.key.suffix(8).reduce(0) { $0 << 8 | Int64($1) } != follower
+        }
+        guard folder == "table/", let before = try? PartitionBlockMessage(decoding: previous?.value ?? []),
+            let after = try? PartitionBlockMessage(decoding: current.value), before.count == after.count
+        else { return false }
+        func own(_ block: PartitionBlockMessage) -> [[Int64]] {
+            block.owners.indices.filter { block.owners[$0] == follower }.map {
+                [Int64($0), block.epochs[$0], block.recalled.isEmpty ? 0 : block.recalled[$0]]
+            }
+        }
+        return own(before) == own(after)
+    }
 
     mutating func take(_ message: [UInt8], in window: Window) throws {
         guard let history = window.history, !isCancelled else { return }
@@ -57,6 +78,9 @@ struct WatchCheck: StreamCheck {
         try require(last <= history.keys.last, .w9, "has an event of revision \(last)")
         var expected = stride(from: next, through: last, by: 1).flatMap(history.keys.changes).filter {
             KeyVersions.has(KeyRange(key: request.key, end: request.rangeEnd), $0.current.key)
+        }.filter { change in
+            !mayLeaveOut(change.current.message, after: change.previous?.message)
+                || events.contains { $0.kv == change.current.message }
         }.map { change in
             var event = Event()
             (event.type, event.kv) = (change.kind == .put ? .put : .delete, change.current.message)

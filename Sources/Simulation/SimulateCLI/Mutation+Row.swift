@@ -27,6 +27,8 @@
                 Row("a closure transaction does not compare the ranges that it has read", whole: "bank", seeds: 40)
             case .commitsMessageBeforeProcessing:
                 Row("a consumer commits a message before it has processed it", whole: "topic", seeds: 40)
+            case .newOwnerGetsNoEvent:
+                Row("the watch of a member leaves out a partition that it gets", whole: "partition", seeds: 40)
             case .keepsPartitionAfterRecall:
                 Row("a partition whose recall is withdrawn stays owned, without work", whole: "partition", seeds: 40)
             case .waitEndsAtCompaction:

@@ -71,7 +71,7 @@ def test_picture(lab: Lab) -> None:
 
 
 class Thousand:
-    """1,000 workers of 16,384 partitions. Each watches the table, reports every 10 s, and releases singly."""
+    """1,000 workers of 16,384 partitions. Each watches its changes, reports every 10 s, and releases singly."""
 
     def __init__(self, cluster: Cluster) -> None:
         self.cluster, self.chance, self.hot = cluster, random.Random(36), set()
@@ -107,19 +107,23 @@ class Thousand:
         prefix = b"\0holdfast/partition/large/"
         create = b"\x0a" + bytes([len(prefix)]) + prefix + b"\x12" + bytes([len(prefix)]) + prefix[:-1] + b"0"
 
-        def drain(endpoint: str) -> None:
+        def drain(endpoint: str, members: list[str]) -> None:
             """It does not parse the events: real workers would do that on other machines."""
             wire, window, buffer = Wire(endpoint, timeout=3600), (1 << 31) - (1 << 20), bytearray(1 << 20)
             wire.send(frame(SETTINGS, ACK))
-            wire.send(frame(HEADERS, END_HEADERS, 1, request_block("/etcdserverpb.Watch/Watch")))
-            wire.send(frame(DATA, 0, 1, message(b"\x0a" + bytes([len(create)]) + create) * 100))
-            wire.send(b"".join(frame(WINDOW, 0, stream, window.to_bytes(4, "big")) for stream in (0, 1)))
+            wire.send(frame(WINDOW, 0, 0, window.to_bytes(4, "big")))
+            for place, member in enumerate(members):
+                stream, fields = 1 + 2 * place, [("holdfast-partition-member", member)]
+                wire.send(frame(HEADERS, END_HEADERS, stream, request_block("/etcdserverpb.Watch/Watch", fields)))
+                wire.send(frame(DATA, 0, stream, message(b"\x0a" + bytes([len(create)]) + create)))
+                wire.send(frame(WINDOW, 0, stream, window.to_bytes(4, "big")))
             with contextlib.suppress(OSError):
                 while count := wire.socket.recv_into(buffer):
                     self.received += count
 
         for number in range(10):
-            threading.Thread(target=drain, args=[self.cluster[number % 3].endpoint], daemon=True).start()
+            threading.Thread(target=drain, args=[self.cluster[number % 3].endpoint, self.members[number::10]],
+                             daemon=True).start()
 
     def work(self, seconds: int) -> None:
         began = time.monotonic()
@@ -178,4 +182,4 @@ def test_thousand_workers(lab: Lab) -> None:
     measure("50 workers have three times the load", 50, reports=True)
     plans = [re.findall(r"planned changes.* ms=(\d+)", member.process.output()) for member in cluster]
     print(f"\n| Plans | Slowest plan, ms |\n|---|---|\n| {sum(map(len, plans))} | {max(map(int, sum(plans, [])))} |\n")
-    expect("the watchers have got the moves", workers.received > 1000 * workers.released > 0)
+    expect("the watchers have got the moves", workers.received > 300 * workers.released > 0)

@@ -5,6 +5,7 @@ import contextlib
 import contextvars
 import http.client
 import itertools
+import json
 import pickle
 import queue
 import sqlite3
@@ -953,6 +954,32 @@ def test_join_outlasts_a_block(lab: Lab) -> None:
             await holdfast.join("outer", "a", cancel_itself, stop=stop, ttl=TTL)
 
     asyncio.run(main())
+
+
+def test_own_changes(lab: Lab) -> None:
+    member = lab.member().start()
+    holdfast, prefix = connect(member), "\0holdfast/partition/wide/"
+    holdfast.create_group("wide", 3)
+
+    def call(method: str, **fields: object) -> dict:
+        return member.call(f"/holdfast/v1/partitions/{method}", group="wide", **fields)
+
+    def join(name: str) -> str:
+        return call("join", member={"name": name}, lease=member.call("lease/grant", TTL=TTL)["ID"])["member"]
+
+    first, own = join("a"), join("b")
+    connection = http.client.HTTPConnection(member.endpoint, timeout=DEADLINE_SECONDS)
+    keys = json.dumps({"create_request": client._wire.key_range(prefix, True)})
+    connection.request("POST", "/v3/watch", keys, {"Holdfast-Partition-Member": own})
+    (responses := connection.getresponse()).readline()
+    join("c")
+    left = call("release", member=first, leave=True)["header"]["revision"]
+    events = [event["kv"] for event in json.loads(responses.readline())["result"]["events"]]
+    expect(
+        "a member hears only of the partitions that it gets",
+        [(event["key"], event["mod_revision"]) for event in events],
+        [(encode(f"{prefix}table/" + "\0" * 8), left)],
+    )
 
 
 def test_second_interrupt(lab: Lab) -> None:

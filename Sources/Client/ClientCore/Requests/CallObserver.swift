@@ -34,12 +34,14 @@ package struct ObservedCall: Sendable {
     package let minRevision: Int64
     /// As in the metadata `holdfast-fence`.
     package let fences: [String]
+    /// Other metadata.
+    package let fields: [(name: String, value: String)]
 
     package init(
         _ method: AnyMethod, _ message: [UInt8], of client: ObjectIdentifier, endpoints: [String], user: String?,
-        minRevision: Int64, fences: [String]
+        minRevision: Int64, fences: [String], fields: [(name: String, value: String)]
     ) {
         (self.method, self.message, self.client, self.endpoints) = (method, message, client, endpoints)
-        (self.user, self.minRevision, self.fences) = (user, minRevision, fences)
+        (self.user, self.minRevision, self.fences, self.fields) = (user, minRevision, fences, fields)
     }
 }

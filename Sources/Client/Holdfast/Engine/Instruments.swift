@@ -22,7 +22,8 @@ extension PendingCall {
         observation = observer.begin(
             ObservedCall(
                 request.method, request.message, of: ObjectIdentifier(engine), endpoints: configuration.endpoints,
-                user: configuration.user?.name, minRevision: request.minRevision?.number ?? 0, fences: fences))
+                user: configuration.user?.name, minRevision: request.minRevision?.number ?? 0, fences: fences,
+                fields: request.fields))
     }
 
     /// Gives the result to the owner of the call.

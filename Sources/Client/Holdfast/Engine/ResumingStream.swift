@@ -21,9 +21,12 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
 
     private let runtime: ClientRuntime
     private let method: AnyMethod
+    private let fields: [(name: String, value: String)]
     private let state: Mutex<State>
 
-    init(_ method: AnyMethod, _ course: Course, of runtime: ClientRuntime) {
+    init(_ method: AnyMethod, _ course: Course, of runtime: ClientRuntime, fields: [(name: String, value: String)] = [])
+    {
+        self.fields = fields
         self.runtime = runtime
         self.method = method
         state = Mutex(State(course: course))
@@ -114,7 +117,7 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
         let message = state.withLock { $0.course.begin().encoded() }
         var request = CallRequest(method: method, message: message, timeout: time)
         // Makes a member without a leader end the stream, instead of sending nothing.
-        request.fields = [("hasleader", "true")]
+        request.fields = [("hasleader", "true")] + fields
         request.sendsMore = Course.sendsMore
         let inbox = StreamInbox()
         let ticket = runtime.open(request, into: inbox)

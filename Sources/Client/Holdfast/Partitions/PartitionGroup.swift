@@ -53,19 +53,31 @@ public struct PartitionGroup: Sendable {
     public func withTables<Result>(
         isolation: isolated (any Actor)? = #isolation, _ body: (PartitionTables) async throws -> Result
     ) async throws -> Result {
+        try await withTables(fields: [], body)
+    }
+
+    private func withTables<Result>(
+        fields: [(name: String, value: String)], isolation: isolated (any Actor)? = #isolation,
+        _ body: (PartitionTables) async throws -> Result
+    ) async throws -> Result {
         let table = try await tableWhenAvailable()
-        return try await client.withWatch(of: .prefix(Key(table.routes.prefix)), after: table.revision) { changes in
+        let keys = KeyRange.prefix(Key(table.routes.prefix))
+        return try await client.withWatch(of: keys, after: table.revision, fields: fields) { changes in
             try await body(PartitionTables(group: self, first: table, changes: changes))
         }
     }
 
-    /// Passes each new table to `take`. While a quota rejects the watch, it reads the table once a second: a member that left and joined
+    /// Passes a table to `take` after each change that matters to the member. What it says about other names and their partitions may be old.
+    ///
+    /// While a quota rejects the watch, it reads the table once a second: a member that left and joined
     /// again would make all others restart their work.
-    func followTables(_ take: (PartitionTable) -> Void) async throws {
+    func followTables(as member: Int64, _ take: (PartitionTable) -> Void) async throws {
         var hasWarned = false
         while true {
             do {
-                return try await withTables { for try await table in $0 { take(table) } }
+                return try await withTables(fields: [(PartitionWatch.field, "\(member)")]) {
+                    for try await table in $0 { take(table) }
+                }
             } catch let error as HoldfastError {
                 guard error.isPassing else { throw error }
                 #if Mutations

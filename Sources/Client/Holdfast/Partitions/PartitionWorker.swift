@@ -54,7 +54,7 @@ struct PartitionWorker {
     mutating func run() async throws {
         let (holding, stop) = (Holding(), AsyncStream.makeStream(of: Void.self))
         async let _ = holding.watch(during: stop.stream) { [group, member] in
-            try? await group.followTables { if $0.routes.member(member) == nil { holding.lose() } }
+            try? await group.followTables(as: member) { if $0.routes.member(member) == nil { holding.lose() } }
         }
         defer { stop.continuation.finish() }
         try await Holding.$current.withValue(holding) { try await follow { stop.continuation.yield() } }
@@ -64,10 +64,10 @@ struct PartitionWorker {
         let (events, reported) = AsyncStream.makeStream(of: Event.self)
         reports = LoadReports { reported.yield(.firstReport) }
         try await withThrowingTaskGroup(of: Void.self) { children in
-            let group = group
+            let (group, member) = (group, member)
             children.addTask {
                 do {
-                    try await group.followTables { reported.yield(.table($0)) }
+                    try await group.followTables(as: member) { reported.yield(.table($0)) }
                 } catch {
                     reported.yield(.failed(error))
                 }

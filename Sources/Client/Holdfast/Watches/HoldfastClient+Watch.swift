@@ -15,13 +15,22 @@ extension HoldfastClient {
         of range: KeyRange, after revision: Revision? = nil, withPrevious: Bool = false,
         isolation: isolated (any Actor)? = #isolation, _ body: (WatchEvents) async throws -> Result
     ) async throws -> Result {
+        try await withWatch(of: range, after: revision, withPrevious: withPrevious, fields: [], body)
+    }
+
+    /// - Parameter fields: metadata of the call.
+    func withWatch<Result>(
+        of range: KeyRange, after revision: Revision?, withPrevious: Bool = false,
+        fields: [(name: String, value: String)], isolation: isolated (any Actor)? = #isolation,
+        _ body: (WatchEvents) async throws -> Result
+    ) async throws -> Result {
         let current = revision == nil ? try await currentRevision(toWatch: range) : 0
         let range = absolute(range)
         let course = WatchProgress(
             key: range.start, rangeEnd: range.end, from: revision.map { $0.number + 1 } ?? 0, current: current,
             withPrevious: withPrevious
         )
-        let reader = WatchReader(self, course)
+        let reader = WatchReader(self, course, fields: fields)
         defer { reader.end() }
         try await reader.begin()
         return try await body(WatchEvents(reader: reader))

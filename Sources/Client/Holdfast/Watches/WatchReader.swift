@@ -12,8 +12,8 @@ final class WatchReader: Sendable {
     /// How often in a row the watch was rejected because of its token.
     private let staleTokens = Atomic(0)
 
-    init(_ client: HoldfastClient, _ course: WatchProgress) {
-        stream = ResumingStream(.watch, course, of: client.runtime)
+    init(_ client: HoldfastClient, _ course: WatchProgress, fields: [(name: String, value: String)]) {
+        stream = ResumingStream(.watch, course, of: client.runtime, fields: fields)
         hasUser = client.configuration.user != nil
         prefix = client.prefix.isEmpty ? nil : KeyPrefix(client.prefix)
     }

@@ -388,6 +388,7 @@ class Stream:
 
     def __init__(self, cluster: Cluster, path: str, request: Callable[[], JSON], check: Check) -> None:
         self._cluster, self._path, self._request, self._check = cluster, path, request, check
+        self.headers: list[str] = []
         self._exchange: Exchange | None = None
         self._retries, self._process = Retries(cluster, check), cluster.runtime.process()
 
@@ -421,7 +422,7 @@ class Stream:
         login = await cluster.login(deadline, self._check)
         exchange = await cluster.connect(self._retries.member, login, min(silence, self._check()))
         try:
-            await cluster.send(exchange, self._path, [], self._request(), self._retries, deadline)
+            await cluster.send(exchange, self._path, self.headers, self._request(), self._retries, deadline)
         except BaseException:
             exchange.connection.close()
             raise

@@ -168,9 +168,9 @@ class Reader(Generic[_Item]):
 
 
 class _Watch(Reader[Event]):
-    def __init__(self, cluster: Cluster, keys: JSON, after: int, check: Check) -> None:
+    def __init__(self, cluster: Cluster, keys: JSON, after: int, check: Check, *headers: str) -> None:
         super().__init__(cluster, "/v3/watch", check)
-        self._keys, self._after = keys, after
+        self._keys, self._after, self._stream.headers = keys, after, list(headers)
 
     def _request(self) -> JSON:
         return {"create_request": {**self._keys, "start_revision": self._after + 1, "progress_notify": True}}

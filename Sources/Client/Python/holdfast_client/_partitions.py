@@ -9,11 +9,11 @@ from collections.abc import Awaitable, Callable, Mapping
 from . import _wire
 from ._cluster import Call, Check, Cluster, log, seconds_left
 from ._holds import PASSING, RESTARTING, SCOPE, Hold, LossEvent, Session, check_of, relying_on
-from ._keys import Keys
+from ._keys import Keys, _Watch
 from ._routing import PartitionTable
 from ._runtime import Backoff, Cancelled, Interrupter
 from ._wire import JSON, Bytes
-from .errors import Conflict, HoldfastError, LockLost, NotFound, Outcome, Unavailable
+from .errors import Conflict, HistoryGone, HoldfastError, LockLost, NotFound, Outcome, Unavailable
 
 _PARTITIONS = "/holdfast/v1/partitions"
 _KEYS_REPORTED_MAX, _LOADS_REPORTED_MAX = 16, 512
@@ -184,20 +184,29 @@ class _Member:
         client, backoff = self._client, Backoff(self._client._runtime)
         while self._session.valid:
             try:
-                self._table = table = await client.partition_table(self._group)
+                await self._follow_moves(await client.partition_table(self._group))
+            except (*PASSING, HistoryGone):
+                await backoff.pause()
+            except Exception as error:
+                self._failure = self._failure or error
+                return
+
+    async def _follow_moves(self, first: PartitionTable) -> None:
+        """Its tables are current only for this member's partitions and name."""
+        keys, own = _wire.key_range(first._prefix, True), f"Holdfast-Partition-Member: {self._number}"
+        table: PartitionTable | None = first
+        watch = _Watch(self._client._cluster, keys, first.revision, check_of(self._session), own)
+        with contextlib.closing(watch) as events:
+            while table:
+                self._table = table
                 # Also while the member waits for its work to stop.
                 for partition in list(self._running.values()):
                     assignment = table._assignments.get(partition.number)
                     if not assignment or (assignment.owner, assignment.epoch) != (self._number, partition.token):
                         partition._lose("it has another owner", is_expected=partition._has_ended)
                 self._wake.set()
-                keys = _wire.key_range(table._prefix, True)
-                await client._wait_for_change(keys, table.revision, math.inf, check_of(self._session))
-            except PASSING:
-                await backoff.pause()
-            except Exception as error:
-                self._failure = self._failure or error
-                return
+                event = await anext(events)
+                table = table._after(event.key, event.value)
 
     async def _settle(self, table: PartitionTable, check: Check) -> None:
         """Starts and stops work as the table requires. A partition is released only after its work has returned."""

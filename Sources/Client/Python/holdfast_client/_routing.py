@@ -2,7 +2,10 @@
 
 import base64
 import bisect
+import copy
 import hashlib
+import itertools
+from collections.abc import Iterator
 from dataclasses import dataclass
 
 from . import _wire
@@ -23,6 +26,25 @@ class Assignment:
     owner: int
     epoch: int
     is_recalled: bool
+
+
+def _varints(data: Iterator[int]) -> Iterator[int]:
+    value = shift = 0
+    for byte in data:
+        value, shift = value | (byte & 127) << shift, shift + 7
+        if byte < 128:
+            yield value
+            value = shift = 0
+
+
+def _block(stored: bytes) -> JSON:
+    """A PartitionBlock in protobuf, as JSON has it. Of its shapes it says only whether there are any."""
+    names = {1: "first", 2: "count", 3: "owners", 4: "epochs", 6: "recalled", 8: "shapes"}
+    numbers = _varints(data := iter(stored))
+    return {
+        names.get(tag >> 3, ""): list(_varints(itertools.islice(data, value))) if tag & 7 == 2 else value
+        for tag, value in zip(numbers, numbers, strict=True)
+    }
 
 
 class PartitionTable:
@@ -57,6 +79,17 @@ class PartitionTable:
             if not shape.get("unused"):
                 part = (_wire.data(shape, "start"), shape.get("partition", 0))
                 self._parts.setdefault(shape.get("base", 0), []).append(part)
+
+    def _after(self, key: bytes, value: bytes | None) -> "PartitionTable | None":
+        """The table after partitions have moved. After any other change it has to be read again."""
+        if not value or not key.startswith(self._prefix + b"table/") or self._parts:
+            return None
+        if "shapes" in (block := _block(value)):
+            return None
+        table = copy.copy(self)
+        table._assignments = dict(self._assignments)
+        table._add(block)
+        return table
 
     @property
     def members(self) -> list[Member]:

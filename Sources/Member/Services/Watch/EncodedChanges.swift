@@ -2,6 +2,7 @@
     internal import Mutations
 #endif
 
+internal import Coordination
 internal import EtcdAPI
 internal import MVCC
 internal import Protobuf
@@ -19,6 +20,7 @@ struct EncodedChanges {
     private var changes: [Change] = []
     private var bare = Form(events: [])
     private var full = Form(events: [])
+    private var audiences: [Int: PartitionFollower.Audience] = [:]
     /// How many events have been encoded.
     private(set) var encodings = 0
 
@@ -35,6 +37,15 @@ struct EncodedChanges {
         changes = next
         bare = Form(events: Array(repeating: nil, count: next.count))
         full = bare
+        audiences = [:]
+    }
+
+    /// Those of the places that matter to a member of a partition group.
+    mutating func places(_ places: [Int], for follower: PartitionFollower) -> [Int] {
+        places.filter { place in
+            if audiences[place] == nil { audiences[place] = follower.audience(of: changes[place]) }
+            return follower.isIn(audiences[place] ?? .all)
+        }
     }
 
     /// The events at these places, concatenated.

@@ -122,7 +122,13 @@ final class WatchResponseWriter: WatchEventSink {
     }
 
     func take(_ changes: [Change], at places: [Int], of revision: Revision, for watcher: WatchAddress) -> Bool {
+        guard let stream = self.places[watcher.stream.place] else { return true }
         encoded.begin(changes)
+        var places = places
+        if let follower = stream.follower, follower.watchID == watcher.number {
+            places = encoded.places(places, for: follower.member)
+            if places.isEmpty { return true }
+        }
         let events = encoded.events(at: places, withPrevious: watcher.wantsPrevious)
         if watcher.wantsFragments, events.count > fragmentBytesMax {
             let single = places.map { encoded.event($0, withPrevious: watcher.wantsPrevious) }

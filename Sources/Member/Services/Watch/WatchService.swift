@@ -2,6 +2,7 @@ internal import Coordination
 internal import Determinism
 internal import EtcdAPI
 internal import GRPC
+internal import HoldfastAPI
 internal import MVCC
 internal import Protobuf
 internal import Raft
@@ -114,6 +115,8 @@ final class WatchService: Service {
 
     // MARK: Watchers
 
+    private static let followerField = Array(PartitionWatch.field.utf8)
+
     private func createWatcher(_ request: WatchCreateRequest, on stream: WatchStream) {
         let view = member.node.state.view
         let key = request.key.isEmpty ? [0] : request.key
@@ -141,6 +144,12 @@ final class WatchService: Service {
         let interest = WatchFilter(
             range, wantsPuts: !request.filters.contains(.noPut), wantsDeletes: !request.filters.contains(.noDelete),
             wantsPrevious: request.prevKV)
+        if watchers.watcherCount(of: stream.id) == 0 || stream.follower?.watchID == number {
+            let follower = stream.call.number(of: Self.followerField).flatMap {
+                PartitionFollower(Revision(Int64(clamping: $0)), watching: range, in: view)
+            }
+            stream.follower = follower.map { (number, $0) }
+        }
         let first = request.startRevision == 0 ? nil : Revision(request.startRevision)
         send(WatchResponse(header: member.header(), watchID: number, created: true), to: stream)
         watchers.add(

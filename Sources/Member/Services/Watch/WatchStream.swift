@@ -12,6 +12,8 @@ final class WatchStream {
     let requiresLeader: Bool
     /// The caller, if a watcher has been created while authentication is enabled.
     var user: UserName?
+    /// The watcher that gets only the changes of one member of a partition group.
+    var follower: (watchID: Int64, member: PartitionFollower)?
     /// The client has not read what was sent. Nothing more is sent before it has.
     private var isCongested = false
     /// The client sends no more requests.
