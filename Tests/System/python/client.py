@@ -484,6 +484,24 @@ def test_blocking_block_in_other_threads(lab: Lab) -> None:
         expect("the entering thread writes after another has ended the block", member.get("key"), "free")
 
 
+def test_thread_ends_during_a_write(lab: Lab) -> None:
+    holdfast, steps = connect(lab.member().start()), threading.Barrier(2, timeout=DEADLINE_SECONDS)
+
+    def hold() -> None:
+        with holdfast.lock("job", ttl=TTL):
+            steps.wait()
+            steps.wait()
+
+    def end_thread(_: object) -> None:
+        steps.wait()
+        thread.join()
+
+    (thread := threading.Thread(target=hold)).start()
+    steps.wait()
+    with mock.patch.object(client._threads._Interrupter, "has_task_ended", end_thread):
+        expect("its block has not outlived it", holdfast._core._orphans(), [])
+
+
 def test_blocks_do_not_end_unnoticed(lab: Lab) -> None:
     member = lab.member().start()
     with connect(member) as holdfast, contextlib.ExitStack() as stack:

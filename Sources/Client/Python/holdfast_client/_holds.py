@@ -230,7 +230,7 @@ def relying_on(*holds: Hold) -> Iterator[None]:
 
 
 SCOPE = contextvars.ContextVar[tuple[Hold, ...]]("holdfast_scope", default=())
-#: The open blocks of this process.
+#: The application's open blocks in this process.
 _BLOCKS: dict[Hold, Interrupter] = {}
 _Client = TypeVar("_Client", bound="Sessions")
 
@@ -281,6 +281,8 @@ class Sessions:
             for hold, entered in _BLOCKS.copy().items()
             if hold.fence and not hold._is_inherited
             if entered.has_task_ended() or (hold._origin and hold._origin.has_ended())
+            # Last, because a thread can leave its block and end while this one looks.
+            if not hold._has_left_block
         ]
 
     def _is_free_of(self, hold: Hold) -> bool:
@@ -400,7 +402,7 @@ class Sessions:
                 raise
 
     @contextlib.asynccontextmanager
-    async def _inside(self, hold: Hold) -> AsyncIterator[None]:
+    async def _inside(self, hold: Hold, can_move: bool = True) -> AsyncIterator[None]:
         """Writes in the block carry the token. A loss cancels it if the runtime can, and leaving it then raises."""
 
         def leave_scope() -> None:
@@ -411,7 +413,8 @@ class Sessions:
         try:
             hold._listeners.append(interrupter.fire)
             SCOPE.set((*SCOPE.get(), hold))
-            _BLOCKS[hold] = interrupter
+            if can_move:
+                _BLOCKS[hold] = interrupter
             hold.check()
             yield
         except Cancelled as error:

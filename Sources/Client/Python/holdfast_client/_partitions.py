@@ -75,8 +75,9 @@ class Partition(Hold):
     def _stop(self, grace: float) -> None:
         """The member calls it again and again until the work has returned."""
         now = self._cluster.runtime.now()
-        self._stopped_at = min(self._stopped_at, now)
-        self._set_stopped()
+        if self._stopped_at == math.inf:
+            self._stopped_at = now
+            self._set_stopped()
         if now >= self._stopped_at + _WARNING_SECONDS and not self._has_ended and not self._has_warned:
             self._has_warned = True
             log.warning("the next owner of %s waits: its work must return once `stopped` is set", self.name)
@@ -272,7 +273,7 @@ class _Member:
                 SCOPE.set(tuple(self._outer))
                 with relying_on(partition, *self._outer):
                     if not partition.stopped.is_set():
-                        async with self._client._inside(partition):
+                        async with self._client._inside(partition, can_move=False):
                             await self._work(partition)
             except BaseException as error:
                 if isinstance(error, Cancelled):
