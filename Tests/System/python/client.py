@@ -654,6 +654,9 @@ def test_names_and_topics(lab: Lab) -> None:
     holdfast.confirm_claim("users", "ann", "7")
     with raises("a name has one owner", client.Conflict):
         holdfast.claim("users", "ANN", "8")
+    with raises("its text does not change the error", client.Conflict):
+        for owner in "12":
+            holdfast.claim("users", "authentication failed", owner)
     expect("a rename keeps the metadata", holdfast.rename_claim("users", "ann", "Anna", "7").metadata, b"m")
     expect(
         "a claim is found",

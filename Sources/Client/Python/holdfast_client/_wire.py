@@ -198,11 +198,13 @@ def error(status: JSON) -> errors.HoldfastError:
     found = re.match(r"holdfast: ([A-Z_]+): ", message)
     name = found[1] if found else ""
     kind = _BY_NAME.get(name) or _BY_STATUS.get(code, errors.HoldfastError)
-    if is_stale_login(message) or "authentication failed" in message:
+    # The text after a name can quote the user's data.
+    text = "" if name else message
+    if is_stale_login(text) or "authentication failed" in text:
         kind = errors.PermissionDenied
-    elif code == 8 and "larger than" in message:
+    elif code == 8 and "larger than" in text:
         kind = errors.InvalidRequest
-    elif "has been compacted" in message:
+    elif "has been compacted" in text:
         kind = errors.HistoryGone
     is_full = code == 8 and "was applied" not in message
     is_rejected = code in (3, 5, 6, 7, 9, 11, 12, 16) or is_full or name == "BUSY"
