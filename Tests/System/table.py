@@ -99,6 +99,9 @@ PARTS = [
     Part("dependency", tests("packaging/dependency.py"), load=COMPUTES, after=RELEASE, minutes=30),
     Part("helm", script("packaging/helm/run"), after=RELEASE,
          needs=["helm", "kubernetes", "busybox", "ip", "openssl", "etcd-3.5", "age"]),
+    Part("kubelet", tests("packaging/kubelet/chart.py"), ON_DEMAND, ALONE, after=RELEASE, minutes=120,
+         needs=["helm", "kubernetes", "neighbours", "debootstrap", "guest", "mke2fs", "qemu-system-x86_64", "busybox",
+                "dpkg-shlibdeps", "strip", "ip", "openssl", "age"]),
 
     Part("manual", script("operations/manual"), GATE, after=RELEASE,
          needs=["etcdctl", "curl", "openssl", "ip", "zsh", "fish", "age"], full_size_needs=["python"],

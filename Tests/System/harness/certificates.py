@@ -27,12 +27,12 @@ class Authority:
             "-keyout", self.key, "-out", self.file)
 
     def issue(self, name: str, common_name: str | None = None, usage: str = "serverAuth,clientAuth",
-              addresses: Sequence[str] = ("127.0.0.1",)) -> Certificate:
+              addresses: Sequence[str] = ("127.0.0.1",), hosts: Sequence[str] = ()) -> Certificate:
         """Each has a new serial number, also one that replaces the files of another."""
         self._serial += 1
         issued = Certificate(self.folder / f"{name}.crt", self.folder / f"{name}.key", self._serial)
         extensions = self.folder / f"{name}.extensions"
-        names = "".join(f",IP:{address}" for address in addresses)
+        names = "".join(f",IP:{address}" for address in addresses) + "".join(f",DNS:{host}" for host in hosts)
         extensions.write_text(f"extendedKeyUsage={usage}\nsubjectAltName=DNS:localhost{names}\n")
         request = run("openssl", "req", *NEW_KEY, "-subj", f"/CN={common_name or name}", "-keyout", issued.key)
         run("openssl", "x509", "-req", "-CA", self.file, "-CAkey", self.key, "-set_serial", issued.serial,

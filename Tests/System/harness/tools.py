@@ -23,9 +23,11 @@ DEBIAN = {
     # It brings the sources of gRPC and protoc-gen-go, too.
     "clientv3": "golang-etcd-server-dev",
     "unicode-data": "unicode-data", "icu": "libicu72", "bzcat": "bzip2", "postgresql": "postgresql",
-    "age": "age", "rclone": "rclone", "rsync": "rsync",
+    "age": "age", "rclone": "rclone", "rsync": "rsync", "zookeeper": "zookeeper",
+    "debootstrap": "debootstrap", "mke2fs": "e2fsprogs", "qemu-system-x86_64": "qemu-system-x86",
 }
 PATHS = {
+    "zookeeper": Path("/usr/share/java/zookeeper.jar"),
     "postgresql": Path("/usr/lib/postgresql/15/bin/postgres"),
     "clientv3": GO_PACKAGES / "src/go.etcd.io/etcd/clientv3",
     "unicode-data": Path("/usr/share/unicode/UnicodeData.txt"),
@@ -38,6 +40,10 @@ CONDA = {
     "minio": ["minio-server=2025.01.20.14.49.07"],
     "neighbours": ["coredns=1.8.4", "traefik=3.7.1", "vault=2.0.1", "seaweedfs=4.18"],
 }
+
+# The root file system of a Kubernetes node, which runs in QEMU.
+GUEST = TOOLS / "guest"
+GUEST_PACKAGES = "linux-image-cloud-amd64,containerd,runc,containernetworking-plugins,iptables,iproute2,kmod"
 
 
 def install(tools: Iterable[str]) -> dict[str, str]:
@@ -82,6 +88,11 @@ def _install_other(tool: str) -> None:
     elif tool == "python":
         _install_once(VENV, REQUIREMENTS.read_text(), [sys.executable, "-m", "venv", str(VENV)],
                       [str(VENV / "bin/pip"), "install", "-q", "--disable-pip-version-check", "-r", str(REQUIREMENTS)])
+    elif tool == "guest":
+        # In namespaces, so that none of its mounts and processes outlast it.
+        _install_once(GUEST, GUEST_PACKAGES,
+                      ["unshare", "--mount", "--pid", "--fork", "--kill-child", "debootstrap", "--variant=minbase",
+                       f"--include={GUEST_PACKAGES}", "bookworm", str(GUEST)])
     else:
         _install_once(TOOLS / tool, " ".join(CONDA[tool]),
                       ["micromamba", "create", "-y", "-q", "-p", str(TOOLS / tool), "-c", "conda-forge", *CONDA[tool]])
