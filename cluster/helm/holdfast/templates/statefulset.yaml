@@ -57,6 +57,10 @@ spec:
             - {name: client, containerPort: 2379}
             - {name: peer, containerPort: 2380}
             - {name: metrics, containerPort: 2381}
+          # The service sends new connections here until every node has learnt that the pod is deleted.
+          lifecycle:
+            preStop:
+              exec: {command: [/bin/sleep, "5"]}
           # The script may wait for waitSeconds. After that the member has ten minutes to read its log.
           startupProbe:
             httpGet: {path: /livez, port: metrics}
