@@ -43,6 +43,39 @@ import TimeTestKit
         }
     }
 
+    @Test func `a session outlasts a silent member behind a load balancer`() async throws {
+        try await TestServer.run { server in
+            let balancer = try Line(to: server.endpoint)
+            defer { balancer.stop() }
+            var configuration = try HoldfastClient.Configuration.forTests(balancer.endpoint)
+            configuration.keepAliveInterval = .seconds(3_600)
+            try await retryWithLongerTimes(from: .seconds(2)) { [configuration] timeToLive in
+                let error = try await failure {
+                    try await HoldfastClient.connected(with: configuration) { client in
+                        try await client.withSession(timeToLive: timeToLive) { session in
+                            balancer.silence()
+                            try await Task.sleep(for: timeToLive * 1.2)
+                            _ = try await client.put("k", "v", lease: session.lease)
+                        }
+                    }
+                }
+                return error == nil
+            }
+        }
+    }
+
+    @Test func `a connection without a response is begun again before its timeout`() async throws {
+        // Its backlog takes one connection, and the others get no response.
+        let full = try Socket.listen(on: .loopback(port: 0), backlog: 0)
+        let (address, failures) = (try full.localAddress(), Tally())
+        let waiting = try Socket.startConnecting(to: address)
+        var configuration = try HoldfastClient.Configuration.forTests("\(address)")
+        configuration.connectTimeout = .seconds(3_600)
+        configuration.hooks.log = { if $0.fields["reason"] == "no response" { failures.add() } }
+        try await HoldfastClient.connected(with: configuration) { _ in try await eventually { failures.count > 0 } }
+        _ = (full.withRaw { $0 }, waiting.withRaw { $0 })
+    }
+
     @Test func `work that no renewal waits for does not cost a session`() async throws {
         try await withTestServer { client in
             try await retryWithLongerTimes(from: .seconds(1)) { timeToLive in

@@ -20,7 +20,7 @@ extension HoldfastClient {
         public var keepAliveInterval: Duration = .seconds(10)
         /// How long the member has to respond to this check. Then the client closes the connection.
         public var keepAliveTimeout: Duration = .seconds(5)
-        /// Time limit for one attempt to connect to a member.
+        /// Time limit for one attempt to connect to a member. The first attempts get one second, and later ones up to this.
         public var connectTimeout: Duration = .seconds(3)
 
         /// The clock that measures the TTL of sessions.

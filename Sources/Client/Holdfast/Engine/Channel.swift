@@ -32,6 +32,7 @@ final class Channel: ConnectionHandler {
     /// Whether the server has responded in HTTP/2.
     private(set) var isReady = false
     var peer: SocketAddress { connection.peer }
+    private var closesWhenIdle = false
     private var isDirty = false
     /// When the last bytes were received, in nanoseconds.
     private var lastContactAt: UInt64
@@ -180,7 +181,12 @@ final class Channel: ConnectionHandler {
         let now = engine.now.nanoseconds
         connection.withOutput { grpc.takeOutput(into: &$0, now: now) }
         poll(UnsafeRawBufferPointer(start: nil, count: 0))
-        if grpc.isFinished { connection.closeAfterFlush() }
+        if grpc.isFinished || (closesWhenIdle && owners.isEmpty) { connection.closeAfterFlush() }
+    }
+
+    func closeWhenIdle() {
+        closesWhenIdle = true
+        markDirty()
     }
 
     /// The next time at which ``checkDeadlines()`` must be called.
@@ -236,7 +242,7 @@ final class Channel: ConnectionHandler {
             switch event {
             case .ready:
                 isReady = true
-                engine.feed(.connected(endpoint))
+                engine.becameReady(self)
             case .message(let id, let message): take(message, of: id)
             case .finished(let id, let status, let reach): finished(id, status, reach)
             case .closed(let closure): retire(closure.reason)

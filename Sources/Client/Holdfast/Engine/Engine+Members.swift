@@ -1,4 +1,5 @@
 internal import ClientCore
+internal import Determinism
 internal import EtcdAPI
 internal import HoldfastAPI
 internal import LinuxSystem
@@ -100,8 +101,30 @@ extension Engine {
         }
     }
 
+    /// For a renewal without a response. The only endpoint may be a load balancer, where a second connection reaches another member.
+    func openSpareConnection() {
+        guard channels.count == 1, let channel = channels[0], channel.isReady, lastSpareAt + .seconds(1) <= now else {
+            return
+        }
+        lastSpareAt = now
+        connect(channel.endpoint, isSpare: true)
+    }
+
+    /// A spare connection gets the renewals that still wait, and all later calls.
+    func becameReady(_ channel: Channel) {
+        let old = channels[channel.endpoint.index]
+        guard old !== channel else { return feed(.connected(channel.endpoint)) }
+        let renewals = calls.filter { $1.request.method == .leaseKeepAlive && $1.place?.channel === old }.keys.sorted()
+        guard let old, !renewals.isEmpty else { return channel.closeWhenIdle() }
+        channels[channel.endpoint.index] = channel
+        retired = retired.filter { $0 !== channel } + [old]
+        feed(.connected(channel.endpoint))
+        for ticket in renewals { abort(ticket) }
+        old.closeWhenIdle()
+    }
+
     /// Connects to the first address of the endpoint's host that accepts the connection. The name is resolved each time.
-    private func connect(_ endpoint: EndpointID) {
+    private func connect(_ endpoint: EndpointID, isSpare: Bool = false) {
         let text = configuration.endpoints[endpoint.index]
         guard let destination = Destination(endpoint: text) else {
             return feed(.disconnected(endpoint, reason: "\(text) is not a valid endpoint: use host:port"))
@@ -113,14 +136,21 @@ extension Engine {
         var options = DestinationAttempt.Options(within: configuration.connectTimeout)
         options.makeSession = { tls?.connect(to: name) }
         options.doubtful = doubtful[endpoint, default: []]
+        if isSpare, let peer = channels[endpoint.index]?.peer { options.doubtful.add(peer) }
+        // A load balancer may have chosen a member that is gone. TCP would repeat its SYN to that one; a new attempt gets another.
+        let timeouts = connectTimeouts.removeValue(forKey: endpoint) ?? 0
+        if configuration.retries { options.addressTimeout = .seconds(1 << min(timeouts / 2, 10)) }
         loop.connect(to: destination, options) { [unowned self] result in
             switch result {
             case .success(let connection):
-                channels[endpoint.index] = Channel(
+                let channel = Channel(
                     connection,
                     authority: HoldfastClient.Configuration.socketPath(of: text) == nil ? text : "localhost",
                     isSecure: tls != nil, to: endpoint, of: self)
+                if isSpare { retired.append(channel) } else { channels[endpoint.index] = channel }
             case .failure(let failure):
+                guard !isSpare else { return }
+                if failure.hasTimeout { connectTimeouts[endpoint] = timeouts + 1 }
                 feed(.disconnected(endpoint, reason: failure.isRefused ? "connection refused" : "\(failure)"))
             }
         }

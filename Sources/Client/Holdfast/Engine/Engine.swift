@@ -20,8 +20,12 @@ final class Engine {
     var channels: [Channel?]
     /// Addresses that accepted a connection but never responded, the latest one last.
     var doubtful: [EndpointID: DoubtfulAddresses] = [:]
+    /// How many attempts to connect have timed out in a row.
+    var connectTimeouts: [EndpointID: Int] = [:]
     /// Connections that accept no new calls, until their open calls have ended.
     var retired: [Channel] = []
+    /// When a second connection to the only endpoint was last begun.
+    var lastSpareAt = Instant(nanoseconds: 0)
     var calls: [RoutedCallID: PendingCall] = [:]
     var inputs: [CallRouter.Input] = []
     var isFeeding = false

@@ -51,11 +51,20 @@ final class LeaseKeeper {
         let request = CallRequest(
             method: .leaseKeepAlive, message: message, timeout: session.remaining, attemptFor: session.timeToLive / 6,
             grants: FencingContext())
+        if engine.channels.count == 1 { openSpareConnection(after: session.timeToLive / 6) }
         call = engine.beginOwn(request) { [unowned self] in responded($0) }
+    }
+
+    private func openSpareConnection(after time: Duration) {
+        timer = engine.schedule(after: time) { [unowned self] in
+            engine.openSpareConnection()
+            openSpareConnection(after: time * 2)
+        }
     }
 
     private func responded(_ result: CallResult) {
         call = nil
+        if let timer = timer.take() { engine.cancel(timer) }
         guard !isOver else { return }
         switch result {
         case .success(let response):

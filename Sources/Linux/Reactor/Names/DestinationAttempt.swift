@@ -15,6 +15,8 @@ public final class DestinationAttempt {
     public struct Options {
         /// The timeout for each address, and for the lookup.
         public var timeout: Duration
+        /// A shorter timeout for each address.
+        public var addressTimeout: Duration?
         public var limits = ConnectionLimits()
         /// Creates the TLS session of a connection; called once per address. Returns nil for plain TCP.
         public var makeSession: () -> TLSSession? = { nil }
@@ -101,8 +103,9 @@ public final class DestinationAttempt {
             return
         }
         let address = waiting.removeFirst()
+        let timeout = min(options.timeout, options.addressTimeout ?? options.timeout)
         running.append(
-            loop.connect(to: address, within: options.timeout, limits: options.limits, tls: options.makeSession()) {
+            loop.connect(to: address, within: timeout, limits: options.limits, tls: options.makeSession()) {
                 [self] in tried(address, $0)
             })
         guard !waiting.isEmpty else { return }

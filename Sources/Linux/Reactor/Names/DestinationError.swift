@@ -31,9 +31,9 @@ public struct DestinationError: Error, Hashable, Sendable, CustomStringConvertib
     var hasName = false
 
     /// Whether the host was reached and no process listens on any of its reachable addresses.
-    public var isRefused: Bool {
-        attempts.contains { $0.reason == .refused } && !attempts.contains { $0.reason == .timedOut }
-    }
+    public var isRefused: Bool { attempts.contains { $0.reason == .refused } && !hasTimeout }
+
+    public var hasTimeout: Bool { attempts.contains { $0.reason == .timedOut } }
 
     /// The text does not depend on the order in which the name server lists the addresses.
     public var description: String {

@@ -38,6 +38,8 @@ final class Exchange {
 
     func cut() { for proxied in Array(proxiedConnections.values) { proxied.cut() } }
 
+    func silence() { for proxied in proxiedConnections.values { proxied.hasLostResponse = true } }
+
     private func accept(_ client: Connection) {
         let proxied = ProxiedConnection(from: client, in: self)
         proxiedConnections[ObjectIdentifier(proxied)] = proxied

@@ -31,6 +31,9 @@ package final class Line: Sendable {
     /// Closes all connections shortly after the call. Clients can reconnect.
     package func cut() { post { $0.cut() } }
 
+    /// Drops all further responses on the connections that are open.
+    package func silence() { post { $0.silence() } }
+
     /// Resets all open streams with an HTTP/2 error code shortly after the call. The connections stay open.
     package func resetStreams(_ code: UInt32) { post { $0.resetStreams(code) } }
 

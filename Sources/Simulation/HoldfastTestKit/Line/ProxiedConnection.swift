@@ -16,7 +16,7 @@ final class ProxiedConnection: ConnectionHandler {
     /// Delayed responses.
     private var late: [[UInt8]] = []
     private var lastDue = Instant(nanoseconds: 0)
-    private var hasLostResponse = false
+    var hasLostResponse = false
 
     init(from client: Connection, in exchange: Exchange) {
         self.client = client
