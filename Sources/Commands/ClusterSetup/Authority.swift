@@ -9,7 +9,9 @@ struct Authority {
     private let certificates: String
     private let key: String
     let ends: Int64
-    let keyHash: [UInt8]
+    private let keyHashes: [[UInt8]]
+
+    var keyHash: [UInt8] { keyHashes[0] }
 
     static func create(_ name: String, of token: String, in folder: String) throws {
         let key = try CertificateRequest.newKey()
@@ -23,8 +25,8 @@ struct Authority {
         do throws(TLSError) {
             let file = try CredentialText("\(folder)/\(name).crt", .certificates)
             (certificates, key) = (file.text, try CredentialText("\(folder)/\(name).key", .key).text)
-            let first = try CertificateFields.all(in: file)[0]
-            (ends, keyHash) = (first.ends, first.keyHash)
+            let all = try CertificateFields.all(in: file)
+            (ends, keyHashes) = (all[0].ends, all.map(\.keyHash))
             // This fails if key and certificate do not match.
             _ = try CertificateRequest("a test", .client).signed(for: key, seconds: 0, by: (certificates, key))
         } catch {
@@ -33,14 +35,23 @@ struct Authority {
         guard ends > SetupTime.now else { throw SetupError("\(folder)/\(name).crt expired on \(SetupTime.day(ends))") }
     }
 
-    /// Writes `FILE.crt`, the CA's certificate, and `FILE.key` unless that exists.
+    /// Writes `FILE.crt`, `FILE.key` and the CA's certificate. The key is always new: the old one may have leaked, or be a copy of another's.
     func issue(_ request: CertificateRequest, as file: String, in folder: String, until end: Int64) throws {
-        let keyFile = SetupFile(folder, "\(file).key")
-        if !keyFile.exists { try keyFile.write(CertificateRequest.newKey()) }
-        let own = try CredentialText(keyFile.path, .key).text
+        let own = try CertificateRequest.newKey()
+        let certificate = try request.signed(for: own, seconds: end - SetupTime.now, by: (certificates, key))
         try SetupFile(folder, "\(name).crt").write(certificates)
-        try SetupFile(folder, "\(file).crt").write(
-            request.signed(for: own, seconds: end - SetupTime.now, by: (certificates, key)))
+        try SetupFile(folder, "\(file).key").write(own)
+        try SetupFile(folder, "\(file).crt").write(certificate)
+    }
+
+    /// Throws if issuing into this folder would erase a CA that the operator has added there.
+    func checkCopy(in folder: String) throws {
+        let path = "\(folder)/\(name).crt"
+        let copy = (try? CertificateFields.all(in: CredentialText(path, .certificates))) ?? []
+        guard let added = copy.first(where: { !keyHashes.contains($0.keyHash) }) else { return }
+        throw SetupError(
+            "\(path) has a CA that authority/\(name).crt lacks: \(added.subject). Append it there to keep it, or delete the copy. Nothing was changed"
+        )
     }
 }
 

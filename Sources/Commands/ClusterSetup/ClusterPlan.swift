@@ -25,7 +25,10 @@ struct ClusterPlan {
         }
         members.removeAll { removing.contains($0.name) }
         guard joins ? !members.isEmpty : !given.isEmpty else {
-            throw SetupError(joins ? "no member would be left" : "a new cluster needs --members NAME=HOST,…")
+            throw SetupError(
+                joins
+                    ? "one of the present members must stay: new ones join the running cluster"
+                    : "a new cluster needs --members NAME=HOST,…")
         }
         let kept = members.count
         for var member in given where !members.contains(where: { $0.name == member.name && $0.client == member.client })

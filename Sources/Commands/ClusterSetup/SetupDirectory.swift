@@ -11,11 +11,10 @@ package struct SetupDirectory {
     private var plan: ClusterPlan
     private let clients: Authority
     private let peers: Authority
-    /// When new certificates expire. None outlasts its CA.
-    private var end: Int64
+    private static let defaultDays: Int64 = 730
 
     /// Opens one that exists.
-    package init(_ path: String, days: Int64) throws {
+    package init(_ path: String) throws {
         let file = SetupFile("\(path)/authority", Self.planName)
         guard try Self.names(in: path).contains("authority") else {
             throw SetupError(
@@ -28,34 +27,63 @@ package struct SetupDirectory {
         self.path = path
         clients = try Authority("client-ca", in: "\(path)/authority")
         peers = try Authority("peer-ca", in: "\(path)/authority")
-        end = min(SetupTime.now + days * 86_400, clients.ends, peers.ends)
+    }
+
+    /// When a new certificate expires. None outlasts its CA.
+    private func end(after days: Int64?) -> Int64 {
+        min(SetupTime.now + (days ?? Self.defaultDays) * 86_400, clients.ends, peers.ends)
     }
 
     /// Creates or updates the directory, and returns what the operator does next.
-    package static func run(_ path: String, members: [PlannedMember], removing: [String], days: Int64, isInPlace: Bool)
+    package static func run(_ path: String, members: [PlannedMember], removing: [String], days: Int64?, isInPlace: Bool)
         throws -> String
     {
         let isNew = try Set(names(in: path)).isDisjoint(with: ["authority", "members", "operator", "users"])
         if isNew { try create(path, members: members, removing: removing, isInPlace: isInPlace) }
         let lock = try DirectoryLock(Directory.open(path), name: ".lock")
-        var directory = try SetupDirectory(path, days: days)
+        var directory = try SetupDirectory(path)
         guard !isInPlace || directory.plan.isInPlace else { throw SetupError("\(path) was made without --in-place") }
         let added = try directory.plan.change(adding: members, removing: removing)
-        try directory.write(removing: removing)
+        let end = directory.end(after: days)
+        try directory.checkCopies()
+        try directory.write(removing: removing, until: end)
+        let notes = try directory.renewUsers(until: end) + directory.checkBackupKey()
         _ = consume lock
-        return SetupReport(path: path, plan: directory.plan, end: directory.end)
+        return SetupReport(path: path, plan: directory.plan, end: end, notes: notes)
             .text(
                 isNew: isNew, added: added, removed: removing, changes: added.isEmpty ? [] : directory.changedSettings()
             )
     }
 
     /// Makes or renews the folder of a user, and returns it with the day on which the certificate expires.
-    package func issue(for user: String) throws -> (folder: String, expires: String) {
+    ///
+    /// - Parameter days: also for all later renewals. Nil keeps those of the last call.
+    package func issue(for user: String, days: Int64?) throws -> (folder: String, expires: String) {
         try SetupError.check(name: user)
-        let folder = user == "root" ? "\(path)/operator" : "\(path)/users/\(user)"
+        let lock = try DirectoryLock(Directory.open(path), name: ".lock")
+        try clients.checkCopy(in: folder(of: user))
+        if let days { try SetupFile("\(path)/authority/days", user).write("\(days)\n") }
+        let end = end(after: try storedDays(of: user))
+        try issue(for: user, until: end)
+        _ = consume lock
+        return (folder(of: user), String(SetupTime.day(end)))
+    }
+
+    private func folder(of user: String) -> String { user == "root" ? "\(path)/operator" : "\(path)/users/\(user)" }
+
+    private func storedDays(of user: String) throws -> Int64? {
+        let file = SetupFile("\(path)/authority/days", user)
+        guard file.exists else { return nil }
+        guard let days = UInt16(try file.read().filter { !$0.isWhitespace }), days > 0 else {
+            throw SetupError("\(file.path) must have a number of days")
+        }
+        return Int64(days)
+    }
+
+    private func issue(for user: String, until end: Int64) throws {
+        let folder = folder(of: user)
         try clients.issue(CertificateRequest(user, .client), as: "user", in: folder, until: end)
         try SetupFile(folder, "env").write(plan.variables(of: user, in: Self.absolute(folder)))
-        return (folder, String(SetupTime.day(end)))
     }
 
     /// Whether a client with this CA file connects to this cluster, and not to another.
@@ -93,7 +121,7 @@ package struct SetupDirectory {
         return changes
     }
 
-    private func write(removing: [String]) throws {
+    private func write(removing: [String], until end: Int64) throws {
         for name in removing where SetupFile("\(path)/members/\(name)/data/member", "lock").exists {
             do { _ = try DirectoryLock(Directory.open("\(path)/members/\(name)/data/member")) } catch {
                 throw SetupError("\(error). First run: holdfast member remove \(name)")
@@ -115,16 +143,43 @@ package struct SetupDirectory {
             let settings = SetupFile(folder, "holdfast.yaml")
             if !settings.exists { try settings.write(plan.configuration(of: member, in: Self.absolute(folder))) }
         }
-        _ = try issue(for: "root")
-        for user in try Self.names(in: "\(path)/users") {
-            let old = try? CertificateFields.all(in: CredentialText("\(path)/users/\(user)/user.crt", .certificates))[0]
-            // A folder that was copied or renamed must not get the certificate of another user.
-            guard let old, old.subject == "CN=\(user)" else { continue }
-            // A certificate for a few days must not become one for years.
-            var own = self
-            own.end = min(end, SetupTime.now + max((old.ends - old.begins) / 86_400, 1) * 86_400)
-            _ = try own.issue(for: user)
+    }
+
+    /// The operator first.
+    private func users() throws -> [String] {
+        try ["root"] + Self.names(in: "\(path)/users").filter { $0 != "root" && !$0.hasPrefix(".") }.sorted()
+    }
+
+    private func checkCopies() throws {
+        for folder in try plan.members.map({ "\(path)/members/\($0.name)" }) + users().map(folder) {
+            for authority in [clients, peers] { try authority.checkCopy(in: folder) }
         }
+        for user in try users() { _ = try storedDays(of: user) }
+    }
+
+    /// Returns a line for each user whose certificate does not last until `latest`.
+    private func renewUsers(until latest: Int64) throws -> [String] {
+        try users().compactMap { user in
+            let old = try? CertificateFields.all(in: CredentialText("\(folder(of: user))/user.crt", .certificates))[0]
+            // A folder that was copied or renamed must not get the certificate of another user.
+            guard user == "root" || old?.subject == "CN=\(user)" else {
+                return
+                    "warning: \(folder(of: user)) has no certificate of that user, and was not renewed. Use `holdfast cert issue`."
+            }
+            let end = min(latest, try storedDays(of: user).map { self.end(after: $0) } ?? latest)
+            try issue(for: user, until: end)
+            return end < latest ? "That of the user \(user) expires on \(SetupTime.day(end))." : nil
+        }
+    }
+
+    private func checkBackupKey() -> [String] {
+        let file = SetupFile("\(path)/authority", "backup.key")
+        let keys = (try? AgeIdentity.list(Array(file.read().utf8))) ?? []
+        return keys.contains { "\($0.recipient)" == plan.recipient }
+            ? []
+            : [
+                "warning: \(file.path) is missing, or is another key. Backups need the private key of \(plan.recipient)."
+            ]
     }
 
     private static func names(in folder: String) throws(SystemError) -> [String] {

@@ -7,11 +7,13 @@ struct SetupReport {
     let path: String
     let plan: ClusterPlan
     let end: Int64
+    let notes: [String]
 
     func text(isNew: Bool, added: [PlannedMember], removed: [String], changes: [String]) -> String {
         var lines = [
-            "\(isNew ? "Wrote" : "Renewed") the certificates in \(path). Those of the members and the operator expire on \(SetupTime.day(end))."
+            "\(isNew ? "Wrote" : "Renewed") the certificates in \(path). They expire on \(SetupTime.day(end))."
         ]
+        lines += notes
         if isNew {
             lines += ["", "Start the members:"] + plan.members.flatMap(start)
             lines += ["", "Then turn on authentication:", "  . \(word("operator/env"))"]
@@ -24,6 +26,10 @@ struct SetupReport {
         }
         for name in removed {
             lines += ["", "If \(name) is still in the cluster, remove it:", "  holdfast member remove \(name)"]
+        }
+        for member in plan.members where !removed.isEmpty && member.joins && !added.contains(member) {
+            lines += ["", "If \(member.name) has never started, its holdfast.yaml now needs:"]
+            lines += ["  initial-cluster: \(plan.initialCluster(of: member))"]
         }
         if !changes.isEmpty {
             lines += ["", "Other members have these settings. Add those that a new member needs to its holdfast.yaml:"]

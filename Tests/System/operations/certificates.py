@@ -47,8 +47,9 @@ def test_files(lab: Lab) -> None:
     before = contents("prod")
     run(lab.holdfast, "setup", "prod", "--members", MEMBERS)
     renewed = contents("prod")
-    expect("a second run changes only the certificates", {name for name in renewed if renewed[name] != before[name]},
-           {name for name in before if name.endswith(".crt") and "-ca." not in name})
+    expect("a second run changes only the certificates and their keys",
+           {name for name in renewed if renewed[name] != before[name]},
+           {name for name in before if Path(name).stem in ("server", "peer", "user")})
     expect("a short certificate stays short", "5 days" in run(lab.holdfast, "cert", "show", "prod/users/shop/user.crt"))
     for words in ["--members m1=10.0.0.9", "--members m4=127.0.0.1:2380", "--members ../m4=10.0.0.4", "--remove m9",
                   "--members m4=0.0.0.0", "--members m4", "--remove m1,m2,root", "--in-place"]:
@@ -61,6 +62,26 @@ def test_files(lab: Lab) -> None:
         damage()
         damaged, done = contents("prod"), attempt(lab.holdfast, "setup", "prod", "--members", MEMBERS)
         expect(f"no CA is replaced: {done.stderr.strip()}", done.returncode == 1 and contents("prod") == damaged)
+
+
+def test_later_runs(lab: Lab) -> None:
+    def holdfast(words: str) -> str:
+        return run(lab.holdfast, *words.split())
+
+    for words in ["setup prod --members m1=127.0.0.1", "cert issue prod brief --days 5", "cert issue prod brief",
+                  "cert issue prod shop", "setup prod --days 3", "setup prod"]:
+        holdfast(words)
+    for user, days in [("brief", 5), ("shop", 730)]:
+        expect(f"{user} keeps its days", f"in {days} days" in holdfast(f"cert show prod/users/{user}/user.crt"))
+    shutil.copytree("prod/users/shop", "prod/users/copy")
+    Path("prod/authority/backup.key").unlink()
+    expect("a copied folder and a missing backup key are named", holdfast("setup prod").count("warning: "), 2)
+    further = Authority(lab.folder, "further").file.read_text()
+    for folder, code in [("members/m1", 1), ("authority", 0)]:
+        with open(f"prod/{folder}/client-ca.crt", "a", encoding="utf-8") as file:
+            file.write(further)
+        expect(f"a further CA in {folder}", attempt(lab.holdfast, "setup", "prod").returncode, code)
+        expect("the member keeps it", further in Path("prod/members/m1/client-ca.crt").read_text())
 
 
 def test_shared_ca_and_its_expiry(lab: Lab) -> None:
@@ -97,6 +118,10 @@ def test_users_and_renewal(lab: Lab) -> None:
     for words in 2 * [["auth", "enable", "--add-root"], ["cert", "issue", folder, "shop", "--grant", "shop/"]]:
         done = call(operator, *words)
         expect(f"{words[0]} {words[1]} {done.stderr}", done.returncode, 0)
+    for words in ["role add team", "user grant-role shop team"]:
+        call(operator, *words.split())
+    expect("no other user gets a grant",
+           "shop has the role" in call(operator, "cert", "issue", folder, "team", "--grant", "other").stderr)
     shutil.move(f"{folder}/users/shop", "moved")
     expect("the user may write only its keys",
            [call("moved", "put", key, "1").returncode for key in ["shop/a", "other"]], [0, 1])

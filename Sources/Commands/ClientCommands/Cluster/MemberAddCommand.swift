@@ -53,8 +53,11 @@ struct MemberAddCommand: ResponseCommand {
             "Member \(Self.id(added.id)) added to cluster \(Self.id(response.header?.clusterID ?? 0))", "",
             "ETCD_NAME=\(Escapes.quoted(Array(name.utf8)))", "ETCD_INITIAL_CLUSTER=\"\(cluster)\"",
             "ETCD_INITIAL_ADVERTISE_PEER_URLS=\"\(peerURLs)\"", "ETCD_INITIAL_CLUSTER_STATE=\"existing\"")
+        let advice =
+            peerURLs.contains("https://")
+            ? "Start it from its configuration file, or add the flags of its certificates to:" : "Start it with:"
         // The start command is last, because existing scripts run the last line.
-        if context.dialect == .holdfast { lines.add(Lines("", "Start it with:", start)) }
+        if context.dialect == .holdfast { lines.add(Lines("", "\(advice)", start)) }
         try context.show(
             response, lines, adding: [("start", .text(start))],
             table: TextTable(["id", "start it with"], [[String(added.id, radix: 16), start]]))

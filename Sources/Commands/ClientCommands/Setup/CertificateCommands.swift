@@ -34,7 +34,7 @@ private struct CertificateIssueCommand: ClientCommand {
         details: """
             DIRECTORY is that of `holdfast setup`. Writes the certificate, its key and the variables to DIRECTORY/users/USER.
             Only --grant connects to the cluster, with the operator's variables. A new user gets a random password that
-            is not printed; for the JSON API, set one with `holdfast user passwd`.
+            is not printed; for the JSON API, set one with `holdfast user passwd`. --days also limits later renewals.
             """,
         flags: [grant, SetupCommand.days],
         examples: [.init("cert issue prod shop --grant shop/", "a user for an application")]
@@ -44,13 +44,13 @@ private struct CertificateIssueCommand: ClientCommand {
         guard prefix == nil || line.words[1] != "root" else { throw line.problem("root has all permissions already") }
         return CertificateIssueCommand(
             path: try SnapshotPath.read(line.given), user: line.words[1], prefix: prefix,
-            days: try SetupCommand.days(in: line.given))
+            days: try line.given.value(of: SetupCommand.days))
     }
 
     let path: String
     let user: String
     let prefix: String?
-    let days: Int64
+    let days: Int64?
 
     private var needsOperator: String {
         "--grant needs the variables of this cluster's operator. Load them with: . \(ShellWord.quoted("\(path)/operator/env"))"
@@ -59,13 +59,13 @@ private struct CertificateIssueCommand: ClientCommand {
     var formats: [OutputFormat] { [.simple] }
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let directory = try SetupDirectory(path, days: days)
+        let directory = try SetupDirectory(path)
         guard prefix == nil || context.options.security.trustedCAFile.map(directory.isTrusted(by:)) == true else {
             throw CommandError(
                 "\(needsOperator)\nNothing was changed."
             )
         }
-        let (folder, expires) = try directory.issue(for: user)
+        let (folder, expires) = try directory.issue(for: user, days: days)
         var lines = Lines("Wrote \(folder). The certificate expires on \(expires).")
         if let prefix {
             do {
@@ -91,6 +91,12 @@ private struct CertificateIssueCommand: ClientCommand {
     private func add(granting prefix: [UInt8], _ client: HoldfastClient) async throws {
         let users = client.users
         let (exists, roleExists) = (try await users.list().contains(user), try await users.roles().contains(user))
+        for other in roleExists ? try await users.list() : [] where other != user {
+            guard try await users.roles(of: other).contains(user) else { continue }
+            throw CommandError(
+                "the user \(other.printable) has the role \(user), and would get the permission too. Choose another name, or use `holdfast role grant-permission`.\nOnly the certificate was written."
+            )
+        }
         if try await !(exists ? users.roles(of: user) : []).contains(user) {
             if roleExists, try await !users.permissions(of: user).isEmpty {
                 throw CommandError(

@@ -17,8 +17,8 @@ struct SetupCommand: LocalCommand {
             Writes a folder for each member, to be copied to its /etc/holdfast, and one for the operator. Peers and clients
             get separate CAs, and backups are encrypted. It connects to nothing, and prints the next steps.
 
-            Running it again renews all certificates, and adds the members that are new. It never replaces a CA, a key or
-            a configuration file. To correct a cluster that has never started, use a new DIRECTORY.
+            Running it again renews all certificates, with new keys, and adds the members that are new. It never replaces a CA,
+            the backup key or a configuration file. To correct a cluster that has never started, use a new DIRECTORY.
             """,
         flags: [members, remove, days, inPlace],
         examples: [
@@ -31,20 +31,18 @@ struct SetupCommand: LocalCommand {
     private let path: String
     private let added: [PlannedMember]
     private let removed: [String]
-    private let validDays: Int64
+    private let validDays: Int64?
     private let isInPlace: Bool
 
     private init(_ given: GivenArguments) throws(UsageError) {
         path = try SnapshotPath.read(given)
-        (removed, validDays) = (try given.value(of: Self.remove) ?? [], try Self.days(in: given))
+        (removed, validDays) = (try given.value(of: Self.remove) ?? [], try given.value(of: Self.days))
         isInPlace = try given.has(Self.inPlace)
         let list = try given.value(of: Self.members) ?? ""
         do throws(SetupError) { added = try PlannedMember.list(list) } catch {
             throw given.problem("--members: \(error)")
         }
     }
-
-    static func days(in given: GivenArguments) throws(UsageError) -> Int64 { try given.value(of: days) ?? 730 }
 
     func run() throws -> String {
         try SetupDirectory.run(path, members: added, removing: removed, days: validDays, isInPlace: isInPlace)
