@@ -129,7 +129,7 @@ let protocols = inFolder(
 let api = inFolder(
     "Sources/API",
     [
-        module("CoreMessages", ["Protobuf"]),
+        module("CoreMessages", ["Bytes", "Protobuf"]),
         // Its `Protos`, and `Sources/EtcdAPI` and `Sources/HoldfastAPI`, are links for scripts that know the path of `holdfast.proto`.
         module("EtcdAPI", ["CoreMessages", "Protobuf"], exclude: ["Protos"]).unoptimised,
         module("HoldfastAPI", ["Bytes", "EtcdAPI", "Protobuf"], exclude: ["Protos"]).unoptimised,

@@ -1,3 +1,4 @@
+public import Bytes
 public import Protobuf
 
 // Server messages of a Watch.Watch stream.
@@ -74,14 +75,20 @@ extension WatchResponse {
         return bytes
     }
 
-    /// Appends a response for one watch, made of an encoded header and encoded events.
-    public static func encode(
-        header: [UInt8], watchID: Int64, fragment: Bool, events: [UInt8], to bytes: inout [UInt8]
-    ) {
-        bytes.append(contentsOf: header)
-        bytes.appendField(2, watchID)
-        bytes.appendField(7, fragment)
-        bytes.append(contentsOf: events)
+    /// What a response has besides header and events: the watcher's ID and a flag.
+    @inlinable public static var ownBytesMax: Int { 13 }
+
+    /// Writes what precedes the encoded events in a response for one watch.
+    public static func encodeFront(header: [UInt8], watchID: Int64, fragment: Bool, to writer: inout ByteWriter) {
+        writer.write(header)
+        if watchID != 0 {
+            writer.write(2 << 3)
+            writer.writeVarint(UInt64(bitPattern: watchID))
+        }
+        if fragment {
+            writer.write(7 << 3)
+            writer.write(1)
+        }
     }
 
     /// Appends one element of `events`. The bytes can be appended to any number of responses.

@@ -6,8 +6,8 @@ struct PagedArray<Element: Sendable>: Sendable {
     private(set) var count = 0
 
     subscript(index: Int) -> Element {
-        _read { yield pages[index >> Self.pageBits][index & (1 << Self.pageBits - 1)] }
-        _modify { yield &pages[index >> Self.pageBits][index & (1 << Self.pageBits - 1)] }
+        @inline(__always) _read { yield pages[index >> Self.pageBits][index & (1 << Self.pageBits - 1)] }
+        @inline(__always) _modify { yield &pages[index >> Self.pageBits][index & (1 << Self.pageBits - 1)] }
     }
 
     mutating func append(_ element: Element) {

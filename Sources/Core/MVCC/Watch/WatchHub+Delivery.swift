@@ -124,28 +124,33 @@ extension WatchHub {
                 guard budget > 0 else { return false }
                 let (id, isIn) = entries[delivering.entry]
                 delivering.entry += 1
-                guard isIn, let places = wanted(audience, by: id, at: delivering.revision) else {
+                let revision = delivering.revision
+                guard isIn, let places = watchers.update(id, { $0.receive(audience, of: revision) }) else {
                     budget -= 1
                     continue
                 }
                 budget -= audience.cost
-                watchers[id]?.progress = .synced(from: delivering.revision.next)
-                report(id, delivering.revision, audience.changes, places)
+                report(id, revision, audience.changes, places)
             }
             delivering.audience += 1
             delivering.entry = 0
         }
         return true
     }
+}
 
-    /// The changes that a watcher still has to receive; nil for none. It may have been removed or have read on by itself since the delivery started.
+extension WatchHub.Watcher {
+    /// The changes that it still has to receive; nil for none. It may have read on by itself since the delivery started.
     @inline(__always)
-    private func wanted(_ audience: DeliveryInProgress.Audience, by id: WatcherID, at revision: Revision) -> [Int]? {
-        guard case .synced(let from) = watchers[id]?.progress, from <= revision,
-            let (puts, deletes) = watchers[id].map({ ($0.interest.wantsPuts, $0.interest.wantsDeletes) })
-        else { return nil }
-        if puts, deletes { return audience.places }
-        let places = audience.places.filter { audience.changes[$0].kind == .put ? puts : deletes }
-        return places.isEmpty ? nil : places
+    fileprivate mutating func receive(_ audience: WatchHub.DeliveryInProgress.Audience, of revision: Revision) -> [Int]?
+    {
+        guard case .synced(let from) = progress, from <= revision else { return nil }
+        let (puts, deletes) = (interest.wantsPuts, interest.wantsDeletes)
+        let places =
+            puts && deletes
+            ? audience.places : audience.places.filter { audience.changes[$0].kind == .put ? puts : deletes }
+        guard !places.isEmpty else { return nil }
+        progress = .synced(from: revision.next)
+        return places
     }
 }

@@ -42,7 +42,9 @@ extension WatchStreams {
         var owners = WatcherTable<Own>()
         swap(&owners, &watchers)
         let isDone = hub.advance(on: view, budget: &budget) { watcher, revision, changes, places in
-            guard let (address, hasMissed) = owners[watcher].map({ ($0.address, $0.hasMissed) }),
+            guard
+                let (address, hasMissed, wasReported) = owners.update(
+                    watcher, { ($0.address, $0.hasMissed, $0.wasReportedLately) }),
                 gone.isEmpty || !gone.contains(address.stream)
             else { return }
             if hasMissed || receiver.isFull(address.stream) || !receiver.hasRoom(for: changes, at: places, for: address)
@@ -54,7 +56,7 @@ extension WatchStreams {
                 owners[watcher]?.hasMissed = true
                 missing.append((watcher, revision))
             } else if receiver.take(changes, at: places, of: revision, for: address) {
-                owners[watcher]?.wasReportedLately = true
+                if !wasReported { owners[watcher]?.wasReportedLately = true }
             } else {
                 overwhelmed.append((address.stream, revision))
             }

@@ -24,10 +24,10 @@ struct WatcherTable<Value: Sendable>: Sendable {
 
     /// The value of a watcher. Setting it has no effect if the watcher has none.
     subscript(id: WatcherID) -> Value? {
-        _read {
+        @inline(__always) _read {
             if has(id) { yield slots[id.place].value } else { yield nil }
         }
-        _modify {
+        @inline(__always) _modify {
             if has(id) {
                 yield &slots[id.place].value
                 if slots[id.place].value == nil {
@@ -46,6 +46,18 @@ struct WatcherTable<Value: Sendable>: Sendable {
         invariant(slots[id.place].number == 0, "a watcher's place is its own")
         slots[id.place] = Slot(number: id.number, value: value)
         count += 1
+    }
+
+    /// Changes the value in place, if there is one. Unlike the subscript it never copies it.
+    @inline(__always)
+    mutating func update<Result>(_ id: WatcherID, _ change: (inout Value) -> Result?) -> Result? {
+        func update(_ slot: inout Slot) -> Result? {
+            guard slot.number == id.number, var value = slot.value.take() else { return nil }
+            let result = change(&value)
+            slot.value = consume value
+            return result
+        }
+        return id.place < slots.count ? update(&slots[id.place]) : nil
     }
 
     private func has(_ id: WatcherID) -> Bool { id.place < slots.count && slots[id.place].number == id.number }

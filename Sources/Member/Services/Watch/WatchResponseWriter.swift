@@ -138,9 +138,7 @@ final class WatchResponseWriter: WatchEventSink {
         let header = encodedHeader(at: revision)
         guard fits(events, behind: header) else { return false }
         metrics.events &+= UInt64(places.count)
-        self.places[watcher.stream.place]?.send {
-            WatchResponse.encode(header: header, watchID: watcher.number, fragment: false, events: events, to: &$0)
-        }
+        stream.send(header: header, watchID: watcher.number, fragment: false, events: events)
         return true
     }
 
@@ -207,22 +205,16 @@ final class WatchResponseWriter: WatchEventSink {
         guard let stream = places[watcher.stream.place] else { return true }
         metrics.events &+= UInt64(count)
         for (place, events) in pieces.enumerated() {
-            stream.send {
-                WatchResponse.encode(
-                    header: header, watchID: watcher.number, fragment: place + 1 < pieces.count, events: events, to: &$0
-                )
-            }
+            stream.send(header: header, watchID: watcher.number, fragment: place + 1 < pieces.count, events: events)
         }
         return true
     }
 
     private func fits(_ events: [UInt8], behind header: [UInt8]) -> Bool {
-        events.count + header.count + Self.ownBytesMax <= messageBytesMax
+        events.count + header.count + WatchResponse.ownBytesMax <= messageBytesMax
     }
 
-    /// What a response has besides header and events: the watcher's ID and a flag.
-    private static let ownBytesMax = 13
-
+    @inline(__always)
     private func encodedHeader(at revision: Revision) -> [UInt8] {
         if let encodedHeader, encodedHeader.revision == revision { return encodedHeader.bytes }
         var header = header

@@ -1,4 +1,5 @@
 internal import Coordination
+internal import EtcdAPI
 internal import GRPC
 internal import HTTP2
 internal import MVCC
@@ -23,6 +24,7 @@ final class WatchStream {
     var lacksMemory = false
     /// Responses of this turn. Those to many watchers are sent in one frame.
     private var gathered = MessageBatch()
+    private var lastBatchBytes = 0
     /// Responses for which the connection had no room. They are sent before all others.
     private var unsent: [MessageBatch] = []
     /// At this size responses are passed on before the turn has ended. One more response usually still fits into the frame.
@@ -40,7 +42,8 @@ final class WatchStream {
 
     /// Whether to send nothing more until the client has read what was sent.
     var isFull: Bool {
-        if !isCongested { isCongested = call.holdsBack() }
+        // The connection has got nothing from this stream since it was asked.
+        if !isCongested, gathered.count == 0 { isCongested = call.holdsBack() }
         return isCongested
     }
 
@@ -80,11 +83,25 @@ final class WatchStream {
         if gathered.bytes.count >= Self.gatheredBytesMax { handOver() }
     }
 
+    /// The same for a response with encoded parts.
+    @inline(__always)
+    func send(header: [UInt8], watchID: Int64, fragment: Bool, events: [UInt8]) {
+        if gathered.count == 0 {
+            writer.gathers(self)
+            gathered.reserve(bytes: min(lastBatchBytes, 2 * Self.gatheredBytesMax))
+        }
+        gathered.append(events, afterAtMost: header.count + WatchResponse.ownBytesMax) {
+            WatchResponse.encodeFront(header: header, watchID: watchID, fragment: fragment, to: &$0)
+        }
+        if gathered.bytes.count >= Self.gatheredBytesMax { handOver() }
+    }
+
     /// Passes the collected responses to the connection.
     func handOver() {
         guard gathered.count > 0 else { return }
         var batch = MessageBatch()
         swap(&batch, &gathered)
+        lastBatchBytes = batch.bytes.count
         send(batch)
     }
 
