@@ -20,7 +20,7 @@ public struct Options: Sendable {
     public var heartbeatTicks = 10
     /// Minimum number of ticks without a leader after which a member campaigns.
     public var electionTicks = 100
-    /// A snapshot is taken once the log since the last one has this many entries …
+    /// A snapshot is taken once the log since the last one has this many entries, where a large transaction counts as several, …
     public var snapshotEntriesMin: UInt64 = 10_000
     /// … and this many bytes, or half the size of the last snapshot if that is more. Four times as many bytes are sufficient without the entries.
     public var snapshotBytesMin: UInt64 = 64 << 20

@@ -89,7 +89,10 @@ extension ReplicaNode {
         }
         repeat {
             budget -= 1
-            switch advance(&begun, of: entry, at: stamp, &budget) {
+            let before = budget
+            let progress = advance(&begun, of: entry, at: stamp, &budget)
+            snapshots.workSince &+= UInt64(clamping: before - budget)
+            switch progress {
             case .unfinished: (begun.isCommandUnfinished, budget) = (true, 0)
             case .unknownCommand(let failure):
                 fail(.commandNotUnderstood(entry.index, failure), &effects)

@@ -14,6 +14,8 @@ struct SnapshotWork: Sendable {
     /// Entries and bytes applied since the latest snapshot was started. Each command of a batch counts as an entry.
     private(set) var entriesSince: UInt64 = 0
     private(set) var bytesSince: UInt64 = 0
+    /// What their commands have taken from the budgets of steps.
+    var workSince: UInt64 = 0
     /// Whether the consensus core waits for a snapshot to send.
     var isWanted = false
     /// No snapshot is started before this tick, because there was no space for the last one.
@@ -74,8 +76,12 @@ struct SnapshotWork: Sendable {
         if bytesSince + entriesSince * UInt64(RetainedLog.entryOverheadBytes) >= options.logBytesMax { return true }
         let bytesWanted = max(options.snapshotBytesMin, UInt64(latestBytes / 2))
         if bytesSince / Self.bytesStretch >= bytesWanted { return true }
-        return entriesSince >= options.snapshotEntriesMin && bytesSince >= bytesWanted
+        return max(entriesSince, workSince / Self.workOfEntry) >= options.snapshotEntriesMin
+            && bytesSince >= bytesWanted
     }
+
+    /// A transaction with many operations takes as long to apply again at a start as many entries do.
+    private static let workOfEntry: UInt64 = 16
 
     /// This many times the required bytes are sufficient, whatever the number of entries.
     private static let bytesStretch: UInt64 = 4
@@ -89,8 +95,7 @@ struct SnapshotWork: Sendable {
         let encoder = StateSnapshotEncoder(state, format: format)
         writing = Indirect(
             Writing(metadata: metadata, encoder: encoder, entriesBefore: entriesSince, bytesBefore: bytesSince))
-        entriesSince = 0
-        bytesSince = 0
+        (entriesSince, bytesSince, workSince) = (0, 0, 0)
     }
 
     /// The size of the next piece to encode: small, so that requests hardly wait, but enough for the snapshot to grow faster than the log.
@@ -123,8 +128,7 @@ struct SnapshotWork: Sendable {
         invariant(restoring?.value.metadata == metadata, "the installed snapshot is the last one that was received")
         last = restoring.map { (metadata.index, $0.value.decoder.format) }
         restoring = nil
-        entriesSince = 0
-        bytesSince = 0
+        (entriesSince, bytesSince, workSince) = (0, 0, 0)
         became(metadata, bytes: bytes)
     }
 
