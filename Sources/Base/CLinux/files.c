@@ -78,6 +78,11 @@ int clinux_forget(int descriptor, int64_t offset, int64_t length) {
     return failure == 0 ? 0 : -1;
 }
 
+int clinux_write_back(int descriptor) {
+    if (clinux_is_simulated()) return 0;
+    return sync_file_range(descriptor, 0, 0, SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE);
+}
+
 int64_t clinux_pwrite(int descriptor, const void *bytes, size_t count, int64_t offset) {
     SIMULATED(PWRITE, descriptor, bytes, count, offset);
     return pwrite(descriptor, bytes, count, offset);

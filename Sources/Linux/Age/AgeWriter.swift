@@ -2,6 +2,8 @@ public import LinuxSystem
 
 /// Writes a file from its start to its end: encrypted if there are recipients, otherwise plain.
 public final class AgeWriter {
+    private static let writeBackBytes = 1 << 20
+
     private let file: File
     private var fileKey: [UInt8]?
     private var cipher: PayloadCipher?
@@ -34,8 +36,6 @@ public final class AgeWriter {
         pending += rest
     }
 
-    public func flushData() throws { try file.flushData() }
-
     /// Completes the file, and makes it durable. Call it once.
     public func finish() throws {
         if let cipher { try write(cipher.seal(pending[...], number: chunks, isLast: true)) }
@@ -51,6 +51,8 @@ public final class AgeWriter {
 
     private func write(_ bytes: [UInt8]) throws {
         try file.write(bytes, at: fileBytes)
+        // One flush of everything at the end would delay the flushes of a member's log on the same disk.
+        if (fileBytes + bytes.count) / Self.writeBackBytes > fileBytes / Self.writeBackBytes { try file.writeBack() }
         fileBytes += bytes.count
     }
 }

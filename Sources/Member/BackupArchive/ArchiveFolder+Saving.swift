@@ -30,8 +30,6 @@ extension ArchiveFolder {
                     if offset == 0 { try space.check(writing: bytes.count + remaining, to: self) }
                     try output.append(bytes)
                     offset += bytes.count
-                    // One flush of everything at the end would delay the flushes of the member's log, if both share a disk.
-                    if offset % (8 * Self.pieceBytes) == 0 { try output.flushData() }
                 }
                 try output.finish()
                 let file = try output.readBack()

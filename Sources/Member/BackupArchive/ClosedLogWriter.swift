@@ -24,8 +24,6 @@ struct ClosedLogWriter {
         let file = try before?.file ?? create()
         try space.check(writing: bytes.count, to: folder)
         try file.append(bytes)
-        // One flush of everything at the end would delay the flushes of the member's log, if both share a disk.
-        if bytes.count >= 1 << 20 { try file.flushData() }
         let time = Int64(chunk.unixNanoseconds / 1_000_000_000)
         open = (file, before?.first ?? chunk.previousIndex + 1, chunk.lastIndex, time)
     }

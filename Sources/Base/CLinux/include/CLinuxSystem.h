@@ -70,6 +70,8 @@ int clinux_unlink(int directory, const char *name, int is_directory);
 int clinux_allocate(int descriptor, int64_t offset, int64_t length);
 int clinux_truncate(int descriptor, int64_t length);
 int64_t clinux_pread(int descriptor, void *bytes, size_t count, int64_t offset);
+// Waits for the pages that are being written to the disk, and begins to write the others.
+int clinux_write_back(int descriptor);
 // Drops clean pages from the cache; the next read comes from the disk.
 int clinux_forget(int descriptor, int64_t offset, int64_t length);
 int64_t clinux_pwrite(int descriptor, const void *bytes, size_t count, int64_t offset);

@@ -1,5 +1,6 @@
 internal import Bytes
 internal import CLinux
+internal import Glibc
 
 /// An open file. Reads and writes take offsets in bytes. Thread-safe.
 public struct File: ~Copyable, Sendable {
@@ -119,6 +120,19 @@ public struct File: ~Copyable, Sendable {
     public borrowing func flushData() throws(SystemError) {
         _ = try descriptor.withRaw { (raw) throws(SystemError) in
             try Syscall.perform("fdatasync", on: path) { clinux_fdatasync(raw) }
+        }
+    }
+
+    /// Waits for the bytes that the last call has sent to the disk, and sends the later ones. That does not make them durable.
+    public borrowing func writeBack() throws(SystemError) {
+        do throws(SystemError) {
+            _ = try descriptor.withRaw { (raw) throws(SystemError) in
+                try Syscall.perform("sync_file_range", on: path) { clinux_write_back(raw) }
+            }
+        } catch {
+            // Some sandboxes lack the call. But an error of the disk is reported only once, so a later flush would succeed.
+            guard [ENOSYS, EPERM, EINVAL, EOPNOTSUPP].contains(error.errno.rawValue) else { throw error }
+            try flushData()
         }
     }
 
