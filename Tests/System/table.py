@@ -132,9 +132,9 @@ PARTS = [
     # It counts instructions, which other load does not change.
     Part("budget", script("performance/budget/budget.py"), after=RELEASE, needs=["valgrind", "strip"]),
     Part("speed", script("performance/speed/report.py"), ON_DEMAND, ALONE, after=RELEASE, minutes=600,
-         needs=[*ETCD, *GO, "kubernetes", "openssl", "valgrind", "strip"]),
+         needs=[*ETCD, *GO, "kubernetes", "openssl", "valgrind", "strip", "zookeeper"]),
     Part("figures", script("performance/figures.py"), ON_DEMAND, ALONE, after=RELEASE, minutes=120,
-         needs=[*ETCD, *GO, "openssl", "valgrind", "strip", "h2load", "ip", "strace"]),
+         needs=[*ETCD, *GO, "openssl", "valgrind", "strip", "h2load", "ip", "strace", "zookeeper"]),
     Part("feature-cost", script("performance/cost.py"), ON_DEMAND, ALONE, after=RELEASE, needs=["h2load"], minutes=60),
     Part("worker-cost", script("performance/workers.py"), ON_DEMAND, ALONE, after=RELEASE),
     Part("python-speed", tests("python/speed.py"), ON_DEMAND, ALONE, after=RELEASE, needs=["python", "ip", "strace"]),

@@ -4,6 +4,7 @@
 //	load keepalive --streams S --leases L --seconds T                             L leases on each stream, renewed after each response
 //	load call --method put|fresh|publish|advance|claim|grant|login|lock --connections C --streams M --total N [--seconds T]
 //	load run --method put|range|serializable|cas|create|fill|grant --connections C --streams M --total N --seconds T [--keys K] [--value-bytes B]
+//	load zookeeper --method put|serializable|lock …                              the same for ZooKeeper
 //	load locks --connections C --streams M --total N [--one] [--etcd]             takes and releases locks: one each, or one for all
 //	load subscribe --total N                                                      reads N messages that are there already
 //	load partitions --total N --members M --watchers W                            members join a group while routers watch its table
@@ -89,10 +90,12 @@ func main() {
 		record()
 	case "run":
 		run()
+	case "zookeeper":
+		zookeeper()
 	case "hold":
 		hold()
 	default:
-		fmt.Fprintln(os.Stderr, "load watch|keepalive|call|run|locks|subscribe|partitions|hold|record; see main.go")
+		fmt.Fprintln(os.Stderr, "load watch|keepalive|call|run|zookeeper|locks|subscribe|partitions|hold|record; see main.go")
 		os.Exit(2)
 	}
 }

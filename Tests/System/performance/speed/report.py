@@ -19,6 +19,7 @@ import curves
 import kubernetes_calls
 import large
 import loads
+import peers
 from harness import Lab, run
 from harness.certificates import Authority
 from harness.programs import go_program
@@ -195,6 +196,7 @@ def nodes(bench):
 def main():
     shared = {part.__name__: part for part in loads.ALL}
     parts = {part.__name__: [part] for part in [deployed, table, services, threads, client, single, restart, nodes]}
+    parts["peers"] = [peers.measure]
     parts["large"] = [large.measure]
     parts |= {"curves": curves.ALL} | {f"curves-{curve.__name__}": [curve] for curve in curves.ALL}
     parts["kubernetes-calls"] = [lambda bench: kubernetes_calls.record(bench.lab, bench.load_program)]

@@ -123,6 +123,10 @@ func run() {
 		c.flush()
 	}
 	all.Wait()
+	printResult(began, lags, refusals)
+}
+
+func printResult(began time.Time, lags []time.Duration, refusals map[string]int) {
 	took := time.Since(began).Seconds()
 	sort.Slice(lags, func(a, b int) bool { return lags[a] < lags[b] })
 	result := map[string]any{"count": len(lags), "rate": float64(len(lags)) / took, "refused": refusals}
