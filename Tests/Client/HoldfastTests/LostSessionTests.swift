@@ -43,7 +43,7 @@ import TimeTestKit
         }
     }
 
-    @Test func `a session outlasts a silent member behind a load balancer`() async throws {
+    @Test func `a session, its calls and its watches leave a silent member behind a load balancer`() async throws {
         try await TestServer.run { server in
             let balancer = try Line(to: server.endpoint)
             defer { balancer.stop() }
@@ -53,9 +53,11 @@ import TimeTestKit
                 let error = try await failure {
                     try await HoldfastClient.connected(with: configuration) { client in
                         try await client.withSession(timeToLive: timeToLive) { session in
-                            balancer.silence()
-                            try await Task.sleep(for: timeToLive * 1.2)
-                            _ = try await client.put("k", "v", lease: session.lease)
+                            try await client.withWatch(of: .key("k")) { changes in
+                                balancer.silence()
+                                _ = try await client.put("k", "v", lease: session.lease)
+                                for try await batch in changes where !batch.events.isEmpty { break }
+                            }
                         }
                     }
                 }

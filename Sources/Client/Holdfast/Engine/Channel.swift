@@ -32,6 +32,10 @@ final class Channel: ConnectionHandler {
     /// Whether the server has responded in HTTP/2.
     private(set) var isReady = false
     var peer: SocketAddress { connection.peer }
+    /// Whether it is a second connection to the only endpoint, and has no calls yet.
+    var isSpare = false
+    /// Whether a renewal was late here, and the member has not said since then that it serves.
+    var isSuspect = false
     private var closesWhenIdle = false
     private var isDirty = false
     /// When the last bytes were received, in nanoseconds.
@@ -123,7 +127,7 @@ final class Channel: ConnectionHandler {
         let message = StatusRequest().encoded()
         var metadata = Metadata()
         if let token = engine.login.token { metadata.append("token", token, isSensitive: true) }
-        if engine.channels.count > 1 { metadata.append(Failover.field, "1") }
+        if engine.channels.count > 1 || isSpare || isSuspect { metadata.append(Failover.field, "1") }
         let now = engine.loop.readClock()
         let id = grpc.call(
             method(.status), message, metadata: metadata,
@@ -242,7 +246,7 @@ final class Channel: ConnectionHandler {
             switch event {
             case .ready:
                 isReady = true
-                engine.becameReady(self)
+                if isSpare { ask() } else { engine.feed(.connected(endpoint)) }
             case .message(let id, let message): take(message, of: id)
             case .finished(let id, let status, let reach): finished(id, status, reach)
             case .closed(let closure): retire(closure.reason)
@@ -285,7 +289,11 @@ final class Channel: ConnectionHandler {
     }
 
     private func finishedProbe(sentAt: Instant, _ found: MemberHealth, _ status: Status) {
-        guard closure == nil else { return }
+        guard closure == nil, !closesWhenIdle else { return }
+        // An error about the login says nothing against the member.
+        let serves = found == .serving && status.code != .deadlineExceeded && status.code != .unavailable
+        guard !isSpare else { return engine.spareWasProbed(self, serves: serves) }
+        if serves { isSuspect = false }
         guard status.code == .deadlineExceeded else {
             sickness = status.declinedHealth != nil ? status.message : found == .unable ? "it cannot serve now" : nil
             guard status.code == .ok || status.declinedHealth != nil else {

@@ -103,24 +103,24 @@ extension Engine {
 
     /// For a renewal without a response. The only endpoint may be a load balancer, where a second connection reaches another member.
     func openSpareConnection() {
-        guard channels.count == 1, let channel = channels[0], channel.isReady, lastSpareAt + .seconds(1) <= now else {
-            return
-        }
-        lastSpareAt = now
+        guard let channel = channels[0], channel.isReady, lastSpareAt + Self.spareInterval / 2 <= now else { return }
+        (lastSpareAt, channel.isSuspect) = (now, true)
+        channel.ask()
         connect(channel.endpoint, isSpare: true)
     }
 
-    /// A spare connection gets the renewals that still wait, and all later calls.
-    func becameReady(_ channel: Channel) {
-        let old = channels[channel.endpoint.index]
-        guard old !== channel else { return feed(.connected(channel.endpoint)) }
-        let renewals = calls.filter { $1.request.method == .leaseKeepAlive && $1.place?.channel === old }.keys.sorted()
-        guard let old, !renewals.isEmpty else { return channel.closeWhenIdle() }
-        channels[channel.endpoint.index] = channel
-        retired = retired.filter { $0 !== channel } + [old]
-        feed(.connected(channel.endpoint))
-        for ticket in renewals { abort(ticket) }
+    static let spareInterval = Duration.milliseconds(500)
+
+    /// A spare connection replaces the other one if only its member says that it serves. Waits and streams move too: the session
+    /// would otherwise keep a lock of which it never hears.
+    func spareWasProbed(_ spare: Channel, serves: Bool) {
+        guard serves, let old = channels[0], old.isSuspect else { return spare.closeWhenIdle() }
+        (channels[0], spare.isSpare) = (spare, false)
+        retired = retired.filter { $0 !== spare } + [old]
         old.closeWhenIdle()
+        feed(.connected(spare.endpoint))
+        let moved = calls.filter { $1.place?.channel === old && ($1.request.isRepeatable || $1.hasID) }
+        for ticket in moved.keys.sorted() { abort(ticket) }
     }
 
     /// Connects to the first address of the endpoint's host that accepts the connection. The name is resolved each time.
@@ -147,6 +147,7 @@ extension Engine {
                     connection,
                     authority: HoldfastClient.Configuration.socketPath(of: text) == nil ? text : "localhost",
                     isSecure: tls != nil, to: endpoint, of: self)
+                channel.isSpare = isSpare
                 if isSpare { retired.append(channel) } else { channels[endpoint.index] = channel }
             case .failure(let failure):
                 guard !isSpare else { return }

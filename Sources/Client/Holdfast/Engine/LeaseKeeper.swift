@@ -58,7 +58,7 @@ final class LeaseKeeper {
     private func openSpareConnection(after time: Duration) {
         timer = engine.schedule(after: time) { [unowned self] in
             engine.openSpareConnection()
-            openSpareConnection(after: time * 2)
+            openSpareConnection(after: max(Engine.spareInterval, session.timeToLive / 20))
         }
     }
 
