@@ -1,3 +1,4 @@
+internal import LinuxSystem
 internal import TLS
 
 /// A CA with its private key.
@@ -5,6 +6,7 @@ struct Authority {
     private static let days: Int64 = 20 * 365
 
     private let name: String
+    private let home: String
     /// The file may go on with further CAs that members are to trust, as during a change of the CA.
     private let certificates: String
     private let key: String
@@ -21,7 +23,7 @@ struct Authority {
     }
 
     init(_ name: String, in folder: String) throws {
-        self.name = name
+        (self.name, home) = (name, folder)
         do throws(TLSError) {
             let file = try CredentialText("\(folder)/\(name).crt", .certificates)
             (certificates, key) = (file.text, try CredentialText("\(folder)/\(name).key", .key).text)
@@ -32,6 +34,10 @@ struct Authority {
         } catch {
             throw SetupError("\(folder)/\(name).crt and its key cannot be used, and a CA is never replaced: \(error)")
         }
+        guard !certificates.contains("PRIVATE KEY"), !certificates.contains("SECRET-KEY") else {
+            throw SetupError(
+                "\(folder)/\(name).crt has a private key, and is copied to other machines. Remove the key from it")
+        }
         guard ends > SetupTime.now else { throw SetupError("\(folder)/\(name).crt expired on \(SetupTime.day(ends))") }
     }
 
@@ -40,8 +46,15 @@ struct Authority {
         let own = try CertificateRequest.newKey()
         let certificate = try request.signed(for: own, seconds: end - SetupTime.now, by: (certificates, key))
         try SetupFile(folder, "\(name).crt").write(certificates)
-        try SetupFile(folder, "\(file).key").write(own)
-        try SetupFile(folder, "\(file).crt").write(certificate)
+        // A revocation list needs each certificate that is still valid.
+        let owner = folder.split(separator: "/").last ?? ""
+        try SetupFile("\(home)/issued", "\(file)-\(owner)-\(Clocks.realtime() / 1_000_000).crt").write(certificate)
+        // A full disk must not leave a key beside another's certificate.
+        let pair = [("\(file).key", own), ("\(file).crt", certificate)]
+        for (name, text) in pair { try SetupFile(folder, ".\(name).next").write(text) }
+        let directory = try Directory.open(folder)
+        for (name, _) in pair { try directory.rename(".\(name).next", to: name) }
+        try directory.flush()
     }
 
     /// Throws if issuing into this folder would erase a CA that the operator has added there.

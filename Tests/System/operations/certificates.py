@@ -48,7 +48,7 @@ def test_files(lab: Lab) -> None:
     run(lab.holdfast, "setup", "prod", "--members", MEMBERS)
     renewed = contents("prod")
     expect("a second run changes only the certificates and their keys",
-           {name for name in renewed if renewed[name] != before[name]},
+           {name for name in before if renewed[name] != before[name]},
            {name for name in before if Path(name).stem in ("server", "peer", "user")})
     expect("a short certificate stays short", "5 days" in run(lab.holdfast, "cert", "show", "prod/users/shop/user.crt"))
     for words in ["--members m1=10.0.0.9", "--members m4=127.0.0.1:2380", "--members ../m4=10.0.0.4", "--remove m9",
@@ -82,6 +82,10 @@ def test_later_runs(lab: Lab) -> None:
             file.write(further)
         expect(f"a further CA in {folder}", attempt(lab.holdfast, "setup", "prod").returncode, code)
         expect("the member keeps it", further in Path("prod/members/m1/client-ca.crt").read_text())
+    expect("all the operator's certificates are kept", len(list(Path("prod").glob("*/issued/user-operator-*"))), 5)
+    with open("prod/authority/client-ca.crt", "a", encoding="utf-8") as file:
+        file.write(Path("further.key").read_text())
+    expect("no key of a CA is handed out", "has a private key" in attempt(lab.holdfast, "setup", "prod").stderr)
 
 
 def test_shared_ca_and_its_expiry(lab: Lab) -> None:
@@ -122,6 +126,8 @@ def test_users_and_renewal(lab: Lab) -> None:
         call(operator, *words.split())
     expect("no other user gets a grant",
            "shop has the role" in call(operator, "cert", "issue", folder, "team", "--grant", "other").stderr)
+    expect("a user's further roles are named",
+           "also has the role team" in call(operator, "cert", "issue", folder, "shop", "--grant", "shop/").stderr)
     shutil.move(f"{folder}/users/shop", "moved")
     expect("the user may write only its keys",
            [call("moved", "put", key, "1").returncode for key in ["shop/a", "other"]], [0, 1])

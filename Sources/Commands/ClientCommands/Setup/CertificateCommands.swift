@@ -71,6 +71,9 @@ private struct CertificateIssueCommand: ClientCommand {
             do {
                 try await context.withClient { client in
                     try await add(granting: Array(prefix.utf8), client)
+                    for role in try await client.users.roles(of: user) where role != user {
+                        context.note("warning: \(user) also has the role \(role.printable), and so has the certificate")
+                    }
                     guard try await !client.users.status().mustLogIn else { return }
                     context.note(
                         "warning: authentication is off, so every user may do everything. Run: holdfast auth enable --add-root"
