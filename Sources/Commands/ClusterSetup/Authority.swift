@@ -47,8 +47,8 @@ struct Authority {
         let certificate = try request.signed(for: own, seconds: end - SetupTime.now, by: (certificates, key))
         try SetupFile(folder, "\(name).crt").write(certificates)
         // A revocation list needs each certificate that is still valid.
-        let owner = folder.split(separator: "/").last ?? ""
-        try SetupFile("\(home)/issued", "\(file)-\(owner)-\(Clocks.realtime() / 1_000_000).crt").write(certificate)
+        let owner = folder.dropFirst(home.count - "authority".count)
+        try SetupFile("\(home)/issued/\(owner)", "\(file)-\(Clocks.realtime() / 1_000_000).crt").write(certificate)
         // A full disk must not leave a key beside another's certificate.
         let pair = [("\(file).key", own), ("\(file).crt", certificate)]
         for (name, text) in pair { try SetupFile(folder, ".\(name).next").write(text) }

@@ -60,6 +60,8 @@ extension ClusterPlan {
         export HOLDFAST_CERT="$holdfast_folder/user.crt"
         export HOLDFAST_CERT_KEY="$holdfast_folder/user.key"
         unset holdfast_folder
+        # An earlier login would count in place of the certificate.
+        unset HOLDFAST_USER HOLDFAST_PASSWORD ETCDCTL_USER ETCDCTL_PASSWORD
 
         """
     }

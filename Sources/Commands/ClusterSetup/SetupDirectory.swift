@@ -43,6 +43,7 @@ package struct SetupDirectory {
         let lock = try DirectoryLock(Directory.open(path), name: ".lock")
         var directory = try SetupDirectory(path)
         guard !isInPlace || directory.plan.isInPlace else { throw SetupError("\(path) was made without --in-place") }
+        let changes = directory.changedSettings()
         let added = try directory.plan.change(adding: members, removing: removing)
         let end = directory.end(after: days)
         try directory.checkCopies()
@@ -51,7 +52,7 @@ package struct SetupDirectory {
         _ = consume lock
         return SetupReport(path: path, plan: directory.plan, end: end, notes: notes)
             .text(
-                isNew: isNew, added: added, removed: removing, changes: added.isEmpty ? [] : directory.changedSettings()
+                isNew: isNew, added: added, removed: removing, changes: added.isEmpty ? [] : changes
             )
     }
 
@@ -59,14 +60,19 @@ package struct SetupDirectory {
     ///
     /// - Parameter days: also for all later renewals. Nil keeps those of the last call.
     package func issue(for user: String, days: Int64?) throws -> (folder: String, expires: String) {
-        try SetupError.check(name: user)
         let lock = try DirectoryLock(Directory.open(path), name: ".lock")
-        try clients.checkCopy(in: folder(of: user))
+        try check(user: user)
         if let days { try SetupFile("\(path)/authority/days", user).write("\(days)\n") }
         let end = end(after: try storedDays(of: user))
         try issue(for: user, until: end)
         _ = consume lock
         return (folder(of: user), String(SetupTime.day(end)))
+    }
+
+    /// Throws if no certificate can be issued for it.
+    package func check(user: String) throws {
+        try SetupError.check(name: user)
+        try clients.checkCopy(in: folder(of: user))
     }
 
     private func folder(of user: String) -> String { user == "root" ? "\(path)/operator" : "\(path)/users/\(user)" }
@@ -111,11 +117,12 @@ package struct SetupDirectory {
         for member in plan.members {
             let folder = "\(path)/members/\(member.name)"
             let written = plan.configuration(of: member, in: (try? Self.absolute(folder)) ?? folder)
-            for line in ((try? SetupFile(folder, "holdfast.yaml").read()) ?? "").split(separator: "\n").map(String.init)
-            where !line.hasPrefix("#") && !line.hasPrefix("initial-") && !written.contains(line + "\n")
-                && !changes.contains(line)
-            {
-                changes.append(line)
+            var section: Substring = ""
+            for line in ((try? SetupFile(folder, "holdfast.yaml").read()) ?? "").split(separator: "\n")
+            where !line.hasPrefix("#") && !line.hasPrefix("initial-") {
+                if !line.hasPrefix(" ") { section = line }
+                let change = line == section ? String(line) : "\(line)   # below \(section)"
+                if !written.contains(line + "\n"), !changes.contains(change) { changes.append(change) }
             }
         }
         return changes

@@ -6,9 +6,10 @@ import ssl
 import subprocess
 from pathlib import Path
 
-from harness import Lab, attempt, expect, run, skip, wait_until
+from harness import ROOT, Lab, attempt, expect, run, skip, wait_until
 from harness.api import Endpoint, rejection
 from harness.certificates import Authority
+from harness.examples import example
 from harness.namespaces import private_network
 
 MEMBERS = "m1=127.0.0.1,m2=localhost:4001,root=[::1]:4003"
@@ -82,7 +83,13 @@ def test_later_runs(lab: Lab) -> None:
             file.write(further)
         expect(f"a further CA in {folder}", attempt(lab.holdfast, "setup", "prod").returncode, code)
         expect("the member keeps it", further in Path("prod/members/m1/client-ca.crt").read_text())
-    expect("all the operator's certificates are kept", len(list(Path("prod").glob("*/issued/user-operator-*"))), 5)
+    expect("all the operator's certificates are kept", len(list(Path("prod").glob("*/issued/operator/*"))), 5)
+    shutil.copy("prod/operator/user.crt", "prod/leaked.crt")
+    recipe = example(ROOT / "Sources/Manual/setup.md", "text", "setup fresh")
+    run("bash", "-ec", f'holdfast() {{ "$0" "$@"; }}\n{recipe}', lab.holdfast)
+    expect("after the recipe for a leaked key only new certificates count",
+           [verifies("../members/m1/client-ca", file, "sslclient") for file in ["leaked", "operator/user"]],
+           [False, True])
     with open("prod/authority/client-ca.crt", "a", encoding="utf-8") as file:
         file.write(Path("further.key").read_text())
     expect("no key of a CA is handed out", "has a private key" in attempt(lab.holdfast, "setup", "prod").stderr)
@@ -126,6 +133,7 @@ def test_users_and_renewal(lab: Lab) -> None:
         call(operator, *words.split())
     expect("no other user gets a grant",
            "shop has the role" in call(operator, "cert", "issue", folder, "team", "--grant", "other").stderr)
+    expect("that leaves no certificate", Path(folder, "users/team").exists(), False)
     expect("a user's further roles are named",
            "also has the role team" in call(operator, "cert", "issue", folder, "shop", "--grant", "shop/").stderr)
     shutil.move(f"{folder}/users/shop", "moved")

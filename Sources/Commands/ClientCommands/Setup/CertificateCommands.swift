@@ -35,6 +35,7 @@ private struct CertificateIssueCommand: ClientCommand {
             DIRECTORY is that of `holdfast setup`. Writes the certificate, its key and the variables to DIRECTORY/users/USER.
             Only --grant connects to the cluster, with the operator's variables. A new user gets a random password that
             is not printed; for the JSON API, set one with `holdfast user passwd`. --days also limits later renewals.
+            A second --grant adds to the first.
             """,
         flags: [grant, SetupCommand.days],
         examples: [.init("cert issue prod shop --grant shop/", "a user for an application")]
@@ -65,8 +66,7 @@ private struct CertificateIssueCommand: ClientCommand {
                 "\(needsOperator)\nNothing was changed."
             )
         }
-        let (folder, expires) = try directory.issue(for: user, days: days)
-        var lines = Lines("Wrote \(folder). The certificate expires on \(expires).")
+        try directory.check(user: user)
         if let prefix {
             do {
                 try await context.withClient { client in
@@ -80,10 +80,15 @@ private struct CertificateIssueCommand: ClientCommand {
                     )
                 }
             } catch let error as HoldfastError where error.code == .permissionDenied {
-                throw CommandError("\(needsOperator)\nOnly the certificate was written.")
+                throw CommandError("\(needsOperator)\nNothing was changed.")
             } catch let error as HoldfastError {
-                throw CommandError(error, after: "\(folder) was written", "Run the command again to complete the user.")
+                throw CommandError(
+                    error, after: "the user may have been added", "Run the command again to complete the user.")
             }
+        }
+        let (folder, expires) = try directory.issue(for: user, days: days)
+        var lines = Lines("Wrote \(folder). The certificate expires on \(expires).")
+        if let prefix {
             lines.add("User \(user) may read and write the keys and locks that begin with \(prefix)")
         }
         try context.write(lines)
@@ -97,13 +102,13 @@ private struct CertificateIssueCommand: ClientCommand {
         for other in roleExists ? try await users.list() : [] where other != user {
             guard try await users.roles(of: other).contains(user) else { continue }
             throw CommandError(
-                "the user \(other.printable) has the role \(user), and would get the permission too. Choose another name, or use `holdfast role grant-permission`.\nOnly the certificate was written."
+                "the user \(other.printable) has the role \(user), and would get the permission too. Choose another name, or use `holdfast role grant-permission`.\nNothing was changed."
             )
         }
         if try await !(exists ? users.roles(of: user) : []).contains(user) {
             if roleExists, try await !users.permissions(of: user).isEmpty {
                 throw CommandError(
-                    "a role \(user) exists, and has permissions that this user does not have. Choose another name, or use `holdfast user add` and `holdfast user grant-role`.\nOnly the certificate was written."
+                    "a role \(user) exists, and has permissions that this user does not have. Choose another name, or use `holdfast user add` and `holdfast user grant-role`.\nNothing was changed."
                 )
             }
             let password = String(decoding: Base64.url.encode(SystemRandom.bytes(24)), as: UTF8.self)
