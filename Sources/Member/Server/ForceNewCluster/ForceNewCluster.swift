@@ -21,7 +21,7 @@ enum ForceNewCluster {
     /// Call this at every start, before the log is read.
     @_optimize(none)
     static func prepare(
-        _ directory: borrowing Directory, _ settings: ServerSettings, _ log: Logger
+        _ directory: borrowing Directory, _ settings: ServerSettings, _ limits: MemberLimits, _ log: Logger
     ) throws(StartError) {
         do throws(SystemError) {
             let isMarked = try directory.items().contains { $0.name == markName }
@@ -42,7 +42,7 @@ enum ForceNewCluster {
             throw StartError("--data-dir: \(error)", code: 1)
         }
         do throws(SnapshotError) {
-            try force(directory, settings, log)
+            try force(directory, settings, limits, log)
         } catch {
             throw StartError(
                 "--force-new-cluster: \(error.message); no new cluster was created, and the data was not changed",
@@ -58,10 +58,10 @@ enum ForceNewCluster {
 
     @_optimize(none)
     private static func force(
-        _ directory: borrowing Directory, _ settings: ServerSettings, _ log: Logger
+        _ directory: borrowing Directory, _ settings: ServerSettings, _ limits: MemberLimits, _ log: Logger
     ) throws(SnapshotError) {
         let old = try origin(in: directory, settings)
-        let survivingState = try survivingState(old, in: directory.path, settings)
+        let survivingState = try survivingState(old, in: directory.path, settings, limits)
         let own = survivingState.configuration.addresses.filter { $0.member == old.member }
         let new = MemberIdentity(
             clusterID: SystemRandom.seed(), member: old.member, way: .forced,
@@ -117,7 +117,7 @@ enum ForceNewCluster {
     /// Opens the log as every start does.
     @_optimize(none)
     private static func survivingState(
-        _ old: MemberIdentity, in path: String, _ settings: ServerSettings
+        _ old: MemberIdentity, in path: String, _ settings: ServerSettings, _ limits: MemberLimits
     ) throws(SnapshotError) -> SurvivingState {
         let executor: DiskExecutor
         let options: StorageOptions
@@ -129,8 +129,11 @@ enum ForceNewCluster {
             throw SnapshotError("\(error)")
         }
         let identity = Identity(clusterID: old.clusterID, memberID: old.member, storeID: SystemRandom.seed())
+        // Entries must have the same results as in the old cluster.
+        var replica = Replica.Options()
+        limits.replica(&replica)
         var recovery = ReplicaRecovery(
-            member: old.member, options: Replica.Options(), storage: DurableLog(options: options, identity: identity),
+            member: old.member, options: replica, storage: DurableLog(options: options, identity: identity),
             start: old.start, seed: SystemRandom.seed())
         var progress = recovery.begin(now: now)
         while true {

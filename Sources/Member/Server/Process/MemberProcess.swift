@@ -76,7 +76,7 @@ final class MemberProcess {
         }
         try MemberFolder.finishReplacement(in: directory, self.log)
         try EtcdImport.prepare(directory, settings, self.log)
-        try ForceNewCluster.prepare(directory, settings, self.log)
+        try ForceNewCluster.prepare(directory, settings, changes, self.log)
         let origin = try MemberStartup.origin(in: directory, settings, self.log)
         MemberFolder.protect(folder, in: settings.dataDirectory)
         do throws(SystemError) {
