@@ -75,6 +75,18 @@ package struct SetupDirectory {
         try clients.checkCopy(in: folder(of: user))
     }
 
+    /// Throws if a user with this name has certificates already. They would get the permissions of a new user.
+    package func check(newUser user: String) throws {
+        let folder = "\(path)/authority/issued/users/\(user)"
+        let ends = try Self.names(in: folder).compactMap {
+            try? CertificateFields.all(in: CredentialText("\(folder)/\($0)", .certificates))[0].ends
+        }
+        guard let end = ends.max(), end > SetupTime.now else { return }
+        throw SetupError(
+            "earlier certificates of \(user) are valid until \(SetupTime.day(end)), and would get the permissions too. Choose another name. If none of their keys has leaked, run `holdfast user add \(user)` first.\nNothing was changed."
+        )
+    }
+
     private func folder(of user: String) -> String { user == "root" ? "\(path)/operator" : "\(path)/users/\(user)" }
 
     private func storedDays(of user: String) throws -> Int64? {

@@ -151,6 +151,11 @@ def test_users_and_renewal(lab: Lab) -> None:
     api.log_in("shop", "secret")
     expect("with a password it serves the user", api.get("shop/a"), "1")
 
+    for kind in ["user", "role"]:
+        call(operator, kind, "delete", "shop")
+    expect("a deleted user's key gets no new permissions",
+           "earlier certificates" in call(operator, "cert", "issue", folder, "shop", "--grant", "new/").stderr)
+
     check = call(operator, "check")
     expect("`check` warns of both certificates", (check.returncode, check.stdout.count(".crt expires on")), (1, 2))
     run(lab.holdfast, "setup", folder)

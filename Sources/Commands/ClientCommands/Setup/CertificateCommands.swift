@@ -70,6 +70,7 @@ private struct CertificateIssueCommand: ClientCommand {
         if let prefix {
             do {
                 try await context.withClient { client in
+                    if try await !client.users.list().contains(user) { try directory.check(newUser: user) }
                     try await add(granting: Array(prefix.utf8), client)
                     for role in try await client.users.roles(of: user) where role != user {
                         context.note("warning: \(user) also has the role \(role.printable), and so has the certificate")
