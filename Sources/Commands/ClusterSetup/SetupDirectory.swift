@@ -46,6 +46,7 @@ package struct SetupDirectory {
         let changes = directory.changedSettings()
         let added = try directory.plan.change(adding: members, removing: removing)
         let end = directory.end(after: days)
+        if !isNew { try directory.checkFolders(except: added) }
         try directory.checkCopies()
         try directory.write(removing: removing, until: end)
         let notes = try directory.renewUsers(until: end) + directory.checkBackupKey()
@@ -167,6 +168,17 @@ package struct SetupDirectory {
     /// The operator first.
     private func users() throws -> [String] {
         try ["root"] + Self.names(in: "\(path)/users").filter { $0 != "root" && !$0.hasPrefix(".") }.sorted()
+    }
+
+    /// A file that is written again would lack the operator's settings, and could form a second cluster.
+    private func checkFolders(except added: [PlannedMember]) throws {
+        for member in plan.members where !added.contains(member) {
+            let file = SetupFile("\(path)/members/\(member.name)", "holdfast.yaml")
+            guard !file.exists else { continue }
+            throw SetupError(
+                "\(file.path) is missing. Copy the whole folder back from the member, or replace the member with --remove and --members. For a cluster that has never started, use a new directory. Nothing was changed"
+            )
+        }
     }
 
     private func checkCopies() throws {

@@ -77,6 +77,9 @@ def test_later_runs(lab: Lab) -> None:
     shutil.copytree("prod/users/shop", "prod/users/copy")
     Path("prod/authority/backup.key").unlink()
     expect("a copied folder and a missing backup key are named", holdfast("setup prod").count("warning: "), 2)
+    shutil.move("prod/members", "lost")
+    expect("no configuration is written again", "is missing" in attempt(lab.holdfast, "setup", "prod").stderr)
+    shutil.move("lost", "prod/members")
     further = Authority(lab.folder, "further").file.read_text()
     for folder, code in [("members/m1", 1), ("authority", 0)]:
         with open(f"prod/{folder}/client-ca.crt", "a", encoding="utf-8") as file:
