@@ -71,7 +71,7 @@ def test_table(_: Lab) -> None:
     expect("each part comes after its builds",
            [part.name for part in PARTS if not set(part.after) <= set(names[:names.index(part.name)])], [])
     expect("each tool is known", {tool for part in PARTS for tool in part.needs} - {*DEBIAN, *CONDA},
-           {"python", "etcd-3.5"})
+           {"python", "etcd-3.5", "guest"})
     expect("a part brings its builds", [part.name for part in with_prerequisites([PARTS[names.index("tls")]], PARTS)],
            ["release-build", "tls"])
 
