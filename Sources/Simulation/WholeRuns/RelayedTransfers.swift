@@ -25,11 +25,24 @@ struct RelayedTransfers: Sendable {
 
     func prepare(_ clusters: Clusters) async throws {
         for (client, topic) in [(clusters.payers, Self.transfers), (clusters.payees, Self.refusals)] {
-            try await client.topic(topic).configure()
-            for number in 0..<Self.accounts { try await client.put(Self.account(number), Value("\(Self.opening)")) }
+            try await repeating { try await client.topic(topic).configure() }
+            for number in 0..<Self.accounts {
+                try await repeating { try await client.put(Self.account(number), Value("\(Self.opening)")) }
+            }
         }
         // So that it has a position from before the restore, whatever the faults.
-        try await clusters.payees.topic(Self.refusals).relay(to: clusters.payers).reset()
+        try await repeating { try await clusters.payees.topic(Self.refusals).relay(to: clusters.payers).reset() }
+    }
+
+    /// The workloads run already. With few client IDs they can evict this client's until its write times out.
+    private func repeating(_ step: () async throws -> Void) async throws {
+        while true {
+            do {
+                return try await step()
+            } catch let error as HoldfastError where error.isExplainedByFaults {
+                run.logFailure(error)
+            }
+        }
     }
 
     func work(_ clusters: Clusters) async throws {
