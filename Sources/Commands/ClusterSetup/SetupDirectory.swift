@@ -105,10 +105,9 @@ package struct SetupDirectory {
         try SetupFile(folder, "env").write(plan.variables(of: user, in: Self.absolute(folder)))
     }
 
-    /// Whether a client with this CA file connects to this cluster, and not to another.
+    /// Whether a client with this CA file connects to this cluster, and not to another. Further CAs in it may be those of others.
     package func isTrusted(by file: String) -> Bool {
-        (try? CertificateFields.all(in: CredentialText(file, .certificates)))?.map(\.keyHash).contains(clients.keyHash)
-            ?? false
+        (try? CertificateFields.all(in: CredentialText(file, .certificates)))?.first?.keyHash == clients.keyHash
     }
 
     private static func create(_ path: String, members: [PlannedMember], removing: [String], isInPlace: Bool) throws {
