@@ -10,10 +10,14 @@ struct Authority {
     /// The file may go on with further CAs that members are to trust, as during a change of the CA.
     private let certificates: String
     private let key: String
-    let ends: Int64
-    private let keyHashes: [[UInt8]]
+    private let trusted: [CertificateFields]
+    /// All CAs that were ever in the file.
+    private let distributed: [CertificateFields]
+    /// Whether the key has changed since the last `setup`.
+    let isReplaced: Bool
 
-    var keyHash: [UInt8] { keyHashes[0] }
+    var ends: Int64 { trusted[0].ends }
+    var keyHash: [UInt8] { trusted[0].keyHash }
 
     static func create(_ name: String, of token: String, in folder: String) throws {
         let key = try CertificateRequest.newKey()
@@ -27,12 +31,20 @@ struct Authority {
         do throws(TLSError) {
             let file = try CredentialText("\(folder)/\(name).crt", .certificates)
             (certificates, key) = (file.text, try CredentialText("\(folder)/\(name).key", .key).text)
-            let all = try CertificateFields.all(in: file)
-            (ends, keyHashes) = (all[0].ends, all.map(\.keyHash))
+            trusted = try CertificateFields.all(in: file)
             // This fails if key and certificate do not match.
             _ = try CertificateRequest("a test", .client).signed(for: key, seconds: 0, by: (certificates, key))
         } catch {
             throw SetupError("\(folder)/\(name).crt and its key cannot be used, and a CA is never replaced: \(error)")
+        }
+        let records = "\(folder)/issued/\(name)"
+        let versions = try SetupFile.names(in: records).map { SetupFile(records, $0).certificates }
+        distributed = versions.flatMap(\.self)
+        let (earlier, own) = (versions.compactMap(\.first?.keyHash), trusted[0].keyHash)
+        isReplaced = earlier.last.map { $0 != own } ?? false
+        guard !isReplaced || !earlier.contains(own) else {
+            throw SetupError(
+                unchanged: "\(folder)/\(name).crt is a CA that was replaced. Put the newest one back, with its key.")
         }
         guard !certificates.contains("PRIVATE KEY"), !certificates.contains("SECRET-KEY") else {
             throw SetupError(
@@ -41,14 +53,36 @@ struct Authority {
         guard ends > SetupTime.now else { throw SetupError("\(folder)/\(name).crt expired on \(SetupTime.day(ends))") }
     }
 
+    func isIssuer(of certificate: CertificateFields) -> Bool { certificate.issuer == trusted[0].subject }
+
+    func replacesIssuer(of certificate: CertificateFields) -> Bool {
+        isReplaced && certificate.begins <= trusted[0].begins
+    }
+
+    /// Whether members that have this file accept the certificate, by its issuer's name and its dates.
+    func accepts(_ certificate: CertificateFields) -> Bool {
+        certificate.ends > SetupTime.now && trusted.contains { $0.subject == certificate.issuer }
+    }
+
+    /// Keeps a copy in `issued`. The names sort in the order of the calls, whatever the clock says.
+    func record(_ certificate: String, as file: String, of owner: some StringProtocol) throws {
+        let folder = "\(home)/issued/\(owner)"
+        let last = try SetupFile.names(in: folder).compactMap { UInt64($0.filter(\.isNumber).prefix(13)) }.max()
+        let number = max(UInt64(SetupTime.now) * 1_000, (last ?? 0) + 1)
+        try SetupFile(folder, "\(file)-\(number).crt").write(certificate)
+    }
+
+    /// Records the CAs that the folders now have. One that is taken out of the file later is taken out on purpose.
+    func recordTrusted() throws { try record(certificates, as: name, of: name) }
+
     /// Writes `FILE.crt`, `FILE.key` and the CA's certificate. The key is always new: the old one may have leaked, or be a copy of another's.
-    func issue(_ request: CertificateRequest, as file: String, in folder: String, until end: Int64) throws {
+    func issue(_ request: CertificateRequest, as file: String, in folder: String, days: Int64) throws {
         let own = try CertificateRequest.newKey()
-        let certificate = try request.signed(for: own, seconds: end - SetupTime.now, by: (certificates, key))
+        let seconds = min(days * 86_400, ends - SetupTime.now)
+        let certificate = try request.signed(for: own, seconds: seconds, by: (certificates, key))
         try SetupFile(folder, "\(name).crt").write(certificates)
         // A revocation list needs each certificate that is still valid.
-        let owner = folder.dropFirst(home.count - "authority".count)
-        try SetupFile("\(home)/issued/\(owner)", "\(file)-\(Clocks.realtime() / 1_000_000).crt").write(certificate)
+        try record(certificate, as: file, of: folder.dropFirst(home.count - "authority".count))
         // A full disk must not leave a key beside another's certificate.
         let pair = [("\(file).key", own), ("\(file).crt", certificate)]
         for (name, text) in pair { try SetupFile(folder, ".\(name).next").write(text) }
@@ -59,11 +93,11 @@ struct Authority {
 
     /// Throws if issuing into this folder would erase a CA that the operator has added there.
     func checkCopy(in folder: String) throws {
-        let path = "\(folder)/\(name).crt"
-        let copy = (try? CertificateFields.all(in: CredentialText(path, .certificates))) ?? []
-        guard let added = copy.first(where: { !keyHashes.contains($0.keyHash) }) else { return }
+        let (file, known) = (SetupFile(folder, "\(name).crt"), (trusted + distributed).map(\.keyHash))
+        guard let added = file.certificates.first(where: { !known.contains($0.keyHash) }) else { return }
         throw SetupError(
-            "\(path) has a CA that authority/\(name).crt lacks: \(added.subject). Append it there to keep it, or delete the copy. Nothing was changed"
+            unchanged:
+                "\(file.path) has a CA that authority has never had: \(added.subject). Delete the file to drop that CA. Append the CA to authority/\(name).crt only if it may issue every certificate of this cluster."
         )
     }
 }

@@ -6,17 +6,18 @@ internal import TLS
 /// The directory of `holdfast setup`.
 package struct SetupDirectory {
     private static let planName = "cluster.txt"
+    private static let defaultDays: Int64 = 730
 
     private let path: String
     private var plan: ClusterPlan
     private let clients: Authority
     private let peers: Authority
-    private static let defaultDays: Int64 = 730
+    private let inventory: Inventory
 
     /// Opens one that exists.
     package init(_ path: String) throws {
         let file = SetupFile("\(path)/authority", Self.planName)
-        guard try Self.names(in: path).contains("authority") else {
+        guard try SetupFile.names(in: path).contains("authority") else {
             throw SetupError(
                 "\(path)/authority is missing. Name the directory of `holdfast setup`, or put that folder back: new CAs would not match the cluster"
             )
@@ -27,34 +28,39 @@ package struct SetupDirectory {
         self.path = path
         clients = try Authority("client-ca", in: "\(path)/authority")
         peers = try Authority("peer-ca", in: "\(path)/authority")
-    }
-
-    /// When a new certificate expires. None outlasts its CA.
-    private func end(after days: Int64?) -> Int64 {
-        min(SetupTime.now + (days ?? Self.defaultDays) * 86_400, clients.ends, peers.ends)
+        inventory = try Inventory(path)
     }
 
     /// Creates or updates the directory, and returns what the operator does next.
-    package static func run(_ path: String, members: [PlannedMember], removing: [String], days: Int64?, isInPlace: Bool)
-        throws -> String
-    {
-        let isNew = try Set(names(in: path)).isDisjoint(with: ["authority", "members", "operator", "users"])
-        if isNew { try create(path, members: members, removing: removing, isInPlace: isInPlace) }
+    ///
+    /// - Parameter recovers: accepts folders that are newer than `authority`.
+    package static func run(
+        _ path: String, members: [PlannedMember], removing: [String], days: Int64?, isInPlace: Bool, recovers: Bool
+    ) throws -> String {
+        let isNew = try Set(SetupFile.names(in: path)).isDisjoint(with: ["authority", "members", "operator", "users"])
+        if isNew, !recovers { try create(path, members: members, removing: removing, isInPlace: isInPlace) }
         let lock = try DirectoryLock(Directory.open(path), name: ".lock")
         var directory = try SetupDirectory(path)
         guard !isInPlace || directory.plan.isInPlace else { throw SetupError("\(path) was made without --in-place") }
-        let changes = directory.changedSettings()
-        let added = try directory.plan.change(adding: members, removing: removing)
-        let end = directory.end(after: days)
-        if !isNew { try directory.checkFolders(except: added) }
-        try directory.checkCopies()
-        try directory.write(removing: removing, until: end)
-        let notes = try directory.renewUsers(until: end) + directory.checkBackupKey()
+        let (changes, listed) = (directory.changedSettings(), directory.plan.members.map(\.name))
+        var added = try directory.plan.change(adding: members, removing: removing)
+        if recovers {
+            // Members that were added after the copy have their folders, and are in the cluster.
+            guard !added.contains(where: { removing.contains($0.name) }) else {
+                throw SetupError(unchanged: "run --recover first, and replace the member in a second run.")
+            }
+            try directory.inventory.check(members: listed + added.map(\.name), optional: removing)
+            added = []
+        } else if !isNew {
+            try directory.inventory.check(members: listed, optional: removing)
+        }
+        let notes = try directory.renew(removing: removing, days: days, recovers: recovers)
         _ = consume lock
-        return SetupReport(path: path, plan: directory.plan, end: end, notes: notes)
-            .text(
-                isNew: isNew, added: added, removed: removing, changes: added.isEmpty ? [] : changes
-            )
+        return SetupReport(
+            path: path, plan: directory.plan,
+            end: directory.end(of: "members/\(directory.plan.members[0].name)/server"),
+            hasNewCA: directory.clients.isReplaced || directory.peers.isReplaced, notes: notes
+        ).text(isNew: isNew, added: added, removed: removing, changes: added.isEmpty ? [] : changes)
     }
 
     /// Makes or renews the folder of a user, and returns it with the day on which the certificate expires.
@@ -63,46 +69,47 @@ package struct SetupDirectory {
     package func issue(for user: String, days: Int64?) throws -> (folder: String, expires: String) {
         let lock = try DirectoryLock(Directory.open(path), name: ".lock")
         try check(user: user)
-        if let days { try SetupFile("\(path)/authority/days", user).write("\(days)\n") }
-        let end = end(after: try storedDays(of: user))
-        try issue(for: user, until: end)
+        let end = try write(user: user, days: days)
         _ = consume lock
-        return (folder(of: user), String(SetupTime.day(end)))
+        return ("\(path)/\(Inventory.folder(ofUser: user))", String(SetupTime.day(end)))
     }
 
     /// Throws if no certificate can be issued for it.
     package func check(user: String) throws {
         try SetupError.check(name: user)
-        try clients.checkCopy(in: folder(of: user))
+        _ = try inventory.check(clients: clients, peers: peers)
+        guard !clients.isReplaced else { throw SetupError(unchanged: "the CA is new. Run `holdfast setup` first.") }
     }
 
     /// Throws if a user with this name has certificates already. They would get the permissions of a new user.
     package func check(newUser user: String) throws {
-        let folder = "\(path)/authority/issued/users/\(user)"
-        let ends = try Self.names(in: folder).compactMap {
-            try? CertificateFields.all(in: CredentialText("\(folder)/\($0)", .certificates))[0].ends
-        }
-        guard let end = ends.max(), end > SetupTime.now else { return }
+        guard let end = try lastEnd(ofUser: user) else { return }
         throw SetupError(
-            "earlier certificates of \(user) are valid until \(SetupTime.day(end)), and would get the permissions too. Choose another name. If none of their keys has leaked, run `holdfast user add \(user)` first.\nNothing was changed."
+            unchanged:
+                "earlier certificates of \(user) are valid until \(SetupTime.day(end)), and would get the permissions too. Choose another name. If none of their keys has leaked, run `holdfast user add \(user)` first."
         )
     }
 
-    private func folder(of user: String) -> String { user == "root" ? "\(path)/operator" : "\(path)/users/\(user)" }
-
-    private func storedDays(of user: String) throws -> Int64? {
-        let file = SetupFile("\(path)/authority/days", user)
-        guard file.exists else { return nil }
-        guard let days = UInt16(try file.read().filter { !$0.isWhitespace }), days > 0 else {
-            throw SetupError("\(file.path) must have a number of days")
-        }
-        return Int64(days)
+    /// Nil if no certificate of the user is valid.
+    private func lastEnd(ofUser user: String) throws -> Int64? {
+        try inventory.issued(to: Inventory.folder(ofUser: user)).filter(clients.accepts).map(\.ends).max()
     }
 
-    private func issue(for user: String, until end: Int64) throws {
-        let folder = folder(of: user)
-        try clients.issue(CertificateRequest(user, .client), as: "user", in: folder, until: end)
+    private func end(of certificate: String) -> Int64 {
+        SetupFile(path, "\(certificate).crt").certificates.first?.ends ?? 0
+    }
+
+    private func daysOfMembers() throws -> Int64 {
+        try inventory.days(of: "members/\(plan.members[0].name)") ?? Self.defaultDays
+    }
+
+    /// Returns when the certificate expires.
+    private func write(user: String, days: Int64?) throws -> Int64 {
+        let own = Inventory.folder(ofUser: user)
+        let (folder, days) = ("\(path)/\(own)", try days ?? inventory.days(of: own) ?? daysOfMembers())
+        try clients.issue(CertificateRequest(user, .client), as: "user", in: folder, days: days)
         try SetupFile(folder, "env").write(plan.variables(of: user, in: Self.absolute(folder)))
+        return end(of: "\(own)/user")
     }
 
     /// Whether a client with this CA file connects to this cluster, and not to another. Further CAs in it may be those of others.
@@ -140,13 +147,30 @@ package struct SetupDirectory {
         return changes
     }
 
-    private func write(removing: [String], until end: Int64) throws {
+    /// Returns notes for the operator.
+    private func renew(removing: [String], days: Int64?, recovers: Bool) throws -> [String] {
+        let unrecorded = try inventory.check(clients: clients, peers: peers, except: removing, recovers: recovers)
         for name in removing where SetupFile("\(path)/members/\(name)/data/member", "lock").exists {
             do { _ = try DirectoryLock(Directory.open("\(path)/members/\(name)/data/member")) } catch {
                 throw SetupError("\(error). First run: holdfast member remove \(name)")
             }
         }
-        for name in try Self.names(in: "\(path)/members") where removing.contains(name) {
+        for (folder, file) in unrecorded {
+            try clients.record(file.read(), as: String(file.name.dropLast(".crt".count)), of: folder)
+        }
+        try writeMembers(removing: removing, days: days ?? daysOfMembers())
+        var notes = try renewUsers() + checkBackupKey()
+        for authority in [clients, peers] { try authority.recordTrusted() }
+        if recovers {
+            notes.append(
+                "warning: certificates that are newer than the copy of authority, and in no folder here, are unknown. They are not renewed, and would work for a new user with their name."
+            )
+        }
+        return notes
+    }
+
+    private func writeMembers(removing: [String], days: Int64) throws {
+        for name in try SetupFile.names(in: "\(path)/members") where removing.contains(name) {
             // Not deleted, because with --in-place it has the member's data and backups.
             _ = try Directory.create("\(path)/removed")
             try Directory.open(path).rename("members/\(name)", to: "removed/\(name)-\(Clocks.realtime() / 1_000_000)")
@@ -156,49 +180,27 @@ package struct SetupDirectory {
             let (folder, hosts) = ("\(path)/members/\(member.name)", [member.client.address])
             // It is not valid for clients, so a member's name gives it no user's permissions.
             let server = CertificateRequest(member.name, .server, hosts: hosts)
-            try clients.issue(server, as: "server", in: folder, until: end)
+            try clients.issue(server, as: "server", in: folder, days: days)
             let peer = CertificateRequest(member.name, .serverAndClient, hosts: hosts)
-            try peers.issue(peer, as: "peer", in: folder, until: end)
+            try peers.issue(peer, as: "peer", in: folder, days: days)
             let settings = SetupFile(folder, "holdfast.yaml")
             if !settings.exists { try settings.write(plan.configuration(of: member, in: Self.absolute(folder))) }
         }
     }
 
-    /// The operator first.
-    private func users() throws -> [String] {
-        try ["root"] + Self.names(in: "\(path)/users").filter { $0 != "root" && !$0.hasPrefix(".") }.sorted()
-    }
-
-    /// A file that is written again would lack the operator's settings, and could form a second cluster.
-    private func checkFolders(except added: [PlannedMember]) throws {
-        for member in plan.members where !added.contains(member) {
-            let file = SetupFile("\(path)/members/\(member.name)", "holdfast.yaml")
-            guard !file.exists else { continue }
-            throw SetupError(
-                "\(file.path) is missing. Copy the whole folder back from the member, or replace the member with --remove and --members. For a cluster that has never started, use a new directory. Nothing was changed"
-            )
-        }
-    }
-
-    private func checkCopies() throws {
-        for folder in try plan.members.map({ "\(path)/members/\($0.name)" }) + users().map(folder) {
-            for authority in [clients, peers] { try authority.checkCopy(in: folder) }
-        }
-        for user in try users() { _ = try storedDays(of: user) }
-    }
-
-    /// Returns a line for each user whose certificate does not last until `latest`.
-    private func renewUsers(until latest: Int64) throws -> [String] {
-        try users().compactMap { user in
-            let old = try? CertificateFields.all(in: CredentialText("\(folder(of: user))/user.crt", .certificates))[0]
-            // A folder that was copied or renamed must not get the certificate of another user.
-            guard user == "root" || old?.subject == "CN=\(user)" else {
+    /// Returns a line for each user whose certificate is not renewed, or has other days than the members'.
+    private func renewUsers() throws -> [String] {
+        let known = try SetupFile.folders(in: "\(path)/authority/issued/users")
+        return try (["root"] + known).compactMap { user in
+            guard user == "root" || inventory.users.contains(user) else {
+                let state = try lastEnd(ofUser: user).map { "expires by \(SetupTime.day($0))" }
+                guard state != nil || clients.isReplaced else { return nil }
                 return
-                    "warning: \(folder(of: user)) has no certificate of that user, and was not renewed. Use `holdfast cert issue`."
+                    "warning: the user \(user) has no folder here, and its certificate \(state ?? "is of the old CA"). If it is still in use, run `holdfast cert issue`."
             }
-            let end = min(latest, try storedDays(of: user).map { self.end(after: $0) } ?? latest)
-            try issue(for: user, until: end)
-            return end < latest ? "That of the user \(user) expires on \(SetupTime.day(end))." : nil
+            let end = try write(user: user, days: nil)
+            return try inventory.days(of: Inventory.folder(ofUser: user)) == daysOfMembers()
+                ? nil : "That of the user \(user) expires on \(SetupTime.day(end)). `cert issue --days` changes that."
         }
     }
 
@@ -210,15 +212,6 @@ package struct SetupDirectory {
             : [
                 "warning: \(file.path) is missing, or is another key. Backups need the private key of \(plan.recipient)."
             ]
-    }
-
-    private static func names(in folder: String) throws(SystemError) -> [String] {
-        do throws(SystemError) {
-            return try Directory.open(folder).items().map(\.name)
-        } catch {
-            guard error.errno == .noSuchFile else { throw error }
-            return []
-        }
     }
 
     private static func absolute(_ folder: String) throws -> String {

@@ -7,6 +7,7 @@ struct SetupReport {
     let path: String
     let plan: ClusterPlan
     let end: Int64
+    let hasNewCA: Bool
     let notes: [String]
 
     func text(isNew: Bool, added: [PlannedMember], removed: [String], changes: [String]) -> String {
@@ -17,8 +18,9 @@ struct SetupReport {
         if isNew {
             lines += ["", "Start the members:"] + plan.members.flatMap(start)
             lines += ["", "Then turn on authentication:", "  . \(word("operator/env"))"]
-            lines += ["  holdfast auth enable --add-root", ""]
-            lines.append("Keep a safe copy of \(path)/authority. It has the CAs, and the only key to the backups.")
+            lines += ["  holdfast auth enable --add-root"]
+        } else if hasNewCA {
+            lines.append("A CA is new. Copy all folders now, and restart the members and the applications.")
         } else if !plan.isInPlace {
             lines.append(
                 "Copy the folders to the members and users before the old certificates expire. No member needs a restart."
@@ -40,6 +42,7 @@ struct SetupReport {
             lines += ["  holdfast member add \(member.name) --peer-urls \(ShellWord.quoted("\(member.peer)"))"]
             lines += start(member)
         }
+        lines += ["", "Make a safe copy of \(path). It has the CAs, and the only key to the backups."]
         return lines.map { $0.printable + "\n" }.joined()
     }
 

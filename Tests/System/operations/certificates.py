@@ -74,9 +74,10 @@ def test_later_runs(lab: Lab) -> None:
         holdfast(words)
     for user, days in [("brief", 5), ("shop", 730)]:
         expect(f"{user} keeps its days", f"in {days} days" in holdfast(f"cert show prod/users/{user}/user.crt"))
-    shutil.copytree("prod/users/shop", "prod/users/copy")
+    expect("so do members", "in 3 days" in holdfast("cert show prod/members/m1/peer.crt"))
+    shutil.move("prod/users/shop", "moved")
     Path("prod/authority/backup.key").unlink()
-    expect("a copied folder and a missing backup key are named", holdfast("setup prod").count("warning: "), 2)
+    expect("a moved folder and a missing backup key are named", holdfast("setup prod").count("warning: "), 2)
     shutil.move("prod/members", "lost")
     expect("no configuration is written again", "is missing" in attempt(lab.holdfast, "setup", "prod").stderr)
     shutil.move("lost", "prod/members")
@@ -100,6 +101,49 @@ def test_later_runs(lab: Lab) -> None:
     with open("prod/authority/client-ca.crt", "a", encoding="utf-8") as file:
         file.write(Path("further.key").read_text())
     expect("no key of a CA is handed out", "has a private key" in attempt(lab.holdfast, "setup", "prod").stderr)
+
+
+def test_folders_that_do_not_match(lab: Lab) -> None:
+    def holdfast(words: str) -> str:
+        return run(lab.holdfast, *words.split())
+
+    def expect_refusal(words: str, cause: str) -> None:
+        before, done = contents("prod"), attempt(lab.holdfast, *words.split())
+        expect(f"{words}: {done.stderr}", (done.returncode, cause in done.stderr, contents("prod") == before),
+               (1, True, True))
+
+    def replace(folder: str, source: str) -> None:
+        shutil.rmtree(folder, ignore_errors=True)
+        shutil.copytree(source, folder)
+
+    holdfast("setup prod --members m1=10.0.0.1")
+    replace("first", "prod")
+    holdfast("setup prod --members m2=10.0.0.2")
+    holdfast("cert issue prod brief --days 5")
+    for source, copy, cause in [("members/m1", "members/m3", "no such member"), ("users/brief", "users/b", "CN=brief")]:
+        replace(f"prod/{copy}", f"prod/{source}")
+        expect_refusal("setup prod --members m3=10.0.0.3", cause)
+        shutil.rmtree(f"prod/{copy}")
+
+    replace("prod/authority", "first/authority")
+    for words in ["setup prod", "cert issue prod shop", "setup prod --recover"]:
+        expect_refusal(words, "an old copy")
+    expect("a recovered member is not added", "member add" in holdfast("setup prod --recover --members m2=10.0.0.2"),
+           False)
+    expect("a recovered user keeps its days", "in 5 days" in holdfast("cert show prod/users/brief/user.crt"))
+
+    replace("second", "prod")
+    holdfast("setup fresh --members unused=127.0.0.1")
+    run("bash", "-c", "cp fresh/authority/client-ca.* prod/authority")
+    expect("a new CA needs a restart", "restart the members" in holdfast("setup prod"))
+    replace("prod/members/m1", "first/members/m1")
+    holdfast("setup prod")
+    expect("an old folder does not bring the old CA back", contents("prod")["members/m1/client-ca.crt"],
+           contents("fresh")["authority/client-ca.crt"])
+    shutil.copytree("second/authority", "prod/authority", dirs_exist_ok=True)
+    expect_refusal("setup prod", "a CA that was replaced")
+    replace("prod/authority", "second/authority")
+    expect_refusal("setup prod --recover", "from another CA")
 
 
 def test_shared_ca_and_its_expiry(lab: Lab) -> None:
@@ -165,7 +209,7 @@ def test_users_and_renewal(lab: Lab) -> None:
 
     check = call(operator, "check")
     expect("`check` warns of both certificates", (check.returncode, check.stdout.count(".crt expires on")), (1, 2))
-    run(lab.holdfast, "setup", folder)
+    run(lab.holdfast, "setup", folder, "--days", 730)
     wait_until("a renewal ends the warning", lambda: call(operator, "check").returncode == 0)
     run(lab.holdfast, "setup", folder, "--members", "m2=127.0.0.2")
     expect("a running member keeps its folder", "in use" in call(operator, "setup", folder, "--remove", "m1").stderr)

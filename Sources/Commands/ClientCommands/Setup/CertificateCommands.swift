@@ -34,7 +34,7 @@ private struct CertificateIssueCommand: ClientCommand {
         details: """
             DIRECTORY is that of `holdfast setup`. Writes the certificate, its key and the variables to DIRECTORY/users/USER.
             Only --grant connects to the cluster, with the operator's variables. A new user gets a random password that
-            is not printed; for the JSON API, set one with `holdfast user passwd`. --days also limits later renewals.
+            is not printed; for the JSON API, set one with `holdfast user passwd`. Later renewals keep --days.
             A second --grant adds to the first.
             """,
         flags: [grant, SetupCommand.days],

@@ -9,7 +9,10 @@ struct SetupCommand: LocalCommand {
     private static let remove = Flag("remove", .list("NAME,…"), "members that have left the cluster").repeatable
     private static let inPlace = Flag(
         "in-place", "for a trial on this machine: members use the files in DIRECTORY, and keep their data there")
-    static let days = Flag<Int64>("days", .number(in: 1...7_300), "how long certificates are valid (default: 730)")
+    private static let recover = Flag(
+        "recover", "go on with an old copy of DIRECTORY/authority, when the newest one is lost")
+    static let days = Flag<Int64>(
+        "days", .number(in: 1...7_300), "how long certificates are valid (default: as before, at first 730)")
 
     static let entry = CommandEntry(
         local: "setup", ["DIRECTORY"], "write certificates and configuration files for a cluster with TLS",
@@ -19,8 +22,9 @@ struct SetupCommand: LocalCommand {
 
             Running it again renews all certificates, with new keys, and adds the members that are new. It never replaces a CA,
             the backup key or a configuration file. To correct a cluster that has never started, use a new DIRECTORY.
+            --days is for members and for new users. Other users keep their days, which `cert issue --days` changes.
             """,
-        flags: [members, remove, days, inPlace],
+        flags: [members, remove, days, inPlace, recover],
         examples: [
             .init("setup prod --members m1=10.0.0.1,m2=10.0.0.2,m3=10.0.0.3", "a new cluster"),
             .init("setup prod --members m4=10.0.0.4", "a further member"),
@@ -33,11 +37,12 @@ struct SetupCommand: LocalCommand {
     private let removed: [String]
     private let validDays: Int64?
     private let isInPlace: Bool
+    private let recovers: Bool
 
     private init(_ given: GivenArguments) throws(UsageError) {
         path = try SnapshotPath.read(given)
         (removed, validDays) = (try given.value(of: Self.remove) ?? [], try given.value(of: Self.days))
-        isInPlace = try given.has(Self.inPlace)
+        (isInPlace, recovers) = (try given.has(Self.inPlace), try given.has(Self.recover))
         let list = try given.value(of: Self.members) ?? ""
         do throws(SetupError) { added = try PlannedMember.list(list) } catch {
             throw given.problem("--members: \(error)")
@@ -45,6 +50,7 @@ struct SetupCommand: LocalCommand {
     }
 
     func run() throws -> String {
-        try SetupDirectory.run(path, members: added, removing: removed, days: validDays, isInPlace: isInPlace)
+        try SetupDirectory.run(
+            path, members: added, removing: removed, days: validDays, isInPlace: isInPlace, recovers: recovers)
     }
 }

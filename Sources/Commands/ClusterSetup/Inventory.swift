@@ -1,0 +1,89 @@
+internal import TLS
+
+/// The certificates in the folders of a setup directory, and the copies that `authority` keeps of them.
+///
+/// People copy, move and restore these folders one by one, so each command compares them before it writes.
+struct Inventory {
+    private let path: String
+    private let members: [String]
+    /// Those that have a folder, without root.
+    let users: [String]
+
+    init(_ path: String) throws {
+        self.path = path
+        members = try SetupFile.folders(in: "\(path)/members")
+        users = try SetupFile.folders(in: "\(path)/users")
+    }
+
+    static func folder(ofUser user: String) -> String { user == "root" ? "operator" : "users/\(user)" }
+
+    func issued(to folder: String) throws -> [CertificateFields] {
+        try SetupFile.certificates(in: "\(path)/authority/issued/\(folder)")
+    }
+
+    /// For how many days the last certificate of a folder was made.
+    func days(of folder: String) throws -> Int64? {
+        try issued(to: folder).last.map { max(1, ($0.ends - $0.begins) / 86_400) }
+    }
+
+    /// Throws unless the members' folders are those of the list.
+    ///
+    /// - Parameter optional: members that may have a folder or none.
+    func check(members listed: [String], optional: [String]) throws {
+        if let name = members.first(where: { !listed.contains($0) && !optional.contains($0) }) {
+            throw SetupError(
+                unchanged: """
+                    \(path)/members/\(name) exists, but authority lists no such member. Move the folder away: a new member gets its own.
+                    If \(name) is in the cluster, authority is an old copy: put the newest one back. If that is lost, add --recover --members \(name)=HOST.
+                    """)
+        }
+        // A file that is written again would lack the operator's settings, and could form a second cluster.
+        for name in listed where !optional.contains(name) {
+            let file = SetupFile("\(path)/members/\(name)", "holdfast.yaml")
+            guard !file.exists else { continue }
+            throw SetupError(
+                unchanged:
+                    "\(file.path) is missing. Copy the whole folder back from the member. If the member is gone, add --remove \(name). For a cluster that has never started, use a new directory."
+            )
+        }
+    }
+
+    /// Throws unless each folder has certificates that these CAs' records list for it, and no unknown CA.
+    ///
+    /// - Returns: with `recovers`, the certificates that the records lack.
+    func check(clients: Authority, peers: Authority, except removed: [String] = [], recovers: Bool = false) throws
+        -> [(folder: String, file: SetupFile)]
+    {
+        let expected =
+            members.filter { !removed.contains($0) }.flatMap {
+                [($0, "members/\($0)", "server.crt", clients), ($0, "members/\($0)", "peer.crt", peers)]
+            } + [("root", "operator", "user.crt", clients)] + users.map { ($0, "users/\($0)", "user.crt", clients) }
+        var unrecorded: [(String, SetupFile)] = []
+        for (owner, folder, name, authority) in expected {
+            let file = SetupFile("\(path)/\(folder)", name)
+            guard let found = file.certificates.first, try !issued(to: folder).contains(found) else { continue }
+            guard found.subject == "CN=\(owner)", folder != "users/root" else {
+                throw SetupError(
+                    unchanged:
+                        "\(file.path) is the certificate of \(found.subject). Move the copied or renamed folder away, and put the right one back if there is one."
+                )
+            }
+            guard authority.isIssuer(of: found) || authority.replacesIssuer(of: found) else {
+                throw SetupError(
+                    unchanged: """
+                        \(file.path) is from another CA, \(found.issuer). If it belongs elsewhere, move it away.
+                        If the CA was replaced, authority is an old copy: put the newest one back, or replace the CA again.
+                        """)
+            }
+            guard recovers else {
+                throw SetupError(
+                    unchanged:
+                        "authority has no record of \(file.path), so it is an old copy. Put the newest one back. If that is lost, run `holdfast setup` with --recover."
+                )
+            }
+            unrecorded.append((folder, file))
+        }
+        for (_, folder, _, authority) in expected { try authority.checkCopy(in: "\(path)/\(folder)") }
+        return unrecorded
+    }
+}
