@@ -32,6 +32,10 @@ struct Authority {
             let file = try CredentialText("\(folder)/\(name).crt", .certificates)
             (certificates, key) = (file.text, try CredentialText("\(folder)/\(name).key", .key).text)
             trusted = try CertificateFields.all(in: file)
+            // Members must be able to load the file.
+            var options = TLSOptions(.client)
+            options.trustedCAFile = "\(folder)/\(name).crt"
+            _ = try TLSContext(options)
             // This fails if key and certificate do not match.
             _ = try CertificateRequest("a test", .client).signed(for: key, seconds: 0, by: (certificates, key))
         } catch {
@@ -89,6 +93,18 @@ struct Authority {
         let directory = try Directory.open(folder)
         for (name, _) in pair { try directory.rename(".\(name).next", to: name) }
         try directory.flush()
+    }
+
+    /// Throws if a folder that is newer than `authority` trusts other further CAs. One may have been dropped after a leak.
+    func checkNewerCopy(in folder: String) throws {
+        let file = SetupFile(folder, "\(name).crt")
+        let (theirs, ours) = (Set(file.certificates.dropFirst()), Set(trusted.dropFirst()))
+        guard let other = theirs.symmetricDifference(ours).min(by: { $0.subject < $1.subject }) else { return }
+        let (state, action) = ours.contains(other) ? ("no longer trusts", "Remove it from") : ("trusts", "Append it to")
+        throw SetupError(
+            unchanged:
+                "\(file.path) is newer than authority, and \(state) the CA \(other.subject). \(action) authority/\(name).crt."
+        )
     }
 
     /// Throws if issuing into this folder would erase a CA that the operator has added there.

@@ -33,8 +33,8 @@ struct Inventory {
         if let name = members.first(where: { !listed.contains($0) && !optional.contains($0) }) {
             throw SetupError(
                 unchanged: """
-                    \(path)/members/\(name) exists, but authority lists no such member. Move the folder away: a new member gets its own.
-                    If \(name) is in the cluster, authority is an old copy: put the newest one back. If that is lost, add --recover --members \(name)=HOST.
+                    \(path)/members/\(name) exists, but the list has no such member. Move the folder away if that member is new or has left. \
+                    If \(name) is in the cluster, authority is an old copy: put the newest one back. If that is lost, add --recover and all --members.
                     """)
         }
         // A file that is written again would lack the operator's settings, and could form a second cluster.
@@ -46,6 +46,17 @@ struct Inventory {
                     "\(file.path) is missing. Copy the whole folder back from the member. If the member is gone, add --remove \(name). For a cluster that has never started, use a new directory."
             )
         }
+    }
+
+    /// Throws unless the member's configuration has its address.
+    func check(addressOf member: PlannedMember) throws {
+        let file = SetupFile("\(path)/members/\(member.name)", "holdfast.yaml")
+        let words = try file.read().split { $0.isWhitespace || ",'\"".contains($0) }
+        guard !words.contains("\(member.client)") else { return }
+        throw SetupError(
+            unchanged:
+                "\(file.path) does not advertise \(member.client). Correct --members, or copy the folder back from the member."
+        )
     }
 
     /// Throws unless each folder has certificates that these CAs' records list for it, and no unknown CA.
@@ -61,7 +72,10 @@ struct Inventory {
         var unrecorded: [(String, SetupFile)] = []
         for (owner, folder, name, authority) in expected {
             let file = SetupFile("\(path)/\(folder)", name)
-            guard let found = file.certificates.first, try !issued(to: folder).contains(found) else { continue }
+            guard let found = file.certificates.first, try !issued(to: folder).contains(found) else {
+                try authority.checkCopy(in: "\(path)/\(folder)")
+                continue
+            }
             guard found.subject == "CN=\(owner)", folder != "users/root" else {
                 throw SetupError(
                     unchanged:
@@ -71,19 +85,19 @@ struct Inventory {
             guard authority.isIssuer(of: found) || authority.replacesIssuer(of: found) else {
                 throw SetupError(
                     unchanged: """
-                        \(file.path) is from another CA, \(found.issuer). If it belongs elsewhere, move it away.
+                        \(file.path) is from another CA, \(found.issuer). If it belongs elsewhere, move it away. \
                         If the CA was replaced, authority is an old copy: put the newest one back, or replace the CA again.
                         """)
             }
             guard recovers else {
                 throw SetupError(
                     unchanged:
-                        "authority has no record of \(file.path), so it is an old copy. Put the newest one back. If that is lost, run `holdfast setup` with --recover."
+                        "authority has no record of \(file.path), so it is an old copy. Put the newest one back. If that is lost, run `holdfast setup` with --recover and all --members."
                 )
             }
+            try authority.checkNewerCopy(in: "\(path)/\(folder)")
             unrecorded.append((folder, file))
         }
-        for (_, folder, _, authority) in expected { try authority.checkCopy(in: "\(path)/\(folder)") }
         return unrecorded
     }
 }

@@ -33,7 +33,7 @@ package struct SetupDirectory {
 
     /// Creates or updates the directory, and returns what the operator does next.
     ///
-    /// - Parameter recovers: accepts folders that are newer than `authority`.
+    /// - Parameter recovers: accepts folders that are newer than `authority`. `members` is then the whole list.
     package static func run(
         _ path: String, members: [PlannedMember], removing: [String], days: Int64?, isInPlace: Bool, recovers: Bool
     ) throws -> String {
@@ -43,16 +43,12 @@ package struct SetupDirectory {
         var directory = try SetupDirectory(path)
         guard !isInPlace || directory.plan.isInPlace else { throw SetupError("\(path) was made without --in-place") }
         let (changes, listed) = (directory.changedSettings(), directory.plan.members.map(\.name))
-        var added = try directory.plan.change(adding: members, removing: removing)
+        var added: [PlannedMember] = []
         if recovers {
-            // Members that were added after the copy have their folders, and are in the cluster.
-            guard !added.contains(where: { removing.contains($0.name) }) else {
-                throw SetupError(unchanged: "run --recover first, and replace the member in a second run.")
-            }
-            try directory.inventory.check(members: listed + added.map(\.name), optional: removing)
-            added = []
-        } else if !isNew {
-            try directory.inventory.check(members: listed, optional: removing)
+            try directory.recover(members)
+        } else {
+            added = try directory.plan.change(adding: members, removing: removing)
+            if !isNew { try directory.inventory.check(members: listed, optional: removing) }
         }
         let notes = try directory.renew(removing: removing, days: days, recovers: recovers)
         _ = consume lock
@@ -145,6 +141,13 @@ package struct SetupDirectory {
             }
         }
         return changes
+    }
+
+    private mutating func recover(_ members: [PlannedMember]) throws {
+        plan = ClusterPlan(token: plan.token, recipient: plan.recipient, isInPlace: plan.isInPlace)
+        _ = try plan.change(adding: members, removing: [])
+        try inventory.check(members: members.map(\.name), optional: [])
+        for member in members { try inventory.check(addressOf: member) }
     }
 
     /// Returns notes for the operator.

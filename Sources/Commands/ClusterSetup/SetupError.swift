@@ -4,7 +4,7 @@ package struct SetupError: Error, CustomStringConvertible {
 
     init(_ description: String) { self.description = description }
 
-    init(unchanged description: String) { self.description = "\(description)\nNothing was changed." }
+    init(unchanged description: String) { self.description = "\(description) Nothing was changed." }
 
     /// The name of a member or a user is also that of a folder, and the common name of a certificate, which has at most 64 bytes.
     static func check(name: String) throws(SetupError) {

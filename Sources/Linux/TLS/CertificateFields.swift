@@ -32,6 +32,8 @@ package struct CertificateFields: Hashable, Sendable {
             all.append(fields)
         }
         guard !all.isEmpty else { throw TLSError("\(file.path) holds no complete certificate") }
+        let begun = file.bytes.split(separator: 10).count { $0.starts(with: "-----BEGIN CERTIFICATE".utf8) }
+        guard begun <= all.count else { throw TLSError("\(file.path) has a certificate without its END line") }
         return all
     }
 

@@ -126,10 +126,17 @@ def test_folders_that_do_not_match(lab: Lab) -> None:
         shutil.rmtree(f"prod/{copy}")
 
     replace("prod/authority", "first/authority")
-    for words in ["setup prod", "cert issue prod shop", "setup prod --recover"]:
+    for words in ["setup prod", "cert issue prod shop", "setup prod --recover --members m1=10.0.0.1"]:
         expect_refusal(words, "an old copy")
-    expect("a recovered member is not added", "member add" in holdfast("setup prod --recover --members m2=10.0.0.2"),
-           False)
+    recover = "setup prod --recover --members m1=10.0.0.1,m2=10.0.0.2"
+    expect_refusal(recover + "2", "does not advertise")
+    bundle, dropped = Path("prod/authority/client-ca.crt"), Authority(lab.folder, "dropped").file.read_text()
+    own = bundle.read_text()
+    for text, cause in [(dropped, "no longer trusts"), (dropped[:200], "END line")]:
+        bundle.write_text(own + text)
+        expect_refusal(recover, cause)
+    bundle.write_text(own)
+    expect("a recovered member is not added", "member add" in holdfast(recover), False)
     expect("a recovered user keeps its days", "in 5 days" in holdfast("cert show prod/users/brief/user.crt"))
 
     replace("second", "prod")
@@ -143,7 +150,10 @@ def test_folders_that_do_not_match(lab: Lab) -> None:
     shutil.copytree("second/authority", "prod/authority", dirs_exist_ok=True)
     expect_refusal("setup prod", "a CA that was replaced")
     replace("prod/authority", "second/authority")
-    expect_refusal("setup prod --recover", "from another CA")
+    expect_refusal(recover, "from another CA")
+    holdfast("setup again --members unused=127.0.0.1")
+    run("bash", "-c", "cp again/authority/client-ca.* prod/authority")
+    expect("it goes on with another new CA", "A CA is new" in holdfast(recover))
 
 
 def test_shared_ca_and_its_expiry(lab: Lab) -> None:

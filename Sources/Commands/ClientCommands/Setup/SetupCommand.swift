@@ -10,7 +10,7 @@ struct SetupCommand: LocalCommand {
     private static let inPlace = Flag(
         "in-place", "for a trial on this machine: members use the files in DIRECTORY, and keep their data there")
     private static let recover = Flag(
-        "recover", "go on with an old copy of DIRECTORY/authority, when the newest one is lost")
+        "recover", "go on with an old copy of DIRECTORY/authority, when the newest one is lost; --members lists all")
     static let days = Flag<Int64>(
         "days", .number(in: 1...7_300), "how long certificates are valid (default: as before, at first 730)")
 
@@ -46,6 +46,9 @@ struct SetupCommand: LocalCommand {
         let list = try given.value(of: Self.members) ?? ""
         do throws(SetupError) { added = try PlannedMember.list(list) } catch {
             throw given.problem("--members: \(error)")
+        }
+        guard !recovers || (removed.isEmpty && !added.isEmpty) else {
+            throw given.problem("--recover needs --members with all present members, and no --remove")
         }
     }
 
