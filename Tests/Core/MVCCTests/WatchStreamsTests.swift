@@ -24,7 +24,15 @@ import Testing
             return !isFull(stream)
         }
 
-        func take(_ changes: [Change], at places: [Int], of revision: Revision, for watcher: WatchAddress) -> Bool {
+        func take(_ changes: [Change], at places: [Int], of revision: Revision, for watchers: [WatchAddress])
+            -> [UndeliveredEvents]
+        {
+            takeOneByOne(watchers) { take(changes, at: places, of: revision, for: $0) }
+        }
+
+        private func take(_ changes: [Change], at places: [Int], of revision: Revision, for watcher: WatchAddress)
+            -> Bool
+        {
             note(.revisions([revision.number]), watcher)
             return !tooLarge.contains(revision.number)
         }

@@ -16,6 +16,14 @@ public struct WatchAddress: Hashable, Sendable {
     public let wantsFragments: Bool
 }
 
+/// Why the watcher at an index of a list did not get its events.
+public enum UndeliveredEvents: Sendable {
+    /// Its stream is full, or there is no memory now. It reads them later.
+    case full(Int)
+    /// No client could receive them. Its stream must be closed.
+    case tooLarge(Int)
+}
+
 /// Receives the responses of a ``WatchStreams``, to write them to clients or for tests.
 ///
 /// Everything that was passed to the sink is delivered in order, however long that takes. ``isFull(_:)`` only stops further responses.
@@ -23,17 +31,15 @@ public protocol WatchEventSink: AnyObject {
     /// Whether the stream's client has not yet received what was sent. Its watchers get no events until then.
     func isFull(_ stream: WatchStreamID) -> Bool
 
-    /// Whether there is memory for these events now. If not, the stream counts as full.
-    func hasRoom(for changes: [Change], at places: [Int], for watcher: WatchAddress) -> Bool
-
     /// Whether the stream can be sent more history now. If not, it gets no turn until ``WatchStreams/resume(_:)`` is called.
     func mayReadOn(_ stream: WatchStreamID) -> Bool
 
     /// Delivers some changes of one revision, selected by their indexes in the list.
-    /// Returns false if no client could receive them; the stream must then be closed.
-    func take(_ changes: [Change], at places: [Int], of revision: Revision, for watcher: WatchAddress) -> Bool
+    func take(_ changes: [Change], at places: [Int], of revision: Revision, for watchers: [WatchAddress])
+        -> [UndeliveredEvents]
 
-    /// Delivers complete revisions of history, read when the store was at `revision`. Returns false like the method above.
+    /// Delivers complete revisions of history, read when the store was at `revision`.
+    /// Returns false if no client could receive them; the stream must then be closed.
     func take(_ pieces: [WatchHub.Piece], readAt revision: Revision, for watcher: WatchAddress) -> Bool
 
     /// Whether there could be memory for these events. If not, the watcher ends as if they were compacted.
@@ -54,5 +60,8 @@ extension WatchEventSink {
 
     public func noteTooLarge(_ revision: Revision) {}
 
-    public func hasRoom(for changes: [Change], at places: [Int], for watcher: WatchAddress) -> Bool { true }
+    /// For a sink that shares no work between watchers. `take` returns false if the events are too large.
+    public func takeOneByOne(_ watchers: [WatchAddress], _ take: (WatchAddress) -> Bool) -> [UndeliveredEvents] {
+        watchers.enumerated().compactMap { isFull($1.stream) ? .full($0) : take($1) ? nil : .tooLarge($0) }
+    }
 }

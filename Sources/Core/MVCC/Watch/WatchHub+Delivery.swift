@@ -31,12 +31,16 @@ extension WatchHub {
         var entry = 0
     }
 
-    /// Delivers the next revisions to synced watchers. Each watcher gets the indexes of the changes that match its filter.
+    /// Receives watchers whose filters match the same changes, and the indexes of these.
+    public typealias Report = (_ watchers: [WatcherID], _ revision: Revision, _ changes: [Change], _ places: [Int]) ->
+        Void
+
+    /// Delivers the next revisions to synced watchers.
     ///
     /// Each change that is read and each delivery reduces `budget`. Returns false if the budget is used up and there is more to deliver.
-    public mutating func advance(
+    public mutating func deliver(
         on view: StoreView, budget: inout Int,
-        _ report: (_ watcher: WatcherID, _ revision: Revision, _ changes: [Change], _ places: [Int]) -> Void
+        _ report: Report
     ) -> Bool {
         while true {
             if users.isEmpty, system.isEmpty {
@@ -114,24 +118,31 @@ extension WatchHub {
     /// Returns false if the budget is used up before all watchers have received the revision.
     private mutating func goOn(
         _ delivering: inout DeliveryInProgress, _ budget: inout Int,
-        _ report: (_ watcher: WatcherID, _ revision: Revision, _ changes: [Change], _ places: [Int]) -> Void
+        _ report: Report
     ) -> Bool {
         guard delivering.scans.isEmpty || finishScans(of: &delivering, &budget) else { return false }
         while delivering.audience < delivering.audiences.count {
             let audience = delivering.audiences[delivering.audience]
-            let entries = audience.watchers.entries
-            while delivering.entry < entries.count {
-                guard budget > 0 else { return false }
+            let (entries, revision) = (audience.watchers.entries, delivering.revision)
+            var unfiltered: [WatcherID] = []
+            while delivering.entry < entries.count, budget > 0 {
                 let (id, isIn) = entries[delivering.entry]
                 delivering.entry += 1
-                let revision = delivering.revision
-                guard isIn, let places = watchers.update(id, { $0.receive(audience, of: revision) }) else {
+                guard isIn, let (puts, deletes) = watchers.update(id, { $0.receive(revision) }) else {
                     budget -= 1
                     continue
                 }
-                budget -= audience.cost
-                report(id, revision, audience.changes, places)
+                if puts, deletes {
+                    budget -= audience.cost
+                    unfiltered.append(id)
+                    continue
+                }
+                let places = audience.places.filter { audience.changes[$0].kind == .put ? puts : deletes }
+                budget -= places.isEmpty ? 1 : audience.cost
+                if !places.isEmpty { report([id], revision, audience.changes, places) }
             }
+            if !unfiltered.isEmpty { report(unfiltered, revision, audience.changes, audience.places) }
+            guard delivering.entry == entries.count else { return false }
             delivering.audience += 1
             delivering.entry = 0
         }
@@ -140,17 +151,11 @@ extension WatchHub {
 }
 
 extension WatchHub.Watcher {
-    /// The changes that it still has to receive; nil for none. It may have read on by itself since the delivery started.
+    /// The kinds of changes that it wants; nil if it has the revision. It may have read on by itself since the delivery started.
     @inline(__always)
-    fileprivate mutating func receive(_ audience: WatchHub.DeliveryInProgress.Audience, of revision: Revision) -> [Int]?
-    {
+    fileprivate mutating func receive(_ revision: Revision) -> (puts: Bool, deletes: Bool)? {
         guard case .synced(let from) = progress, from <= revision else { return nil }
-        let (puts, deletes) = (interest.wantsPuts, interest.wantsDeletes)
-        let places =
-            puts && deletes
-            ? audience.places : audience.places.filter { audience.changes[$0].kind == .put ? puts : deletes }
-        guard !places.isEmpty else { return nil }
         progress = .synced(from: revision.next)
-        return places
+        return (interest.wantsPuts, interest.wantsDeletes)
     }
 }

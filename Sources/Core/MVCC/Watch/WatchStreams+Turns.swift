@@ -41,24 +41,29 @@ extension WatchStreams {
         // Moved out of `self`, so that both can change during the call to the hub.
         var owners = WatcherTable<Own>()
         swap(&owners, &watchers)
-        let isDone = hub.advance(on: view, budget: &budget) { watcher, revision, changes, places in
-            guard
-                let (address, hasMissed, wasReported) = owners.update(
-                    watcher, { ($0.address, $0.hasMissed, $0.wasReportedLately) }),
-                gone.isEmpty || !gone.contains(address.stream)
-            else { return }
-            if hasMissed || receiver.isFull(address.stream) || !receiver.hasRoom(for: changes, at: places, for: address)
-            {
-                #if Mutations
-                    if hasMutation(.dropsEventsOfFullStream) { return }
-                #endif
-                guard !hasMissed else { return }
-                owners[watcher]?.hasMissed = true
-                missing.append((watcher, revision))
-            } else if receiver.take(changes, at: places, of: revision, for: address) {
-                if !wasReported { owners[watcher]?.wasReportedLately = true }
-            } else {
-                overwhelmed.append((address.stream, revision))
+        var (recipients, addresses) = ([WatcherID](), [WatchAddress]())
+        let isDone = hub.deliver(on: view, budget: &budget) { audience, revision, changes, places in
+            recipients.removeAll(keepingCapacity: true)
+            addresses.removeAll(keepingCapacity: true)
+            for watcher in audience {
+                let address = owners.update(watcher) { own in
+                    own.wasReportedLately = true
+                    return own.hasMissed ? nil : own.address
+                }
+                guard let address, gone.isEmpty || !gone.contains(address.stream) else { continue }
+                recipients.append(watcher)
+                addresses.append(address)
+            }
+            for undelivered in receiver.take(changes, at: places, of: revision, for: addresses) {
+                switch undelivered {
+                case .full(let index):
+                    #if Mutations
+                        if hasMutation(.dropsEventsOfFullStream) { continue }
+                    #endif
+                    owners[recipients[index]]?.hasMissed = true
+                    missing.append((recipients[index], revision))
+                case .tooLarge(let index): overwhelmed.append((addresses[index].stream, revision))
+                }
             }
         }
         swap(&owners, &watchers)

@@ -153,7 +153,13 @@ final class LockQueueObserver: WatchEventSink {
 
     func mayReadOn(_ stream: WatchStreamID) -> Bool { true }
 
-    func take(_ changes: [Change], at places: [Int], of revision: Revision, for watcher: WatchAddress) -> Bool {
+    func take(_ changes: [Change], at places: [Int], of revision: Revision, for watchers: [WatchAddress])
+        -> [UndeliveredEvents]
+    {
+        takeOneByOne(watchers) { take(changes, at: places, of: revision, for: $0) }
+    }
+
+    private func take(_ changes: [Change], at places: [Int], of revision: Revision, for watcher: WatchAddress) -> Bool {
         stir(watcher.stream)
         return true
     }

@@ -99,12 +99,8 @@ final class WatchResponseWriter: WatchEventSink {
         return !stream.isFull && stream.call.mayReadHistory()
     }
 
-    func hasRoom(for changes: [Change], at places: [Int], for watcher: WatchAddress) -> Bool {
-        var bytes = 0
-        for place in places { bytes &+= Self.bytes(of: changes[place], for: watcher) }
-        guard bytes > MemoryBudget.smallResponseBytes, let stream = self.places[watcher.stream.place] else {
-            return true
-        }
+    /// Without memory the stream counts as full.
+    private func admit(largeEvents bytes: Int, on stream: WatchStream) -> Bool {
         hasLargeEvents = true
         if hasRoom(for: bytes, on: stream) { return true }
         stream.waitForMemory()
@@ -121,25 +117,51 @@ final class WatchResponseWriter: WatchEventSink {
         bytes * (Self.copies - 1 + stream.call.responseCopies) <= member.memory.roomForResponses
     }
 
-    func take(_ changes: [Change], at places: [Int], of revision: Revision, for watcher: WatchAddress) -> Bool {
-        guard let stream = self.places[watcher.stream.place] else { return true }
-        encoded.begin(changes)
+    func take(_ changes: [Change], at places: [Int], of revision: Revision, for watchers: [WatchAddress])
+        -> [UndeliveredEvents]
+    {
+        var undelivered: [UndeliveredEvents] = []
+        let header = encodedHeader(at: revision)
+        for wantsPrevious in [false, true] {
+            guard let first = watchers.first(where: { $0.wantsPrevious == wantsPrevious }) else { continue }
+            let bytes = places.reduce(0) { $0 &+ Self.bytes(of: changes[$1], for: first) }
+            // Empty until a watcher has room for them.
+            var events: [UInt8] = []
+            for (index, watcher) in watchers.enumerated() where watcher.wantsPrevious == wantsPrevious {
+                guard let stream = self.places[watcher.stream.place], !stream.isFull,
+                    bytes <= MemoryBudget.smallResponseBytes || admit(largeEvents: bytes, on: stream)
+                else {
+                    undelivered.append(.full(index))
+                    continue
+                }
+                let isFollower = stream.follower?.watchID == watcher.number
+                if events.isEmpty {
+                    encoded.begin(changes)
+                    if !isFollower { events = encoded.events(at: places, withPrevious: wantsPrevious) }
+                }
+                if isFollower || watcher.wantsFragments && events.count > fragmentBytesMax {
+                    if !sendOwn(places, at: revision, to: watcher, on: stream) { undelivered.append(.tooLarge(index)) }
+                } else if fits(events, behind: header) {
+                    metrics.events &+= UInt64(places.count)
+                    stream.send(header: header, watchID: watcher.number, fragment: false, events: events)
+                } else {
+                    undelivered.append(.tooLarge(index))
+                }
+            }
+        }
+        return undelivered
+    }
+
+    /// For a watcher that gets only some of the encoded changes, or gets them in fragments.
+    private func sendOwn(_ places: [Int], at revision: Revision, to watcher: WatchAddress, on stream: WatchStream)
+        -> Bool
+    {
         var places = places
         if let follower = stream.follower, follower.watchID == watcher.number {
             places = encoded.places(places, for: follower.member)
-            if places.isEmpty { return true }
         }
-        let events = encoded.events(at: places, withPrevious: watcher.wantsPrevious)
-        if watcher.wantsFragments, events.count > fragmentBytesMax {
-            let single = places.map { encoded.event($0, withPrevious: watcher.wantsPrevious) }
-            return send(joined(single, for: watcher), count: places.count, at: revision, to: watcher)
-        }
-        // The path for events that thousands of watchers receive. It allocates nothing.
-        let header = encodedHeader(at: revision)
-        guard fits(events, behind: header) else { return false }
-        metrics.events &+= UInt64(places.count)
-        stream.send(header: header, watchID: watcher.number, fragment: false, events: events)
-        return true
+        let single = places.map { encoded.event($0, withPrevious: watcher.wantsPrevious) }
+        return send(joined(single, for: watcher), count: places.count, at: revision, to: watcher)
     }
 
     /// Sends all pieces in one response, if it is not fragmented.

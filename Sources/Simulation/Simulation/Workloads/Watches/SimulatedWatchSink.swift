@@ -77,7 +77,13 @@ final class SimulatedWatchSink: WatchEventSink {
 
     func mayReadOn(_ stream: WatchStreamID) -> Bool { !isFull(stream) }
 
-    func take(_ changes: [Change], at places: [Int], of revision: Revision, for watcher: WatchAddress) -> Bool {
+    func take(_ changes: [Change], at places: [Int], of revision: Revision, for watchers: [WatchAddress])
+        -> [UndeliveredEvents]
+    {
+        takeOneByOne(watchers) { take(changes, at: places, of: revision, for: $0) }
+    }
+
+    private func take(_ changes: [Change], at places: [Int], of revision: Revision, for watcher: WatchAddress) -> Bool {
         send(places.map { changes[$0] }, revision, watcher)
         return true
     }
