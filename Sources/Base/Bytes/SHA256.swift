@@ -11,6 +11,9 @@ public struct SHA256: Sendable {
 
     public init() { pending.reserveCapacity(Self.blockBytes) }
 
+    /// Long input uses OpenSSL, if it is installed. This loads it now, so that an event loop does not wait for the disk later.
+    public static func prepare() { clinux_sha256_load() }
+
     public static func of(_ bytes: [UInt8]) -> SHA256Digest {
         var hash = SHA256()
         hash.add(bytes)

@@ -1,3 +1,7 @@
+#include <dlfcn.h>
+#include <pthread.h>
+#include <string.h>
+
 #include "CLinux.h"
 
 // The first 32 bits of the fractional parts of the cube roots of the first 64 primes.
@@ -50,7 +54,35 @@ __attribute__((target("bmi2"))) static void add_blocks_with_bmi2(uint32_t *state
 }
 #endif
 
+// SHA256_CTX of OpenSSL 3, whose code uses the processor's vector or SHA instructions.
+struct system_context {
+    uint32_t state[8], bits[2], pending[16], pending_count, digest_bytes;
+};
+
+static int (*system_update)(struct system_context *, const void *, size_t);
+
+// A command that hashes only names and passwords does not load the library.
+enum { SYSTEM_BLOCKS_MIN = 256 };
+
+static void load(void) {
+    void *library = dlopen("libcrypto.so.3", RTLD_NOW | RTLD_LOCAL);
+    if (library) *(void **)&system_update = dlsym(library, "SHA256_Update");
+}
+
+int clinux_sha256_load(void) {
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
+    pthread_once(&once, load);
+    return system_update != NULL;
+}
+
 void clinux_sha256_blocks(uint32_t *state, const void *blocks, size_t count) {
+    if (count >= SYSTEM_BLOCKS_MIN && clinux_sha256_load()) {
+        struct system_context context = {.digest_bytes = 32};
+        memcpy(context.state, state, sizeof context.state);
+        system_update(&context, blocks, 64 * count);
+        memcpy(state, context.state, sizeof context.state);
+        return;
+    }
 #if defined(__x86_64__)
     if (__builtin_cpu_supports("bmi2")) {
         add_blocks_with_bmi2(state, blocks, count);

@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Determinism
 internal import LinuxSystem
 package import Observability
@@ -66,6 +67,7 @@ public enum ServeProgram {
     @_optimize(none)
     private static func serve(_ settings: ServerSettings, _ notes: [SettingsNote], _ limits: MemberLimits) -> Int32 {
         Signal.ignoreBrokenPipe()
+        SHA256.prepare()
         let sinks: [LogSink]
         do throws(SystemError) {
             sinks = try settings.logOutputs.map(LogSink.init)

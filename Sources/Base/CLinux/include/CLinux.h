@@ -16,6 +16,8 @@ uint32_t clinux_crc32c(uint32_t seed, const void *bytes, size_t length);
 
 // Adds `count` blocks of 64 bytes to the eight words of a SHA-256 (FIPS 180-4, section 6.2.2).
 void clinux_sha256_blocks(uint32_t *state, const void *blocks, size_t count);
+// Loads the system's faster code for long input, and returns whether there is some.
+int clinux_sha256_load(void);
 
 // Writes the bytes to standard error with one write(2) and aborts the process.
 _Noreturn void clinux_abort(const char *message, size_t length);
