@@ -39,9 +39,11 @@ final class ClientRuntime: Sendable {
 
     // MARK: Calls
 
+    private var isUnstarted: Bool { state.withLock { if case .unstarted = $0 { true } else { false } } }
+
     /// Waits until ``HoldfastClient/run()`` has started, and returns the remaining time.
     func awaitRun(within timeout: Duration) async throws(HoldfastError) -> Duration {
-        guard case .unstarted = state.withLock({ $0 }) else { return timeout }
+        guard isUnstarted else { return timeout }
         let (start, ticket) = (HoldfastClock().now, newTicket())
         let (begun, signal) = AsyncStream.makeStream(of: Never.self)
         changeWaiting { $0[ticket] = signal }
@@ -122,7 +124,7 @@ final class ClientRuntime: Sendable {
         _ request: CallRequest, isFinal: Bool, first: @escaping @Sendable (CallResponse, Engine) -> Void
     ) async throws(HoldfastError) -> CallResponse {
         var request = request
-        request.timeout = try await awaitRun(within: request.timeout)
+        if isUnstarted { request.timeout = try await awaitRun(within: request.timeout) }
         let (ticket, sent) = (newTicket(), request)
         guard !isFinal else { return try await wait(for: ticket, sent, Cancellation(), first).get() }
         let cancellation = Cancellation()

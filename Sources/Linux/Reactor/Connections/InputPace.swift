@@ -17,7 +17,7 @@ struct InputPace {
     mutating func note(_ count: Int, took time: Duration, of longest: Duration) {
         if time > longest {
             bytes = max(min(Self.bytesMin, bytesMax), bytes / 2)
-        } else if time < longest / 2, count >= bytes {
+        } else if count >= bytes, time < longest / 2 {
             bytes = min(bytesMax, bytes * 2)
         }
     }
