@@ -15,6 +15,8 @@ struct Authority {
     private let distributed: [CertificateFields]
     /// Whether the key has changed since the last `setup`.
     let isReplaced: Bool
+    /// Whether the folders trust a CA that the file no longer has.
+    let hasDroppedCA: Bool
 
     var ends: Int64 { trusted[0].ends }
     var keyHash: [UInt8] { trusted[0].keyHash }
@@ -46,6 +48,7 @@ struct Authority {
         distributed = versions.flatMap(\.self)
         let (earlier, own) = (versions.compactMap(\.first?.keyHash), trusted[0].keyHash)
         isReplaced = earlier.last.map { $0 != own } ?? false
+        hasDroppedCA = !Set(versions.last?.map(\.keyHash) ?? []).isSubset(of: trusted.map(\.keyHash))
         guard !isReplaced || !earlier.contains(own) else {
             throw SetupError(
                 unchanged: "\(folder)/\(name).crt is a CA that was replaced. Put the newest one back, with its key.")

@@ -27,9 +27,9 @@ extension ClusterPlan {
             initial-cluster-token: \(quoted(token))
             initial-cluster-state: \(member.joins ? "existing" : "new")
 
-            # A backup every hour, and the log between them. Only the private key in authority/backup.key restores them.
+            # A backup every hour, and the log between them. Only the recipient's private key restores them.
             backup-directory: \(isInPlace ? file("backups") : "/var/backups/holdfast")
-            backup-recipient: \(quoted(recipient))
+            \(recipientSetting ?? "backup-recipient: \(quoted(recipient))")
 
             client-transport-security:
               cert-file: \(file("server.crt"))
@@ -50,10 +50,12 @@ extension ClusterPlan {
     func variables(of user: String, in folder: String) -> String {
         """
         # The variables of `holdfast` and its libraries for the user \(user). Load them with: . ./env
+        # Each renewal writes this file again.
         # bash and zsh find the folder of this file. For other shells, correct the path below if the folder has moved.
         holdfast_folder=\(ShellWord.quoted(folder))
         if [ -n "${BASH_VERSION-}${ZSH_VERSION-}" ]; then
             holdfast_folder=$(dirname -- "$(realpath -s -- "${BASH_SOURCE:-$0}")")
+            [ -e "$holdfast_folder/user.crt" ] || holdfast_folder=$(dirname -- "$(realpath -- "${BASH_SOURCE:-$0}")")
         fi
         export HOLDFAST_ENDPOINTS=\(ShellWord.quoted(members.map(\.client.description).joined(separator: ",")))
         export HOLDFAST_CACERT="$holdfast_folder/client-ca.crt"

@@ -6,8 +6,10 @@ struct ClusterPlan {
 
     /// Distinguishes the cluster, and its CAs, from others.
     private(set) var token = ""
-    /// The public key of the backups.
+    /// The public key of the first backups.
     private(set) var recipient = ""
+    /// The lines that the present members have in place of that. They are not stored.
+    var recipientSetting: String?
     /// Whether members run in their folders, and not from the package's paths.
     private(set) var isInPlace = false
     /// In the order in which they were added.

@@ -48,15 +48,24 @@ struct Inventory {
         }
     }
 
-    /// Throws unless the member's configuration has its address.
+    /// The lines of a setting in a member's configuration, without comments; empty if it is missing.
+    func setting(_ key: String, of member: PlannedMember) throws -> String {
+        let lines = try SetupFile("\(path)/members/\(member.name)", "holdfast.yaml").read().split(separator: "\n")
+            .filter { !$0.hasPrefix("#") }.map { $0.split(separator: " #", omittingEmptySubsequences: false)[0] }
+            .drop { $0.prefix { $0 != ":" }.filter { !" '\"".contains($0) } != key }
+        return
+            (Array(lines.prefix(1)) + lines.dropFirst().prefix { $0.isEmpty || $0.hasPrefix(" ") || $0.hasPrefix("-") })
+            .filter { !$0.allSatisfy(\.isWhitespace) }.joined(separator: "\n")
+    }
+
+    /// Throws unless the member advertises the address that its certificates will have.
     func check(addressOf member: PlannedMember) throws {
-        let file = SetupFile("\(path)/members/\(member.name)", "holdfast.yaml")
-        let words = try file.read().split { $0.isWhitespace || ",'\"".contains($0) }
-        guard !words.contains("\(member.client)") else { return }
+        guard try !setting("advertise-client-urls", of: member).contains("\(member.client)") else { return }
         throw SetupError(
-            unchanged:
-                "\(file.path) does not advertise \(member.client). Correct --members, or copy the folder back from the member."
-        )
+            unchanged: """
+                \(path)/members/\(member.name)/holdfast.yaml does not advertise \(member.client). Copy the folder back from the member. \
+                If the member has moved, add --recover and all --members with their present addresses.
+                """)
     }
 
     /// Throws unless each folder has certificates that these CAs' records list for it, and no unknown CA.

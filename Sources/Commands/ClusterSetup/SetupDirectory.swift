@@ -50,12 +50,13 @@ package struct SetupDirectory {
             added = try directory.plan.change(adding: members, removing: removing)
             if !isNew { try directory.inventory.check(members: listed, optional: removing) }
         }
+        if !isNew { try directory.followConfigurations(adding: added) }
         let notes = try directory.renew(removing: removing, days: days, recovers: recovers)
         _ = consume lock
         return SetupReport(
             path: path, plan: directory.plan,
             end: directory.end(of: "members/\(directory.plan.members[0].name)/server"),
-            hasNewCA: directory.clients.isReplaced || directory.peers.isReplaced, notes: notes
+            hasDroppedCA: directory.clients.hasDroppedCA || directory.peers.hasDroppedCA, notes: notes
         ).text(isNew: isNew, added: added, removed: removing, changes: added.isEmpty ? [] : changes)
     }
 
@@ -147,7 +148,19 @@ package struct SetupDirectory {
         plan = ClusterPlan(token: plan.token, recipient: plan.recipient, isInPlace: plan.isInPlace)
         _ = try plan.change(adding: members, removing: [])
         try inventory.check(members: members.map(\.name), optional: [])
-        for member in members { try inventory.check(addressOf: member) }
+    }
+
+    /// The operator may have edited the configurations, so they count more than the list.
+    private mutating func followConfigurations(adding added: [PlannedMember]) throws {
+        let present = plan.members.filter { !added.contains($0) }
+        for member in present { try inventory.check(addressOf: member) }
+        guard !added.isEmpty else { return }
+        let settings = Set(try present.map { try inventory.setting("backup-recipient", of: $0) }).subtracting([""])
+        guard settings.count <= 1 else {
+            throw SetupError(
+                unchanged: "the members differ in backup-recipient. Give all the setting that a new member is to get.")
+        }
+        plan.recipientSetting = settings.first
     }
 
     /// Returns notes for the operator.
@@ -164,7 +177,7 @@ package struct SetupDirectory {
         try writeMembers(removing: removing, days: days ?? daysOfMembers())
         var notes = try renewUsers() + checkBackupKey()
         for authority in [clients, peers] { try authority.recordTrusted() }
-        if recovers {
+        if !unrecorded.isEmpty {
             notes.append(
                 "warning: certificates that are newer than the copy of authority, and in no folder here, are unknown. They are not renewed, and would work for a new user with their name."
             )
@@ -207,14 +220,18 @@ package struct SetupDirectory {
         }
     }
 
-    private func checkBackupKey() -> [String] {
+    private func checkBackupKey() throws -> [String] {
         let file = SetupFile("\(path)/authority", "backup.key")
         let keys = (try? AgeIdentity.list(Array(file.read().utf8))) ?? []
-        return keys.contains { "\($0.recipient)" == plan.recipient }
-            ? []
-            : [
-                "warning: \(file.path) is missing, or is another key. Backups need the private key of \(plan.recipient)."
-            ]
+        let others = try plan.members.filter { member in
+            let setting = try inventory.setting("backup-recipient", of: member)
+            return !keys.contains { setting.contains("\($0.recipient)") }
+        }
+        guard !others.isEmpty else { return [] }
+        let names = others.map(\.name).joined(separator: ", ")
+        return [
+            "warning: \(file.path) is missing, or backup-recipient of \(names) does not name its key. Make sure that you have the private key of their backups."
+        ]
     }
 
     private static func absolute(_ folder: String) throws -> String {

@@ -7,7 +7,7 @@ struct SetupReport {
     let path: String
     let plan: ClusterPlan
     let end: Int64
-    let hasNewCA: Bool
+    let hasDroppedCA: Bool
     let notes: [String]
 
     func text(isNew: Bool, added: [PlannedMember], removed: [String], changes: [String]) -> String {
@@ -19,8 +19,9 @@ struct SetupReport {
             lines += ["", "Start the members:"] + plan.members.flatMap(start)
             lines += ["", "Then turn on authentication:", "  . \(word("operator/env"))"]
             lines += ["  holdfast auth enable --add-root"]
-        } else if hasNewCA {
-            lines.append("A CA is new. Copy all folders now, and restart the members and the applications.")
+        } else if hasDroppedCA {
+            lines.append(
+                "A CA was replaced or removed. Copy all folders now, and restart the members and the applications.")
         } else if !plan.isInPlace {
             lines.append(
                 "Copy the folders to the members and users before the old certificates expire. No member needs a restart."
@@ -42,7 +43,7 @@ struct SetupReport {
             lines += ["  holdfast member add \(member.name) --peer-urls \(ShellWord.quoted("\(member.peer)"))"]
             lines += start(member)
         }
-        lines += ["", "Make a safe copy of \(path). It has the CAs, and the only key to the backups."]
+        lines += ["", "Make a safe copy of \(path). It has the CAs, and backup.key for the backups."]
         return lines.map { $0.printable + "\n" }.joined()
     }
 

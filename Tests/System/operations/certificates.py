@@ -153,7 +153,42 @@ def test_folders_that_do_not_match(lab: Lab) -> None:
     expect_refusal(recover, "from another CA")
     holdfast("setup again --members unused=127.0.0.1")
     run("bash", "-c", "cp again/authority/client-ca.* prod/authority")
-    expect("it goes on with another new CA", "A CA is new" in holdfast(recover))
+    expect("it goes on with another new CA", "was replaced" in holdfast(recover))
+
+
+def test_edited_files(lab: Lab) -> None:
+    def setup(*words: str) -> str:
+        done = attempt(lab.holdfast, "setup", "prod", *words)
+        return done.stdout + done.stderr
+
+    def edit(member: str, old: str, new: str) -> None:
+        file = Path(f"prod/members/{member}/holdfast.yaml")
+        file.write_text(file.read_text().replace(old, new))
+
+    setup("--members=a=10.0.0.1,b=10.0.0.2")
+    run("age-keygen", "-o", "new.key")
+    old, new = (run("age-keygen", "-y", file).strip() for file in ["prod/authority/backup.key", "new.key"])
+    edit("a", f"'{old}'", f"# {old}\n  - {new}")
+    expect("a member with another backup key is named", "backup-recipient of a does" in setup())
+    expect("no key is guessed for a new member", "members differ" in setup("--members=c=10.0.0.3"))
+    edit("b", f" '{old}'", f"\n  - {new}")
+    shutil.copy("new.key", "prod/authority/backup.key")
+    expect("the new key causes no warning", "warning" in setup("--members=c=10.0.0.3"), False)
+    expect("a new member gets it", [key in Path("prod/members/c/holdfast.yaml").read_text() for key in [old, new]],
+           [False, True])
+
+    edit("c", "10.0.0.3", "10.0.0.9")
+    expect("no certificate for an old address", "does not advertise" in setup())
+    setup("--recover", "--members=a=10.0.0.1,b=10.0.0.2,c=10.0.0.9")
+    expect("a member can move", "10.0.0.9" in run(lab.holdfast, "cert", "show", "prod/members/c/peer.crt"))
+
+    bundle = Path("prod/authority/client-ca.crt")
+    own = bundle.read_text()
+    for further in [Authority(lab.folder, "further").file.read_text(), ""]:
+        bundle.write_text(own + further)
+        expect("only the removal of a CA needs a restart", "restart the members" in setup(), not further)
+    Path("linked").symlink_to("prod/operator/env")
+    expect("env works through a link", attempt("bash", "-c", '. ./linked; test -e "$HOLDFAST_CERT"').returncode, 0)
 
 
 def test_shared_ca_and_its_expiry(lab: Lab) -> None:

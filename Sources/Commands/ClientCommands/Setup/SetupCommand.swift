@@ -10,7 +10,7 @@ struct SetupCommand: LocalCommand {
     private static let inPlace = Flag(
         "in-place", "for a trial on this machine: members use the files in DIRECTORY, and keep their data there")
     private static let recover = Flag(
-        "recover", "go on with an old copy of DIRECTORY/authority, when the newest one is lost; --members lists all")
+        "recover", "update DIRECTORY/authority if it is an old copy, or a member has moved; --members lists all")
     static let days = Flag<Int64>(
         "days", .number(in: 1...7_300), "how long certificates are valid (default: as before, at first 730)")
 
