@@ -17,6 +17,8 @@ COMMANDS = {
     "sick": ["-m", "harness", str(HERE.parent / "faults/sick_members.py"), "clients"],
     "requests": [*SPEED, "deployed"],
     "peers": [*SPEED, "peers"],
+    "single": [*SPEED, "single"],
+    "client": [*SPEED, "client"],
     "services": [*SPEED, "services"],
     "nodes": [*SPEED, "nodes", *(f"--nodes=holdfast:{count}000" for count in [10, 20, 30, 40, 50, 70, 100]),
               *(f"--nodes=etcd:{count}000" for count in [3, 5, 7, 10, 15, 20, 30])],
