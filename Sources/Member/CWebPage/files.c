@@ -44,6 +44,12 @@ static const unsigned char policies_js[] = {
 static const unsigned char work_js[] = {
 #embed "Files/work.js"
 };
+static const unsigned char links_js[] = {
+#embed "Files/links.js"
+};
+static const unsigned char journal_js[] = {
+#embed "Files/journal.js"
+};
 
 static const cwebpage_file files[] = {
     {"index.html", index_html, sizeof index_html},
@@ -60,6 +66,8 @@ static const cwebpage_file files[] = {
     {"registries.js", registries_js, sizeof registries_js},
     {"policies.js", policies_js, sizeof policies_js},
     {"work.js", work_js, sizeof work_js},
+    {"links.js", links_js, sizeof links_js},
+    {"journal.js", journal_js, sizeof journal_js},
 };
 
 const cwebpage_file *cwebpage_file_at(size_t index) {

@@ -7,8 +7,9 @@ import json
 import os
 
 from browser import Browser
-from harness import ROOT, encode, expect, run, wait_until
+from harness import ROOT, Endpoint, Lab, encode, expect, programs, run, skip, wait_until
 from harness.certificates import Authority
+from harness.namespaces import private_network
 
 MARKUP = "<img src=x onerror=document.title=1>\"'&#?%41"
 DOCUMENT = '{"region":"eu","limit":18446744073709551615,"replicas":%d,"zones":["a","b"]}'
@@ -137,6 +138,9 @@ def check_registries(page, member, holdfast):
     page.click("Topics")
     page.click("orders")
     look(page, "topic", "billing", "37", "Published")
+    page.click("Topics")
+    page.click("$audit")
+    look(page, "journal", "name ann in users", "rules of namespace users", "member of group shards", "topic orders")
     page.click("Unique names")
     page.click("users")
     look(page, "names", "account-1")
@@ -162,7 +166,7 @@ def check_registries(page, member, holdfast):
 def check_failover(page, cluster, holdfast):
     number = cluster.members.index(cluster.leader())
     page.open(f"http://{cluster.members[number].endpoint}/")
-    look(page, "overview", "Healthy: 3 of 3 members run, and m", f"Connected to m{number}")
+    look(page, "overview", "Healthy: 3 of 3 members run, and m", f"Connected to m{number}", "All links work", "2 Locks", "1 Partition groups")
     page.resize(2560)
     page.screenshot("overview-2560")
     cluster.members[number].kill()
@@ -249,6 +253,25 @@ def test_page(lab):
         cluster.kill()
         check_tls(page, lab)
         print(f"  screenshots: {', '.join(sorted(os.listdir(page.screenshots)))} in {page.screenshots}")
+
+
+def test_cut_off_member(lab: Lab) -> None:
+    if not private_network():
+        return skip("the page of a cut-off member: this machine allows no network namespaces")
+    cluster, first = programs.built("cluster"), Endpoint(2379)
+    lab.start("cluster", cluster).wait_for_output("Ready")
+    first.call("lease/grant", ID=1, TTL=900)
+    first.call("/holdfast/v1/locks/acquire", name="report", lease=1, label="ann")
+    with Browser(f"{ROOT}/.build/screenshots") as page:
+        page.open(f"http://{first.endpoint}/#locks")
+        page.wait_for("holds", "ann")
+        run(cluster, "partition", "m1", "m2", "m3")
+        look(page, "cut-off", "last known holder", "may be outdated")
+        wait_until("a member without a leader says so", lambda: fetch(first, "GET", "/ui/icon.svg?leader&1")[0] == 503)
+        run(cluster, "partition", "m1", "m2,m3")
+        page.wait_for("had no leader", "holds")
+        page.click("Overview")
+        look(page, "links", "Cut: m1 – m2, m1 – m3.", "1 Locks", "0 Queues")
 
 
 def wait_until_ready(cluster):

@@ -38,7 +38,7 @@ public struct ListedVersion: DescribedMessage {
     public var version: Int64 = 0
     public var lease: Int64 = 0
     public var valueBytes: UInt64 = 0
-    /// Up to 120 bytes.
+    /// Up to 120 bytes; of the registry journal, 1,024.
     public var valueStart: [UInt8] = []
     /// When the version was written; 0 if this member does not know.
     public var unixSeconds: UInt64 = 0

@@ -28,7 +28,15 @@ let results = {};
 // Null, or where the view's search has got to.
 let search = null;
 let connection = new AbortController();
-const hasMoved = "moved" in parseAddress(location.hash).parameters;
+// Null, or when to look for another member, because this one has no leader.
+let nextMove = null;
+const { moved } = parseAddress(location.hash).parameters;
+// An ordinary election is over before that.
+const leaderlessMilliseconds = 4000;
+const entriesBehindMax = 1000;
+
+const servingMember = () => cluster?.members.find((member) => member.id === cluster.header.member_id);
+const lacksLeader = () => cluster !== null && !servingMember()?.report?.leader;
 
 function current() {
   const { view, parameters } = parseAddress(location.hash);
@@ -62,7 +70,9 @@ function loginForm() {
 
 function render() {
   const { name, view, parameters } = current();
-  const member = cluster?.members.find((member) => member.id === cluster.header.member_id);
+  const member = servingMember();
+  const lag = lacksLeader() ? "has no leader" : member?.entries_behind > entriesBehindMax && "is catching up";
+  const mayBeOld = Boolean(lag || problem);
   const selected = view.tab ?? name;
   document.title = `${cluster?.severity || problem ? "(!) " : ""}${view.title} – Holdfast`;
   update(navigation, Object.entries(tabs).map(([tab, { title }]) => h("a", { href: address(tab), "aria-current": tab === selected && "page" }, title)));
@@ -73,10 +83,12 @@ function render() {
   update(status, [
     problem ? h("p", { class: "critical" }, `No connection: ${problem}. What you see may be outdated. Trying again…`)
       : cluster && h("p", { class: severityClass(cluster.severity) }, format.visible(cluster.summary)),
-    hasMoved && location.hash.includes("moved=") && h("p", { class: "warning" }, "The member that served this page stopped responding. The page continues on another member."),
+    !problem && lag && h("p", { class: "warning" }, `This member ${lag}. What you see may be outdated.`),
+    moved && location.hash.includes("moved=") && h("p", { class: "warning" }, `The member that served this page ${moved === "leader" ? "had no leader" : "stopped responding"}. The page continues on another member.`),
   ]);
   content.classList.toggle("stale", problem !== null);
-  update(content, login === null ? view.show(results, parameters, { cluster, once }) : loginForm());
+  content.classList.toggle("old", mayBeOld);
+  update(content, login === null ? view.show(results, parameters, { cluster, once, mayBeOld }) : loginForm());
 }
 
 function askForLogin(message) {
@@ -103,15 +115,20 @@ function receive(path, result) {
   results[path] = result;
   if (path === clusterPath) [cluster, problem] = [result.response ?? cluster, result.error?.message ?? null];
   render();
+  nextMove = lacksLeader() ? nextMove ?? performance.now() + leaderlessMilliseconds : null;
+  if (nextMove !== null && nextMove <= performance.now()) {
+    nextMove = null;
+    moveToAnotherMember(connection.signal, true);
+  }
 }
 
 // The page's routes allow no other origin, so the page itself moves to the other member.
-async function moveToAnotherMember(signal) {
+async function moveToAnotherMember(signal, needsLeader = false) {
   const others = (cluster?.members ?? []).filter((member) => member.id !== cluster.header.member_id);
   const urls = others.flatMap((member) => member.client_urls ?? []).filter((url) => /^https?:\/\/[^/\s]+$/.test(url));
-  const origin = await firstRunning(urls);
+  const origin = await firstRunning(urls, needsLeader);
   const { name, parameters } = current();
-  if (origin && !signal.aborted) location.replace(`${origin}/${address(name, { ...parameters, moved: 1 })}`);
+  if (origin && !signal.aborted) location.replace(`${origin}/${address(name, { ...parameters, moved: needsLeader ? "leader" : 1 })}`);
 }
 
 async function connect() {

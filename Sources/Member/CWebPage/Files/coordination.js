@@ -6,7 +6,7 @@ import * as format from "./format.js";
 const locksPath = "/holdfast/v1/inspect/locks";
 const leasesPath = "/holdfast/v1/inspect/leases";
 
-function lock({ name: encoded, etcd, length, entries = [] }, now) {
+function lock({ name: encoded, etcd, length, entries = [] }, now, mayBeOld) {
   const name = format.bytes(encoded);
   const holders = entries.filter((entry) => entry.held).length;
   const since = (time) => (time ? `${format.time(time)} (${format.duration(1000 * Math.max(now - time, 0))})` : "unknown");
@@ -15,7 +15,8 @@ function lock({ name: encoded, etcd, length, entries = [] }, now) {
   const kind = isElection ? "election" : etcd ? "lock of etcd's API" : "fenced lock";
   return section([link("locks", { name, exact: 1 }, h("code", {}, format.name(name))), h("span", { class: "muted" }, ` ${kind}`)],
     table(`Queue of ${format.name(name)}`, ["State", isElection ? "Announces" : "Process", "Since", "#Token", "Lease", !etcd && "Mode"].filter(Boolean), entries.map((entry, index) => [
-      entry.held ? badge("ok", isElection ? "leader" : "holds") : `${isElection ? "candidate" : "waits"} (${index - holders + 1})`,
+      entry.held && mayBeOld ? badge("warning", isElection ? "last known leader" : "last known holder")
+        : entry.held ? badge("ok", isElection ? "leader" : "holds") : `${isElection ? "candidate" : "waits"} (${index - holders + 1})`,
       entry.label ? h("code", {}, format.name(format.bytes(entry.label), true)) : "unknown",
       since(entry.since_unix_seconds), entry.token, h("code", {}, format.hex(entry.lease)), ...(etcd ? [] : [entry.mode]),
     ]), "The queue is too long to be sorted here."),
@@ -25,13 +26,13 @@ function lock({ name: encoded, etcd, length, entries = [] }, now) {
 export const locks = {
   title: "Locks",
   calls: ({ name, from, exact }) => ({ [locksPath]: { name: format.base64(name), from: format.base64(from), exact: Boolean(exact) } }),
-  show: (results, parameters, { cluster }) => [
+  show: (results, parameters, { cluster, mayBeOld }) => [
     h("h1", {}, "Locks and elections"),
     search("locks", "name", "Names that begin with", format.name(parameters.name)),
     when(results[locksPath], ({ locks = [], next, incomplete }) => [
       incomplete && notice("warning", "There are too many leases to find all locks of etcd's API. ",
         parameters.name ? link("locks", { name: parameters.name, exact: 1 }, "Look for exactly this name.") : "Search for the whole name of one."),
-      locks.length ? locks.map((each) => lock(each, cluster?.unix_seconds ?? 0)) : section(null, hint("No lock is held. Take one with: holdfast lock NAME")),
+      locks.length ? locks.map((each) => lock(each, cluster?.unix_seconds ?? 0, mayBeOld)) : section(null, hint(mayBeOld ? "This member knows no lock." : "No lock is held. Take one with: holdfast lock NAME")),
       pages("locks", parameters, format.bytes(next)),
     ]),
   ],

@@ -1,6 +1,6 @@
 // Builds and updates elements. Users' text only ever becomes a text node or the value of an attribute.
 
-const svgNames = new Set(["svg", "polyline", "rect", "circle", "title"]);
+const svgNames = new Set(["svg", "polyline", "rect", "circle", "text", "title"]);
 
 // Attributes that are false or undefined are left out, and so are such children.
 export function h(name, attributes, ...children) {

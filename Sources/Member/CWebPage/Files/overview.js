@@ -1,7 +1,8 @@
 // Health, members, traffic and events.
 
-import { badge, h, hint, notice, section, table, when } from "./dom.js";
+import { badge, h, hint, link, notice, section, table, when } from "./dom.js";
 import * as format from "./format.js";
+import { linkPicture } from "./links.js";
 
 export const clusterPath = "/holdfast/v1/inspect/cluster";
 export const severityClass = (severity = "OK") => severity.toLowerCase();
@@ -42,13 +43,27 @@ function chart(title, samples, now, lines, text) {
     h("div", { class: "axis" }, h("span", {}, "5 minutes ago"), h("span", {}, "now")));
 }
 
+// Each is the name of a listing, its view and its title.
+const counted = [["locks", "locks", "Locks and elections"], ["queues", "queues", "Queues"], ["groups", "partitions", "Partition groups"]];
+const listingPath = (name) => `/holdfast/v1/inspect/${name}`;
+
+// Only the first page of each list is counted, so that the work does not grow with the store.
+function counts(results) {
+  return h("div", { class: "counts" }, counted.map(([name, view, title]) => {
+    const listing = results[listingPath(name)]?.response;
+    const [count, isPart] = [listing?.[name]?.length ?? 0, listing?.next || listing?.incomplete];
+    return link(view, {}, h("b", {}, !listing || (isPart && !count) ? "?" : `${count}${isPart ? "+" : ""}`), " ", title);
+  }));
+}
+
 export const overview = {
   title: "Overview",
-  calls: () => ({}),
+  calls: () => Object.fromEntries(counted.map(([name]) => [listingPath(name), {}])),
   show: (results) => [
     h("h1", {}, "Overview"),
     when(results[clusterPath], ({ findings = [], members, traffic = [], events = [], unix_seconds: now }) => [
       h("div", {}, findings.map(({ severity, text }) => notice(severityClass(severity), format.visible(text)))),
+      h("div", { class: "columns" }, section("Links", linkPicture(members, roleClasses)), section("In use", counts(results))),
       section("Members", table("Members",
         ["Name", "Role", "#Term", "#Entries behind", "#Store", "#Disk free", "#Memory", "#Watchers", "Last backup", "Version", "ID"], members.map(memberRow))),
       h("div", { class: "columns" },

@@ -2,6 +2,7 @@
 
 import { badge, h, hint, link, notice, pages, search, section, table, when } from "./dom.js";
 import * as format from "./format.js";
+import { journalTable, journalTopic } from "./journal.js";
 import { start } from "./keys.js";
 
 const paths = {
@@ -32,7 +33,7 @@ function consumers({ first = 0, next = 0, consumers = [] }) {
 
 function messages(result, parameters) {
   return section("Messages", when(result, ({ messages = [], next }) => [
-    table("Messages", ["#Offset", "Message", "#Size", "Published", "User"], messages.map(({ offset = 0, payload, user }) => [
+    parameters.topic === journalTopic ? journalTable(messages) : table("Messages", ["#Offset", "Message", "#Size", "Published", "User"], messages.map(({ offset = 0, payload, user }) => [
       offset, start(payload), format.size(payload.value_bytes), format.time(payload.unix_seconds), user ? code(user) : "",
     ]), "No messages."),
     pages("topics", parameters, format.bytes(next)),

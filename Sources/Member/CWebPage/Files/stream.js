@@ -57,9 +57,9 @@ export async function subscribe(calls, token, signal, receive) {
 }
 
 // The first of these origins that serves the page; null if none does. Without CORS, an image is all that a page can load from them.
-export function firstRunning(origins) {
+export function firstRunning(origins, needsLeader) {
   const loads = origins.map((origin) => new Promise((resolve, reject) => {
-    Object.assign(new Image(), { onload: () => resolve(origin), onerror: reject, src: `${origin}/ui/icon.svg?${Date.now()}` });
+    Object.assign(new Image(), { onload: () => resolve(origin), onerror: reject, src: `${origin}/ui/icon.svg?${needsLeader ? "leader&" : ""}${Date.now()}` });
     setTimeout(reject, 2000);
   }));
   return Promise.any(loads).catch(() => null);

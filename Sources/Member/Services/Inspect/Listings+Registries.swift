@@ -61,7 +61,8 @@ extension Listings {
             var (listed, payload) = (ListedMessage(), ListedVersion())
             (payload.revision, payload.unixSeconds) = (message.revision.number, times[message.revision])
             payload.valueBytes = UInt64(message.payload.count)
-            payload.valueStart = Array(message.payload.prefix(Self.valueStartBytes))
+            let shown = topic == .audit ? Self.journalRecordBytes : Self.valueStartBytes
+            payload.valueStart = Array(message.payload.prefix(shown))
             (listed.offset, listed.payload) = (message.offset, payload)
             listed.user = String(decoding: message.user, as: UTF8.self)
             listing.messages.append(listed)
