@@ -13,11 +13,13 @@ enum BackupOutput {
     ) async throws {
         let slash = path.lastIndex(of: "/")
         let name = slash.map { String(path[path.index(after: $0)...]) } ?? path
-        let temporary = name + ".part"
+        // Two saves to one path must not write into the same file.
+        let temporary = "\(name).\(String(SystemRandom.seed() | 1 << 63, radix: 16)).part"
         let parent = try Directory.open(slash.map { String(path[...$0]) } ?? ".")
+        removeAbandoned(of: name, in: parent)
         do {
-            let opened = try parent.open(temporary, .create)
-            try opened.truncate(to: 0)
+            let opened = try parent.open(temporary, .createNew)
+            _ = try? opened.lockShared()
             let file = try AgeWriter(opened, to: recipients)
             var (hash, last) = (SHA256(), [UInt8]())
             try await download { piece in
@@ -36,11 +38,26 @@ enum BackupOutput {
                 for offset in stride(from: 0, to: reader.size, by: 1 << 20) { _ = try reader.read(1 << 20, at: offset) }
             }
             try parent.rename(temporary, to: name)
+            withExtendedLifetime(file) {}
             try parent.flush()
         } catch {
             // Ignores errors: the temporary file may not exist.
             try? parent.remove(temporary)
             throw error
+        }
+    }
+
+    /// Removes the temporary files of saves that were killed. A running save has locked its own.
+    private static func removeAbandoned(of name: String, in parent: borrowing Directory) {
+        for item in (try? parent.items()) ?? [] where item.name.hasPrefix("\(name).") && item.name.hasSuffix(".part") {
+            let number = item.name.dropFirst(name.count + 1).dropLast(".part".count)
+            guard number.count == 16, UInt64(number, radix: 16) != nil else { continue }
+            do {
+                _ = try DirectoryLock(parent, name: item.name)
+                try parent.remove(item.name)
+            } catch {
+                continue
+            }
         }
     }
 }

@@ -72,6 +72,18 @@ extension ServedCommands {
             #expect(try folder.names() == ["backup"])
         }
 
+        @Test func `saves to one path do not mix, and remove what a killed one has left`() async throws {
+            for name in ["8000000000000000", "1"] { _ = try File.open("\(file).\(name).part", .create) }
+            let (first, second) = (SHA256.of([1, 2]).bytes, SHA256.of([7, 8, 9]).bytes)
+            try await BackupOutput.write(to: file) { add in
+                try add([1, 2])
+                try await BackupOutput.write(to: file) { for piece in [[7, 8, 9], second] { try $0(piece) } }
+                try add(first)
+            }
+            #expect(try File.contents(of: file, bytesMax: 100) == [1, 2] + first)
+            #expect(try folder.names().sorted() == ["backup", "backup.1.part"])
+        }
+
         @Test func `a user without a password is asked for it`() async throws {
             try await TestServer.run { server in
                 let shell = TestShell(endpoint: server.endpoint, secrets: ["wrong", "secret"])
