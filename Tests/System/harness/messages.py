@@ -128,14 +128,14 @@ def encode(table, message):
         number, kind = numbers[name]
         for element in value if isinstance(kind, list) else [value]:
             one = kind[0] if isinstance(kind, list) else kind
-            out += _encode_field(number, one, element)
+            out += _encode_field(number, one, element, isinstance(kind, list))
     return bytes(out)
 
 
-def _encode_field(number, kind, value):
+def _encode_field(number, kind, value, is_repeated=False):
     if isinstance(kind, str) and kind.endswith("int"):
-        # As any proto3 encoder does, a default is left out unless the field belongs to a oneof.
-        if value == 0 and not kind.startswith("oneof"):
+        # As any proto3 encoder does, a default is left out unless the field is repeated or belongs to a oneof.
+        if value == 0 and not is_repeated and not kind.startswith("oneof"):
             return b""
         return varint(number << 3) + varint(int(value))
     body = encode(kind, value) if isinstance(kind, dict) else value
