@@ -1,3 +1,4 @@
+internal import ServerConfiguration
 internal import TLS
 
 /// The certificates in the folders of a setup directory, and the copies that `authority` keeps of them.
@@ -58,9 +59,20 @@ struct Inventory {
             .filter { !$0.allSatisfy(\.isWhitespace) }.joined(separator: "\n")
     }
 
+    /// The values of a setting whose values have no spaces, however the list is written.
+    static func values(in setting: String) -> [String] {
+        let list = setting.drop { $0 != ":" }.dropFirst().split { $0.isWhitespace || ",'\"".contains($0) }
+        return list.map { String($0.trimmingPrefix("[").dropLast($0.hasSuffix("]") ? 1 : 0)) }
+            .filter { $0 != "-" && !$0.isEmpty }
+    }
+
+    func urls(_ key: String, of member: PlannedMember) throws -> [Endpoint] {
+        Self.values(in: try setting(key, of: member)).compactMap { try? Endpoint.read($0[...], hosts: .anyName) }
+    }
+
     /// Throws unless the member advertises the address that its certificates will have.
     func check(addressOf member: PlannedMember) throws {
-        guard try !setting("advertise-client-urls", of: member).contains("\(member.client)") else { return }
+        guard try !urls("advertise-client-urls", of: member).contains(member.client) else { return }
         throw SetupError(
             unchanged: """
                 \(path)/members/\(member.name)/holdfast.yaml does not advertise \(member.client). Copy the folder back from the member. \

@@ -156,11 +156,11 @@ package struct SetupDirectory {
         for member in present { try inventory.check(addressOf: member) }
         guard !added.isEmpty else { return }
         let settings = Set(try present.map { try inventory.setting("backup-recipient", of: $0) }).subtracting([""])
-        guard settings.count <= 1 else {
+        guard Set(settings.map { Set(Inventory.values(in: $0)) }).count <= 1 else {
             throw SetupError(
                 unchanged: "the members differ in backup-recipient. Give all the setting that a new member is to get.")
         }
-        plan.recipientSetting = settings.first
+        plan.recipientSetting = settings.min()
     }
 
     /// Returns notes for the operator.
@@ -193,14 +193,19 @@ package struct SetupDirectory {
         }
         try SetupFile("\(path)/authority", Self.planName).write(plan.text)
         for member in plan.members {
-            let (folder, hosts) = ("\(path)/members/\(member.name)", [member.client.address])
-            // It is not valid for clients, so a member's name gives it no user's permissions.
-            let server = CertificateRequest(member.name, .server, hosts: hosts)
-            try clients.issue(server, as: "server", in: folder, days: days)
-            let peer = CertificateRequest(member.name, .serverAndClient, hosts: hosts)
-            try peers.issue(peer, as: "peer", in: folder, days: days)
+            let folder = "\(path)/members/\(member.name)"
             let settings = SetupFile(folder, "holdfast.yaml")
+            _ = try Directory.create(folder)
             if !settings.exists { try settings.write(plan.configuration(of: member, in: Self.absolute(folder))) }
+            func hosts(_ key: String) throws -> [String] {
+                Set(try ([member.client] + inventory.urls(key, of: member)).map(\.address)).sorted()
+            }
+            // It is not valid for clients, so a member's name gives it no user's permissions.
+            let server = CertificateRequest(member.name, .server, hosts: try hosts("advertise-client-urls"))
+            try clients.issue(server, as: "server", in: folder, days: days)
+            let peer = CertificateRequest(
+                member.name, .serverAndClient, hosts: try hosts("initial-advertise-peer-urls"))
+            try peers.issue(peer, as: "peer", in: folder, days: days)
         }
     }
 

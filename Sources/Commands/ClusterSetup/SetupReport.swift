@@ -39,7 +39,9 @@ struct SetupReport {
             lines += changes.map { "  \($0)" }
         }
         for member in added {
-            lines += ["", "Add \(member.name) to the running cluster, and start it with an empty data directory:"]
+            let earlier = plan.members.prefix { $0 != member }.map(\.name).joined(separator: ", ")
+            lines += ["", "Wait until these members run, and the cluster has no others: \(earlier)."]
+            lines += ["Then add \(member.name), and start it with an empty data directory:"]
             lines += ["  holdfast member add \(member.name) --peer-urls \(ShellWord.quoted("\(member.peer)"))"]
             lines += start(member)
         }

@@ -171,7 +171,7 @@ def test_edited_files(lab: Lab) -> None:
     edit("a", f"'{old}'", f"# {old}\n  - {new}")
     expect("a member with another backup key is named", "backup-recipient of a does" in setup())
     expect("no key is guessed for a new member", "members differ" in setup("--members=c=10.0.0.3"))
-    edit("b", f" '{old}'", f"\n  - {new}")
+    edit("b", f" '{old}'", f" [{new}]")
     shutil.copy("new.key", "prod/authority/backup.key")
     expect("the new key causes no warning", "warning" in setup("--members=c=10.0.0.3"), False)
     expect("a new member gets it", [key in Path("prod/members/c/holdfast.yaml").read_text() for key in [old, new]],
@@ -181,6 +181,11 @@ def test_edited_files(lab: Lab) -> None:
     expect("no certificate for an old address", "does not advertise" in setup())
     setup("--recover", "--members=a=10.0.0.1,b=10.0.0.2,c=10.0.0.9")
     expect("a member can move", "10.0.0.9" in run(lab.holdfast, "cert", "show", "prod/members/c/peer.crt"))
+    edit("a", "10.0.0.1:2379", "10.0.0.1:2379,https://store.example:443")
+    edit("a", "10.0.0.1:2380", "10.7.0.1:2380")
+    setup()
+    for file, host in [("server", "store.example"), ("peer", "10.7.0.1")]:
+        expect(f"{file}.crt covers {host}", host in run(lab.holdfast, "cert", "show", f"prod/members/a/{file}.crt"))
 
     bundle = Path("prod/authority/client-ca.crt")
     own = bundle.read_text()

@@ -109,7 +109,7 @@ private struct CertificateIssueCommand: ClientCommand {
         if try await !(exists ? users.roles(of: user) : []).contains(user) {
             if roleExists, try await !users.permissions(of: user).isEmpty {
                 throw CommandError(
-                    "a role \(user) exists, and has permissions that this user does not have. Choose another name, or use `holdfast user add` and `holdfast user grant-role`.\nNothing was changed."
+                    "a role \(user) exists, and has permissions that this user does not have. Choose another name, or \(exists ? "" : "add the user and ")run `holdfast user grant-role \(user) \(user)`.\nNothing was changed."
                 )
             }
             let password = String(decoding: Base64.url.encode(SystemRandom.bytes(24)), as: UTF8.self)
