@@ -171,3 +171,12 @@ def test_backup_of_a_restored_member_without_quorum(lab: Lab) -> None:
     expect("it gives a backup, with a warning", (done.returncode, "warning" in done.stderr), (0, True))
     status = json.loads(run(lab.holdfast, "snapshot", "status", "again", "--write-out", "json"))
     expect("the backup has the key", status["totalKey"], 1)
+
+
+def test_only_regular_files_are_replaced(lab: Lab) -> None:
+    member = lab.member().start()
+    run("mkfifo", "pipe")
+    Path("link").symlink_to("elsewhere")
+    for name in ["pipe", "link", "./"]:
+        done = attempt(lab.holdfast, "snapshot", "save", name, "--endpoints", member.endpoint, "--dial-timeout=60s")
+        expect(name, (done.returncode, "Name a regular file" in done.stderr, Path(name).is_file()), (1, True, False))

@@ -16,7 +16,12 @@ enum BackupOutput {
         // Two saves to one path must not write into the same file.
         let temporary = "\(name).\(String(SystemRandom.seed() | 1 << 63, radix: 16)).part"
         let parent = try Directory.open(slash.map { String(path[...$0]) } ?? ".")
-        removeAbandoned(of: name, in: parent)
+        let items = (try? parent.items()) ?? []
+        guard !["", ".", ".."].contains(name), !items.contains(where: { $0.name == name && $0.kind != .file }) else {
+            throw CommandError(
+                "\(path.printable) is a directory, link, pipe or device. Name a regular file. Nothing was changed.")
+        }
+        removeAbandoned(of: name, among: items, in: parent)
         do {
             let opened = try parent.open(temporary, .createNew)
             _ = try? opened.lockShared()
@@ -48,8 +53,8 @@ enum BackupOutput {
     }
 
     /// Removes the temporary files of saves that were killed. A running save has locked its own.
-    private static func removeAbandoned(of name: String, in parent: borrowing Directory) {
-        for item in (try? parent.items()) ?? [] where item.name.hasPrefix("\(name).") && item.name.hasSuffix(".part") {
+    private static func removeAbandoned(of name: String, among items: [DirectoryItem], in parent: borrowing Directory) {
+        for item in items where item.name.hasPrefix("\(name).") && item.name.hasSuffix(".part") {
             let number = item.name.dropFirst(name.count + 1).dropLast(".part".count)
             guard number.count == 16, UInt64(number, radix: 16) != nil else { continue }
             do {

@@ -39,6 +39,9 @@ package struct SnapshotSaveCommand: ClientCommand {
 
     private static func recipients(in given: GivenArguments) throws(UsageError) -> [AgeRecipient] {
         guard let text = try given.value(of: recipient) else { return [] }
+        guard !text.hasPrefix(","), !text.hasSuffix(","), !text.contains(",,") else {
+            throw given.problem("--recipient: one of the keys is empty")
+        }
         do throws(AgeError) { return try AgeRecipient.list(text) } catch {
             throw given.problem("--recipient: \(error)")
         }
@@ -101,8 +104,10 @@ package struct SnapshotSaveCommand: ClientCommand {
     }
 
     private func save(from source: BackupSource, warning: String?, _ context: CommandContext) async throws -> ExitCode {
-        try await download(with: source.options)
+        // After a signal the temporary file is removed.
+        try await context.interruption.cancelling { try await download(with: source.options) }
         if let warning { context.note(warning) }
+        if file == "-" { context.note("warning: the backup is in a file named -, and not on standard output") }
         if file.hasSuffix(".age"), recipients.isEmpty {
             context.note("warning: \(file) is not encrypted, because --recipient is missing")
         }
