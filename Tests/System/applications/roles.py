@@ -1,9 +1,11 @@
 """A permission for a named thing allows its commands, and none for another name."""
 
 import itertools
+import json
 import re
 import shlex
 import subprocess
+from signal import SIGCONT, SIGSTOP
 
 from harness import Lab, attempt, encode, expect, http2, rejection, run, wait_until
 from harness.checks import DEADLINE_SECONDS
@@ -280,3 +282,32 @@ def test_consume(lab: Lab) -> None:
         expect(f"topic {words} is denied", "permission denied" in users.app(f"topic {words}").stderr)
     users.root("role revoke-permission app --consume mail")
     expect("nothing is left", users.root("role get app"), "Role app\nKV Read:\nKV Write:\n")
+
+
+def test_deleted_user_at_a_member_that_lags(lab: Lab) -> None:
+    cluster = lab.cluster(flags=["--bcrypt-cost", 4, "--snapshot-count", 10, "--memory-limit", 256 << 20]).start()
+    leader = cluster.leader()
+    follower = next(member for member in cluster if member is not leader)
+    leader.enable_authentication("admin", "secret")
+    at = ["--endpoints", leader.endpoint, "--timeout", "60s", "--user", "root:secret"]
+
+    def root(*lines: str, value: str = "") -> None:
+        for words in lines:
+            run(lab.holdfast, *words.split(), *at, stdin=value)
+
+    root("user add ann:0", "user grant-role ann root")
+    # With the large values the follower needs a snapshot.
+    for password, size in enumerate([1, 1 << 20]):
+        follower.log_in("ann", str(password))
+        watch = follower.request("POST", "/v3/watch", json.dumps({"create_request": {"key": encode("a")}}))
+        response = watch.getresponse()
+        expect("the watch is created", b"canceled" in response.readline(), False)
+        follower.process.send_signal(SIGSTOP)
+        root(*["put other"] * 30, value="x" * size)
+        root("user delete ann", f"user add ann:{password + 1}", "user grant-role ann root", "put a secret")
+        root(*["put other"] * 20, value="x" * size)
+        follower.process.send_signal(SIGCONT)
+        last = response.readline()
+        expect(f"the watch gets no event: {last!r}", b"events" in last, False)
+        expect("its stream ends", response.read().strip(), b"")
+        watch.close()

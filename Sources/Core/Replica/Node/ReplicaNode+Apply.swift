@@ -89,7 +89,7 @@ extension ReplicaNode {
         }
         repeat {
             budget -= 1
-            let before = budget
+            let (before, permissions) = (budget, state.auth.revision)
             let progress = advance(&begun, of: entry, at: stamp, &budget)
             snapshots.workSince &+= UInt64(clamping: before - budget)
             switch progress {
@@ -102,6 +102,8 @@ extension ReplicaNode {
                 begun.isCommandUnfinished = false
                 if count == 1, case .success(let result) = outcome.result { follow(result, of: entry, &effects) }
                 if respond(with: outcome, to: begun, &effects) || mode == .failed { budget = 0 }
+                // Open calls are checked between steps. They must see that a user was deleted, even if its name returns.
+                if state.auth.revision != permissions { budget = 0 }
             }
             applying.isFirstUnfinished = begun.isCommandUnfinished || !begun.commands.isAtEnd
         } while isApplyUnfinished && budget > 0

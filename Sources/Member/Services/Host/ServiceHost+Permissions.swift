@@ -17,14 +17,26 @@ extension ServiceHost {
         var revision = AuthRevision.initial
     }
 
-    /// Lets the services check their open calls, if users or roles have changed since the last turn.
+    /// Lets the services check their open calls, if the last step has changed users or roles.
     func checkOpenCalls() {
+        defer { hasSkippedEntries = false }
         guard isAuthEnabled || permissionsVersion.isEnabled else { return }
-        let auth = node.state.auth
-        let version = PermissionsVersion(isEnabled: auth.isEnabled, revision: auth.revision)
+        let version = PermissionsVersion(isEnabled: node.state.auth.isEnabled, revision: node.state.auth.revision)
         guard version != permissionsVersion else { return }
-        permissionsVersion = version
-        if auth.isEnabled { for service in services.all { service.endCallsWithoutPermission(in: auth) } }
+        let (auth, earlier) = (node.state.auth, checkedUsers)
+        let mayHaveMissedDeletion =
+            hasSkippedEntries && version.revision.number > permissionsVersion.revision.number + 1
+        (permissionsVersion, checkedUsers) = (version, auth.users)
+        guard auth.isEnabled else { return }
+        for service in services.all { service.endCallsWithoutPermission(in: auth) }
+        guard mayHaveMissedDeletion else { return }
+        // A snapshot does not show whether a user has a new password, or is a new user with the same name.
+        let error = RequestError(
+            .unavailable, "holdfast: the user has changed while this member was behind; log in again")
+        for user in earlier where auth[user.name].map({ $0.credential != user.credential }) == true {
+            for service in services.all { service.endWaitingCalls(of: user.name, error) }
+            services.watch.endStreams(of: user.name, error)
+        }
     }
 
     func principal(of call: Call) throws(RequestError) -> Principal? { try services.auth.principal(of: call) }

@@ -58,7 +58,9 @@ extension ServiceHost {
     /// Steps the replica. The caller carries out the effects, and passes their results to ``complete(_:)``.
     /// If the replica has more work, ``drainInputs(_:)`` continues it.
     public func step(_ input: Replica.Input, now: Instant, boottime: Instant?) -> Replica.Effects {
+        checkOpenCalls()
         let effects = node.step(input, now: now, boottime: boottime)
+        for case .restoredFromLeader in effects.events { hasSkippedEntries = true }
         if effects.hasMoreWork { inputs.hasMoreWork = true }
         for case .configurationChanged(let configuration) in effects.events {
             condition.isLearner = configuration.learners.contains(id)

@@ -206,6 +206,10 @@ extension WatchService {
         }
     }
 
+    func endStreams(of user: UserName, _ error: RequestError) {
+        for stream in writer.ordered where stream.user == user { endWatch(stream, error) }
+    }
+
     func endCallsWithoutPermission(in auth: AuthStore) {
         for stream in writer.ordered {
             for number in watchers.numbers(of: stream.id) {
@@ -216,6 +220,7 @@ extension WatchService {
                 stream.respond(
                     WatchResponse(header: member.header(), watchID: number, canceled: true, cancelReason: reason)
                         .encoded())
+                finishIfDone(stream)
             }
         }
         member.updateWatchedRevision()
