@@ -11,17 +11,19 @@ enum BackupOutput {
     static func write(
         to path: String, for recipients: [AgeRecipient] = [], download: (([UInt8]) throws -> Void) async throws -> Void
     ) async throws {
-        let slash = path.lastIndex(of: "/")
-        let name = slash.map { String(path[path.index(after: $0)...]) } ?? path
-        // Two saves to one path must not write into the same file.
-        let temporary = "\(name).\(String(SystemRandom.seed() | 1 << 63, radix: 16)).part"
-        let parent = try Directory.open(slash.map { String(path[...$0]) } ?? ".")
+        let start = path.utf8.lastIndex(of: UInt8(ascii: "/")).map(path.utf8.index(after:)) ?? path.startIndex
+        let name = String(decoding: path.utf8[start...], as: UTF8.self)
+        // Two saves to one path must not write into the same file. A name has at most 255 bytes.
+        let stem = String(decoding: name.utf8.prefix(200), as: UTF8.self)
+        let temporary = "\(stem).\(String(SystemRandom.seed() | 1 << 63, radix: 16)).part"
+        let folder = String(decoding: path.utf8[..<start], as: UTF8.self)
+        let parent = try Directory.open(folder.isEmpty ? "." : folder)
         let items = (try? parent.items()) ?? []
         guard !["", ".", ".."].contains(name), !items.contains(where: { $0.name == name && $0.kind != .file }) else {
             throw CommandError(
                 "\(path.printable) is a directory, link, pipe or device. Name a regular file. Nothing was changed.")
         }
-        removeAbandoned(of: name, among: items, in: parent)
+        removeAbandoned(of: stem, among: items, in: parent)
         do {
             let opened = try parent.open(temporary, .createNew)
             _ = try? opened.lockShared()
@@ -44,11 +46,13 @@ enum BackupOutput {
             }
             try parent.rename(temporary, to: name)
             withExtendedLifetime(file) {}
-            try parent.flush()
         } catch {
             // Ignores errors: the temporary file may not exist.
             try? parent.remove(temporary)
             throw error
+        }
+        do { try parent.flush() } catch {
+            throw CommandError("\(path.printable) has the new backup, but a power failure may undo that: \(error)")
         }
     }
 
