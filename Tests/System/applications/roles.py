@@ -311,3 +311,17 @@ def test_deleted_user_at_a_member_that_lags(lab: Lab) -> None:
         expect(f"the watch gets no event: {last!r}", b"events" in last, False)
         expect("its stream ends", response.read().strip(), b"")
         watch.close()
+
+
+def test_user_deleted_while_authentication_is_off(lab: Lab) -> None:
+    member = lab.member("--bcrypt-cost", 4).start()
+    member.enable_authentication("ann", "secret")
+    member.log_in("ann", "secret")
+    watch = member.request("POST", "/v3/watch", json.dumps({"create_request": {"key": encode("a")}}))
+    response = watch.getresponse()
+    expect("the watch is created", b"canceled" in response.readline(), False)
+    for words in ["auth disable", "user delete ann", "user add ann:new", "user grant-role ann root", "auth enable",
+                  "put a secret"]:
+        run(lab.holdfast, *words.split(), "--endpoints", member.endpoint, "--timeout=60s", "--user=root:secret")
+    expect("the old watch has ended", b"log in again" in response.readline())
+    watch.close()

@@ -20,20 +20,19 @@ extension ServiceHost {
     /// Lets the services check their open calls, if the last step has changed users or roles.
     func checkOpenCalls() {
         defer { hasSkippedEntries = false }
-        guard isAuthEnabled || permissionsVersion.isEnabled else { return }
         let version = PermissionsVersion(isEnabled: node.state.auth.isEnabled, revision: node.state.auth.revision)
         guard version != permissionsVersion else { return }
         let (auth, earlier) = (node.state.auth, checkedUsers)
         let mayHaveMissedDeletion =
             hasSkippedEntries && version.revision.number > permissionsVersion.revision.number + 1
         (permissionsVersion, checkedUsers) = (version, auth.users)
-        guard auth.isEnabled else { return }
-        for service in services.all { service.endCallsWithoutPermission(in: auth) }
-        guard mayHaveMissedDeletion else { return }
-        // A snapshot does not show whether a user has a new password, or is a new user with the same name.
-        let error = RequestError(
-            .unavailable, "holdfast: the user has changed while this member was behind; log in again")
-        for user in earlier where auth[user.name].map({ $0.credential != user.credential }) == true {
+        // Calls keep their user while authentication is off, so deletions count then too.
+        for service in auth.isEnabled ? services.all : [services.lease] { service.endCallsWithoutPermission(in: auth) }
+        guard mayHaveMissedDeletion || !auth.isEnabled else { return }
+        let error = RequestError(.unavailable, "holdfast: the user of this call was deleted or changed; log in again")
+        for user in earlier {
+            // A snapshot does not show whether a user has a new password, or is a new user with the same name.
+            if let now = auth[user.name], !mayHaveMissedDeletion || now.credential == user.credential { continue }
             for service in services.all { service.endWaitingCalls(of: user.name, error) }
             services.watch.endStreams(of: user.name, error)
         }
