@@ -57,8 +57,13 @@ extension WorkQueue {
 
     /// `make-mirror` copies no leases, so the items that were taken would never come back.
     private func removeMarksWithoutLease() async throws(HoldfastError) {
-        for try await page in try await client.pages(of: .prefix(taken), keysPerPage: 1_000) {
-            for mark in page where mark.lease == nil && mark.value != ItemKeys.failedMark {
+        var size = PageSize(keysMax: client.configuration.instruments.slice(1_000))
+        var rest: KeyRange? = .prefix(taken)
+        while let range = rest {
+            // At the current revision, which no compaction can remove.
+            let read = try await size.page(of: range, from: client)
+            rest = read.rest
+            for mark in read.page.content where mark.lease == nil && mark.value != ItemKeys.failedMark {
                 _ = try await client.transaction {
                     $0.when(.revision(mark.key, equals: mark.modified))
                     $0.then { $0.delete(.key(mark.key)) }

@@ -4,6 +4,33 @@ import Testing
 import TimeTestKit
 
 @Suite(.ownThread, .ownTime(.seconds(600))) struct QueueStatusTests {
+    @Test func `a compaction does not interrupt the retry of items`() async throws {
+        try await TestServer.run { server in
+            let line = try Line(to: server.endpoint)
+            try await server.withClient { other in
+                for key in ["q/1", "q.taken/1"] { try await other.put(Key(key), "") }
+                let (isHeld, hasCompacted) = (Gate(), Record<Bool>())
+                let retry = Task.onOwnThread {
+                    try await HoldfastClient.connected(with: .forTests(line.endpoint)) { client in
+                        try await client.put("first", "")
+                        // After the two reads of failed items, and the first read of the taken ones.
+                        line.plan(
+                            .precede {
+                                isHeld.open()
+                                _ = waitUntil { !hasCompacted.all.isEmpty }
+                            }, at: await line.countCalls() + 4)
+                        try await client.queue("q").removeFailed(retrying: true)
+                    }
+                }
+                try await isHeld.wait()
+                try await other.compact(to: other.put("later", ""))
+                hasCompacted.add(true)
+                try await retry.value
+                #expect(try await other.queue("q").status().waiting == 1)
+            }
+        }
+    }
+
     @Test(arguments: [false, true])
     func `each item counts once, although items are retried between the pages`(compacts: Bool) async throws {
         try await TestServer.run { server in
