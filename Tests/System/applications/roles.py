@@ -325,3 +325,16 @@ def test_user_deleted_while_authentication_is_off(lab: Lab) -> None:
         run(lab.holdfast, *words.split(), "--endpoints", member.endpoint, "--timeout=60s", "--user=root:secret")
     expect("the old watch has ended", b"log in again" in response.readline())
     watch.close()
+
+
+def test_subscription_when_authentication_begins(lab: Lab) -> None:
+    member = lab.member("--bcrypt-cost", 4).start()
+    at = ["--endpoints", member.endpoint, "--timeout=60s", "--user=root:secret"]
+    for words in ["topic configure news", "topic publish news first"]:
+        run(lab.holdfast, *words.split(), *at)
+    reader = lab.start("reader", lab.holdfast, "topic", "subscribe", "news", "--from=oldest", *at)
+    reader.wait_for_output("first")
+    member.enable_authentication("ann", "secret")
+    run(lab.holdfast, "topic", "publish", "news", "second", *at)
+    reader.wait_for_output("second")
+    expect("no message is repeated", reader.output().count("first"), 1)

@@ -274,6 +274,7 @@ final class Channel: ConnectionHandler {
                 call.result = [UInt8](message)
                 return
             }
+            call.hasStreamed = true
             call.observation?.received([UInt8](message))
             if inbox.put([UInt8](message)) { grpc.pause(id) }
         }

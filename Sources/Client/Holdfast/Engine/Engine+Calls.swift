@@ -141,6 +141,11 @@ extension Engine {
             error.denied = DeniedRequest(method: call.request.method, message: call.request.message, tokens: tokens)
         }
         if login.mustRenew(after: last.status, call) {
+            guard !call.hasStreamed else {
+                // Its reader resumes it behind the last message.
+                error.code = .unavailable
+                return end(call, .failure(error))
+            }
             call.staleTokens += 1
             if error.outcome == .unknown { call.mayHaveBeenApplied = true }
             return begin(call)

@@ -29,6 +29,8 @@ final class PendingCall {
     var cause: String?
     /// Receives the messages of a stream; nil for other calls.
     let inbox: StreamInbox?
+    /// Whether the inbox has got a message. The same request would then deliver it again.
+    var hasStreamed = false
     /// The user's authentication token in the last attempt.
     var token: String?
     /// How often the call was rejected because of its token.
