@@ -89,7 +89,7 @@ extension ReplicaNode {
         }
         repeat {
             budget -= 1
-            let (before, permissions) = (budget, state.auth.revision)
+            let (before, permissions) = (budget, (state.auth.isEnabled, state.auth.revision))
             let progress = advance(&begun, of: entry, at: stamp, &budget)
             snapshots.workSince &+= UInt64(clamping: before - budget)
             switch progress {
@@ -103,7 +103,7 @@ extension ReplicaNode {
                 if count == 1, case .success(let result) = outcome.result { follow(result, of: entry, &effects) }
                 if respond(with: outcome, to: begun, &effects) || mode == .failed { budget = 0 }
                 // Open calls are checked between steps. They must see that a user was deleted, even if its name returns.
-                if state.auth.revision != permissions { budget = 0 }
+                if (state.auth.isEnabled, state.auth.revision) != permissions { budget = 0 }
             }
             applying.isFirstUnfinished = begun.isCommandUnfinished || !begun.commands.isAtEnd
         } while isApplyUnfinished && budget > 0

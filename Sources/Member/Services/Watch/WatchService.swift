@@ -217,6 +217,7 @@ extension WatchService {
                     let reason = auth.openCallError(range, of: stream.user)?.rpcText
                 else { continue }
                 watchers.remove(number, of: stream.id)
+                stream.count(watcherBytes: watchers.watcherBytes(of: stream.id))
                 stream.respond(
                     WatchResponse(header: member.header(), watchID: number, canceled: true, cancelReason: reason)
                         .encoded())
