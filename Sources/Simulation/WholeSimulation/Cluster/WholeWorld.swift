@@ -132,10 +132,13 @@ package final class WholeWorld: @unchecked Sendable {
     /// The members that clients use.
     var serving: [MemberService] { secondSite.flatMap { hasSecondSiteTakenOver ? [$0] : nil } ?? members }
 
+    private var isCalm: Bool {
+        faults?.isAnyActive == false && serving.allSatisfy { $0.process != nil && !$0.isBeingReplaced }
+    }
+
     private func countOutages() {
         guard !isOver else { return }
         outages.sample(members, election: .nanoseconds(options.electionNanoseconds), at: kernel.now)
-        let isCalm = faults?.isAnyActive == false && serving.allSatisfy { $0.process != nil && !$0.isBeingReplaced }
         calm = isCalm ? calm ?? elapsed : nil
         kernel.schedule(after: OutageClock.interval) { [weak self] in self?.countOutages() }
     }
@@ -197,7 +200,7 @@ package final class WholeWorld: @unchecked Sendable {
 
     /// Since when no fault has been active, every member has been up, and no connection has waited for a retransmission.
     package var calmSince: Duration? {
-        guard faults?.isAnyActive == false, kernel.stalledUntil <= kernel.now, let calm else { return nil }
+        guard isCalm, kernel.stalledUntil <= kernel.now, let calm else { return nil }
         return max(calm, elapsed - (kernel.now - kernel.stalledUntil))
     }
 
