@@ -96,17 +96,19 @@ package final class WholeRun: WorkloadSite {
     }
 
     private func enableAuthentication(_ client: HoldfastClient) async throws {
-        try await client.users.add("root", password: "secret")
-        try await client.users.grant("root", to: "root")
+        try await retryPreparation { try await client.users.add("root", password: "secret") }
+        try await retryPreparation { try await client.users.grant("root", to: "root") }
         if let user = restrictedUser {
-            try await client.users.add(user.name, password: user.password)
-            try await client.users.addRole(user.name)
+            try await retryPreparation { try await client.users.add(user.name, password: user.password) }
+            try await retryPreparation { try await client.users.addRole(user.name) }
             for range: KeyRange in [.all, .prefix("\0holdfast/")] {
-                try await client.users.grantPermission(.readAndWrite, on: range, to: user.name)
+                try await retryPreparation {
+                    try await client.users.grantPermission(.readAndWrite, on: range, to: user.name)
+                }
             }
-            try await client.users.grant(user.name, to: user.name)
+            try await retryPreparation { try await client.users.grant(user.name, to: user.name) }
         }
-        try await client.users.enableAuthentication()
+        try await retryPreparation { try await client.users.enableAuthentication() }
         world.user = .init("root", password: "secret")
     }
 

@@ -27,7 +27,7 @@ package final class DelayWorkload: Workload {
     package func prepare(_ client: HoldfastClient) async throws {
         var policy = NamePolicy()
         policy.quarantine = Self.delay
-        try await client.uniqueNames(in: "robots").define(policy)
+        try await retryPreparation { try await client.uniqueNames(in: "robots").define(policy) }
     }
 
     package func work(_ worker: Worker) async throws {

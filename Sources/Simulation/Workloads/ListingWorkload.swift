@@ -18,10 +18,12 @@ package final class ListingWorkload: Workload {
 
     package func prepare(_ client: HoldfastClient) async throws {
         try await client.topic(Self.topic).configure(keeping: .init(messages: host.hasTinyStore ? 10 : 150))
-        try await client.users.addRole("guest")
-        try await client.users.grantPermission(.read, on: .prefix("listed/open/"), to: "guest")
-        try await client.users.add(Self.guest.name, password: Self.guest.password)
-        try await client.users.grant("guest", to: Self.guest.name)
+        try await retryPreparation { try await client.users.addRole("guest") }
+        try await retryPreparation {
+            try await client.users.grantPermission(.read, on: .prefix("listed/open/"), to: "guest")
+        }
+        try await retryPreparation { try await client.users.add(Self.guest.name, password: Self.guest.password) }
+        try await retryPreparation { try await client.users.grant("guest", to: Self.guest.name) }
     }
 
     package func work(_ worker: Worker) async throws {

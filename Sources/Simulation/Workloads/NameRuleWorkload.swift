@@ -17,7 +17,9 @@ package final class NameRuleWorkload: Workload {
     }
 
     package func prepare(_ client: HoldfastClient) async throws {
-        try await client.uniqueNames(in: choices.namespace).define(choices.policy { host.choose(below: $0) })
+        try await retryPreparation {
+            try await client.uniqueNames(in: choices.namespace).define(choices.policy { host.choose(below: $0) })
+        }
     }
 
     package func goOn(with copy: RecoveredCopy?) { hasRecovered.change { $0 = true } }

@@ -20,7 +20,7 @@ package final class NameWorkload: Workload {
     package func prepare(_ client: HoldfastClient) async throws {
         var policy = NamePolicy(comparing: ["ascii-lowercase"])
         policy.quarantine = .seconds(host.choose(below: 2))
-        try await client.uniqueNames(in: "users").define(policy)
+        try await retryPreparation { try await client.uniqueNames(in: "users").define(policy) }
     }
 
     package func work(_ worker: Worker) async throws {

@@ -14,12 +14,14 @@ package final class PermissionWorkload: Workload {
     package init(_ host: WorkloadHost) { self.host = host }
 
     package func prepare(_ client: HoldfastClient) async throws {
-        try await client.uniqueNames(in: "secrets").define()
+        try await retryPreparation { try await client.uniqueNames(in: "secrets").define() }
         for kind in 0..<4 { try await useSecret(kind, client, id: RequestID("secret-\(kind)")) }
-        try await client.users.addRole("open")
-        try await client.users.grantPermission(.readAndWrite, on: .prefix("s/open/"), to: "open")
-        try await client.users.add("ann", password: "ann")
-        try await client.users.grant("open", to: "ann")
+        try await retryPreparation { try await client.users.addRole("open") }
+        try await retryPreparation {
+            try await client.users.grantPermission(.readAndWrite, on: .prefix("s/open/"), to: "open")
+        }
+        try await retryPreparation { try await client.users.add("ann", password: "ann") }
+        try await retryPreparation { try await client.users.grant("open", to: "ann") }
     }
 
     private func useSecret(_ kind: Int, _ client: HoldfastClient, id: RequestID? = nil) async throws {

@@ -19,7 +19,7 @@ package final class RenameWorkload: Workload {
 
     package func prepare(_ client: HoldfastClient) async throws {
         let names = client.uniqueNames(in: "handles")
-        try await names.define(Self.policy(ignoringCase: false))
+        try await retryPreparation { try await names.define(Self.policy(ignoringCase: false)) }
         for number in 0..<Self.count { _ = try await names.claim(Self.values[number], for: Self.owners[number]) }
     }
 

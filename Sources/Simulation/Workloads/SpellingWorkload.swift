@@ -24,7 +24,7 @@ package final class SpellingWorkload: Workload {
     package init(_ host: WorkloadHost) { (self.host, quarantine) = (host, .seconds(host.choose(below: 2))) }
 
     package func prepare(_ client: HoldfastClient) async throws {
-        try await client.uniqueNames(in: "people").define(policy(Self.policies[0]))
+        try await retryPreparation { try await client.uniqueNames(in: "people").define(policy(Self.policies[0])) }
     }
 
     private func policy(_ steps: [String]) -> NamePolicy {

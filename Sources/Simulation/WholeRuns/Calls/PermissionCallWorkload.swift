@@ -14,10 +14,10 @@ final class PermissionCallWorkload: ModelWorkload {
     init(_ host: WorkloadHost) { self.host = host }
 
     func prepare(_ client: HoldfastClient) async throws {
-        try await client.users.add(Self.user.name, password: Self.user.password)
+        try await retryPreparation { try await client.users.add(Self.user.name, password: Self.user.password) }
         for role in Self.roles {
-            try await client.users.addRole(role)
-            try await client.users.grant(role, to: Self.user.name)
+            try await retryPreparation { try await client.users.addRole(role) }
+            try await retryPreparation { try await client.users.grant(role, to: Self.user.name) }
         }
     }
 

@@ -27,7 +27,7 @@ final class RegistryCallWorkload: ModelWorkload {
             var policy = NamePolicy(comparing: ["ascii-lowercase"])
             (policy.indexesOwners, policy.quarantine) = (true, .milliseconds(host.choose(below: 3) * 700))
             if name == Self.namespaces[1] { (policy.claimsMax, policy.claimsPerOwnerMax) = (4, 2) }
-            try await client.uniqueNames(in: name).define(policy)
+            try await retryPreparation { try await client.uniqueNames(in: name).define(policy) }
         }
     }
 

@@ -29,7 +29,7 @@ final class CommandWorkload: ModelWorkload {
     func prepare(_ client: HoldfastClient) async throws {
         var policy = NamePolicy(comparing: ["ascii-lowercase"])
         (policy.indexesOwners, policy.claimsPerOwnerMax) = (true, 3)
-        try await client.uniqueNames(in: Self.namespace).define(policy)
+        try await retryPreparation { try await client.uniqueNames(in: Self.namespace).define(policy) }
     }
 
     func work(_ worker: Worker) async throws {

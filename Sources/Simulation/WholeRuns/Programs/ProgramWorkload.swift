@@ -32,11 +32,13 @@ final class ProgramWorkload: Workload {
         guard jobs.contains(.partition) else { return }
         try await client.partitions(of: Self.name).configure(partitions: 7)
         // The members of the group have a user of their own, with fewer watchers than they need.
-        try await client.users.add(Self.name, password: Self.name)
-        try await client.users.addRole(Self.name)
-        try await client.users.grantPermission(
-            .readAndWrite, on: .prefix("\0holdfast/partition/\(Self.name)/"), to: Self.name)
-        try await client.users.grant(Self.name, to: Self.name)
+        try await retryPreparation { try await client.users.add(Self.name, password: Self.name) }
+        try await retryPreparation { try await client.users.addRole(Self.name) }
+        try await retryPreparation {
+            try await client.users.grantPermission(
+                .readAndWrite, on: .prefix("\0holdfast/partition/\(Self.name)/"), to: Self.name)
+        }
+        try await retryPreparation { try await client.users.grant(Self.name, to: Self.name) }
         var quota = TenantQuota()
         (quota.user, quota.watchers) = (Self.name, 1)
         _ = try await client.change(.quotasSet, quota)
