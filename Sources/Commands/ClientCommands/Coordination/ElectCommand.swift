@@ -5,7 +5,8 @@ internal import JSON
 
 /// `elect`: runs a program while this process is the elected leader, or prints the leader.
 struct ElectCommand: SupervisingCommand {
-    private static let isObserver = Flag("observe", "print the leader's value, now and after each change")
+    private static let isObserver = Flag(
+        "observe", "print the leader's value, now and when it changes; a brief one may be skipped")
     private static let isListener = Flag(
         "listen", letter: "l", "like --observe, but print the leader's key and value, as etcdctl does")
 
@@ -98,11 +99,14 @@ struct ElectCommand: SupervisingCommand {
         let notation = context.notation
         try await context.withClient { client in
             try await client.withLeaders(of: election) { leaders in
+                var shownRevision: Int64?
                 for try await leader in leaders {
                     guard !isListener else {
                         var found = try await firstCandidate(client)
                         if context.dialect == .etcdctl { (found.count, found.more) = (0, false) }
-                        if !found.kvs.isEmpty {
+                        // This read may already have the next change.
+                        defer { shownRevision = found.kvs.first?.modRevision }
+                        if let candidate = found.kvs.first, candidate.modRevision != shownRevision {
                             try context.show(found, notation.lines(found.kvs), table: notation.table(found.kvs))
                         }
                         continue
