@@ -133,7 +133,10 @@ final class ProgramCommand: ProgramLauncher {
         }
         record.change { $0.programs.append(program) }
         workload.begin(program, of: self)
-        if job == .consume, !workload.hasRecovered.value { workload.consumed.check(start.input ?? [], of: program) }
+        // A restored cluster lacks later messages, and serves before the workloads are told of it.
+        if job == .consume, !workload.hasRecovered.value, !workload.host.isRecovering {
+            workload.consumed.check(start.input ?? [], of: program)
+        }
         return program
     }
 
