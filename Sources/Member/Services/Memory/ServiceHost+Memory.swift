@@ -90,10 +90,10 @@ extension ServiceHost {
     func holdMemory(_ bytes: Int) throws(RequestError) {
         guard bytes > 4 << 10 else { return }
         guard memory.mayHold(bytes) else {
-            throw RequestError(
-                .resourceExhausted,
-                "holdfast: this member has no memory for so large a request now; retry later, or split it"
-            )
+            // By the end of the text, clients decide between waiting and splitting.
+            let rest =
+                bytes > 1 << 20 ? "so large a request now; retry later, or split it" : "the request now; retry later"
+            throw RequestError(.resourceExhausted, "holdfast: this member has no memory for \(rest)")
         }
         memory.add(bytes)
     }
