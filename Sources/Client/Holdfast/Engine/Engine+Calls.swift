@@ -179,7 +179,7 @@ extension Engine {
             }
         }
         if let last = call.end { reasons.append("last response: \(call.cause ?? last.status.message)") }
-        let isReached = call.end != nil
+        let isReached = call.end != nil || (router.isReached && loop.readClock() >= call.deadline)
         let text = isReached ? "no member completed the request in time" : "no member can be reached"
         var error = HoldfastError(
             isReached ? .timedOut : .unavailable, mayBeApplied && call.request.isWrite ? .unknown : .notApplied,
