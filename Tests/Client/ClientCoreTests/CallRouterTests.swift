@@ -86,6 +86,19 @@ import Testing
         #expect(timeLimit(members: 1) == [.seconds(60)])
     }
 
+    @Test func `attempts that fail at once do not lengthen the next one`() {
+        var (router, now, times) = (Self.router(), Self.start, Set<Duration>())
+        let ticket = RoutedCallID(number: 1)
+        var effects = router.step(.call(ticket, CallPolicy(isRepeatable: true, deadline: now + .seconds(60))), at: now)
+        for _ in 0..<5 {
+            for case .send(_, _, let time, _) in effects { times.insert(time) }
+            effects = router.step(.ended(ticket, .failed(isPassing: true, .notApplied)), at: now)
+            now = now + .milliseconds(500)
+            effects += router.step(.tick, at: now)
+        }
+        #expect(times == [.seconds(2)])
+    }
+
     @Test func `a write without an id is not sent again when it may have been applied`() {
         var router = Self.router()
         for (effect, isRepeated) in [(CallEnd.Effect.unknown, false), (.notApplied, true), (.noneApplied, true)] {

@@ -69,12 +69,12 @@ extension CallRouter {
 
     /// The timeout of one attempt. It is limited only if another member could execute the call as well.
     ///
-    /// It doubles with each attempt, so that slow, overloaded members do not get every call again and again.
+    /// It doubles with each slow attempt, so that overloaded members do not get every call again and again.
     private func timeLimit(for call: RoutedCall, at endpoint: EndpointID) -> Duration {
         guard call.plan.isRepeatable, !call.plan.isStream, hasAlternative(to: endpoint) else {
             return .seconds(1 << 32)
         }
-        return (call.plan.attemptFor ?? limits.attemptFor) * (1 << min(call.attempts - 1, 16))
+        return (call.plan.attemptFor ?? limits.attemptFor) * (1 << min(call.slowAttempts, 16))
     }
 
     /// Chooses the member for a call: the leader if the policy prefers it, otherwise the next healthy one in round-robin order.
@@ -124,6 +124,7 @@ extension CallRouter {
                 (call.attempts, call.moves, isImmediate) = (call.attempts - 1, call.moves + 1, true)
             } else {
                 members[member.index].doubtedAt = isPassing ? now : nil
+                if now - call.sentAt >= (call.plan.attemptFor ?? limits.attemptFor) / 2 { call.slowAttempts += 1 }
             }
         }
         guard isRetried, !call.plan.isStream else {

@@ -83,7 +83,7 @@ public struct CallRouter: Sendable {
 
 /// The timeouts and retry delays of a ``CallRouter``.
 public struct RouterLimits: Hashable, Sendable {
-    /// How long a repeatable call waits for one member before it is sent to another. Doubles with each attempt.
+    /// How long a repeatable call waits for one member before it is sent to another. Doubles with each slow attempt.
     public var attemptFor: Duration = .seconds(2)
     /// The base delay before a call is retried. It doubles with each attempt, up to …
     public var pause: Duration = .milliseconds(10)

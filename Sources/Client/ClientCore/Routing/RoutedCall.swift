@@ -6,6 +6,8 @@ struct RoutedCall: Sendable {
     /// The member that executes the call now, or that got the last attempt.
     var member: EndpointID?
     var attempts = 0
+    /// The attempts that failed only after a long wait.
+    var slowAttempts = 0
     var isUnderWay = false
     /// When the last attempt was sent, and how.
     var sentAt = Instant(nanoseconds: 0)
