@@ -29,29 +29,7 @@ public struct RequestSequence: Sendable {
         last += 1
         numbers.append(.wanted)
         let acknowledged = last - UInt64(numbers.count)
-        return (last, id(acknowledging: acknowledged))
-    }
-
-    /// `c/CLIENT/NUMBER[/ACKNOWLEDGED]`. String interpolation would be the most expensive step of a write.
-    private func id(acknowledging acknowledged: UInt64) -> String {
-        String(unsafeUninitializedCapacity: 1 + 3 * 21) { text in
-            text[0] = UInt8(ascii: "c")
-            var end = 1
-            func append(_ number: UInt64) {
-                text[end] = UInt8(ascii: "/")
-                var (digits, rest) = (text[(end + 1)..<(end + 1)], number)
-                repeat {
-                    text[digits.endIndex] = UInt8(ascii: "0") + UInt8(rest % 10)
-                    (digits, rest) = (text[digits.startIndex...digits.endIndex], rest / 10)
-                } while rest > 0
-                digits.reverse()
-                end = digits.endIndex
-            }
-            append(client)
-            append(last)
-            if acknowledged > 0 { append(acknowledged) }
-            return end
-        }
+        return (last, "c/\(client)/\(last)" + (acknowledged > 0 ? "/\(acknowledged)" : ""))
     }
 
     /// Whether the outcomes of all writes are known.
