@@ -65,6 +65,21 @@ import Testing
         #expect(model.isBalanced && model.movedKeysMax <= Layout.count * 12 / 100)
     }
 
+    @Test func `ranges behind the last boundary keep their size in a round without reported keys`() throws {
+        let names = (0..<1_200).map { "k\(String(10_000 + $0).dropFirst())" }
+        var model = try LoadModel(
+            members: 6, partitions: 24, keyLoads: names.indices.map { $0 < 800 ? 0.2 : 3 }, names: names
+        ) {
+            $0.splits = true
+            $0.boundaries = (stride(from: 3, through: 79, by: 4) + [299, 599, 799]).map { Array(names[$0].utf8) }
+        }
+        for round in 0..<8 {
+            model.reportsKeys = round % 2 == 0
+            try model.round()
+        }
+        #expect((1...names.count * 12 / 100).contains(model.movedKeysMax))
+    }
+
     @Test("a member that replaces another gets all its partitions, and nothing else moves", arguments: [0, 1])
     func replacement(standbys: Int) throws {
         var model = try Layout.newerBusier.model()

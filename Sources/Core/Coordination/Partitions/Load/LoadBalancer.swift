@@ -25,6 +25,8 @@ public struct LoadBalancer: Sendable {
     private var revisions = [Revision.zero, .zero]
     private var roundsWaited = 0
     private var lag = LoadLag()
+    /// The last reported key of each recent round. A new owner may report no keys at first, and its ranges would look empty.
+    private var lastKeys: [[UInt8]?] = []
 
     public init() {}
 
@@ -40,8 +42,11 @@ public struct LoadBalancer: Sendable {
         // Moves that wait for approval will change the loads. A member that is about to get partitions would look empty.
         guard group.settings.assignor == .load, !group.settings.isPaused,
             group.settings.approval == .none || group.moves().isEmpty,
-            var draft = LoadDraft(group, lag.corrected(loads, of: group), silentBefore: revisions[0])
+            var draft = LoadDraft(
+                group, lag.corrected(loads, of: group), silentBefore: revisions[0],
+                earlierKeys: lastKeys.compactMap(\.self))
         else { return nil }
+        lastKeys = lastKeys.suffix(LoadLag.rounds) + [draft.lastKey]
         if abs(draft.mean - meanLevel) > Self.levelStep * meanLevel { meanLevel = draft.mean }
         shedding = draft.balance(continuing: shedding)
         lag.expect(draft)

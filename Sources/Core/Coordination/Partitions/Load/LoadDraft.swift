@@ -33,18 +33,21 @@ struct LoadDraft {
     private(set) var mean = 0.0
     /// Nil in a group without boundaries.
     let scale: KeyScale?
+    /// The last key in the present reports of such a group.
+    let lastKey: [UInt8]?
 
     /// Nil if too little is known.
     ///
     /// - Parameter silentBefore: a partition that was granted up to this revision and has no report is not expected to get one.
-    init?(_ group: PartitionGroup, _ loads: GroupLoads, silentBefore: Revision) {
+    /// - Parameter earlierKeys: keys that were reported in the last rounds.
+    init?(_ group: PartitionGroup, _ loads: GroupLoads, silentBefore: Revision, earlierKeys: [[UInt8]]) {
         (self.group, self.loads) = (group, loads)
         let open = group.partitions.indices.filter { !group.partitions[$0].isUnused }
         let entries = open.map { loads.entry(of: $0, in: group) }
         let boundaries = group.settings.boundaries
-        scale =
-            boundaries.isEmpty
-            ? nil : KeyScale(boundaries: boundaries, keys: entries.flatMap { $0?.keys.map(\.position) ?? [] })
+        let keys = boundaries.isEmpty ? [] : entries.flatMap { $0?.keys.map(\.position) ?? [] }
+        lastKey = keys.max { $0.lexicographicallyPrecedes($1) }
+        scale = boundaries.isEmpty ? nil : KeyScale(boundaries: boundaries, keys: keys + earlierKeys)
         var left = Set(group.receivers)
         for (number, entry) in zip(open, entries) {
             let partition = group.partitions[number]
