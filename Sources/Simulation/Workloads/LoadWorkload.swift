@@ -5,6 +5,7 @@ package import Holdfast
 /// and in some the ranges have very different sizes, and newer keys are busier.
 package final class LoadWorkload: Workload {
     package static let survivesRecovery = true
+    package static let settlesAfterFirstCheck = true
     private static let round = Duration.seconds(3)
     private static let reportedKeys = 16
     private static let membersPerClient = 3

@@ -6,6 +6,9 @@ package protocol Workload: Sendable {
 
     /// Whether its checks hold although writes are lost by a restore or a takeover.
     static var survivesRecovery: Bool { get }
+
+    /// Whether its time to finish begins with its first final check, because that changes settings and then watches the effect.
+    static var settlesAfterFirstCheck: Bool { get }
     static var needsAuthentication: Bool { get }
     /// Whether most of its calls need the role root.
     static var needsRoot: Bool { get }
@@ -48,6 +51,8 @@ package struct RecoveredCopy: Sendable {
 
 extension Workload {
     package static var survivesRecovery: Bool { false }
+
+    package static var settlesAfterFirstCheck: Bool { false }
 
     package static var needsAuthentication: Bool { false }
 

@@ -55,6 +55,7 @@ package struct WorkloadMix: Sendable {
     package func finish(within time: Duration, _ client: HoldfastClient) async throws {
         let end = site.now + time
         for (workload, host) in zip(workloads, hosts) where host.isChecked {
+            let end = type(of: workload).settlesAfterFirstCheck ? site.now + time : end
             while try await isWaiting(for: workload, by: end, time, client) {
                 try await client.clock.sleep(for: .milliseconds(500))
             }
