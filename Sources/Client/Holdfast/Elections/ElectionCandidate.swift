@@ -19,6 +19,13 @@ struct ElectionCandidate {
         Key(candidates(of: election).bytes + Array("\(lease)".utf8))
     }
 
+    /// etcd writes a negative ID with a sign.
+    static func isNamedAfterLease(_ found: KeyValue, in election: Key) -> Bool {
+        guard let lease = found.lease else { return false }
+        return found.key == key(of: lease, in: election)
+            || found.key.bytes == candidates(of: election).bytes + String(lease.number, radix: 16).utf8
+    }
+
     static func candidates(of election: Key) -> Key { Key(election.bytes + [UInt8(ascii: "/")]) }
 
     /// Creates the candidate's key, and returns its create revision.
@@ -83,7 +90,7 @@ struct ElectionCandidate {
         // Read the values too: etcd 3.7 omits the lease from results without values.
         let before = try await Self.read(request, limit: isLock ? 0 : 1, of: election, session.client)
         var last = before.content.own.first { place in
-            !isLock || place.lease.map { Self.key(of: $0, in: election) } == place.key
+            !isLock || Self.isNamedAfterLease(place, in: election)
         }
         // Below feature level 5 the token is valid only for the oldest of all keys.
         if last == nil, !isLock, let other = before.content.nested, try await session.client.history(at: entered) == 0 {

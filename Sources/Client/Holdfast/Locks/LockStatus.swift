@@ -44,9 +44,9 @@ extension HoldfastClient {
     package func isHeldByEtcdClientToo(_ lock: HeldLock) async -> Bool {
         guard lock.token.resource.hasPrefix("held/") else { return false }
         // The keys of such a lock are named after their leases, in hexadecimal digits.
-        let digits = KeyRange.range(Key("\(lock.name)/0")..<Key("\(lock.name)/g"))
+        let digits = KeyRange.range(Key("\(lock.name)/-")..<Key("\(lock.name)/g"))
         let keys = (try? await list(digits, limit: 1_000, withValues: false).content) ?? []
-        return keys.contains { found in found.lease.map { Key("\(lock.name)/\($0)") } == found.key }
+        return keys.contains { ElectionCandidate.isNamedAfterLease($0, in: Key(lock.name)) }
     }
 
     private func statusOfKeyLock(_ name: String) async throws(HoldfastError) -> LockStatus {
