@@ -60,6 +60,10 @@ public enum Feature: CaseIterable, Sendable {
     case reclaimKeys
     /// Checkpoints compare the copy of a mirror or a migration too.
     case checkpointsOfCopies
+    /// Keys without a lease below the name of an etcd lock do not make its holder's token stale.
+    case dataBelowLocks
+    /// Where owners are users, a lease with a user's claim is closed to other users.
+    case leasesOfOwners
 
     /// The feature level that introduced it. It never changes after a release.
     @inlinable
@@ -72,7 +76,8 @@ public enum Feature: CaseIterable, Sendable {
             .lastingAuthentication:
             5
         case .delayPerHolder, .partitionSuccessors, .nameRules, .replacementByLoad, .exactQuotas,
-            .revisionForCompaction, .raisedAuthRevision, .reclaimKeys, .checkpointsOfCopies:
+            .revisionForCompaction, .raisedAuthRevision, .reclaimKeys, .checkpointsOfCopies, .dataBelowLocks,
+            .leasesOfOwners:
             6
         }
     }

@@ -27,7 +27,14 @@ extension CoordinationState {
             let holder = queue.places(in: view, atMost: 1).first?.token ?? 0
             return holder == fence.token ? 0 : holder
         case .lease(let lease): return Int64(clamping: leases[lease]?.generation ?? 0)
-        case .queue(let name): return holder(of: EtcdLockQueue(name))?.created.number ?? 0
+        case .queue(let name):
+            guard let oldest = holder(of: EtcdLockQueue(name)) else { return 0 }
+            if oldest.lease == .none, oldest.created.number != fence.token, allows(.dataBelowLocks),
+                oldestEntry(of: EtcdLockQueue(name))?.created.number == fence.token
+            {
+                return fence.token
+            }
+            return oldest.created.number
         case .item(let mark):
             #if Mutations
                 if view.get(mark)?.modified.number != fence.token, hasMutation(.acceptsTokenOfLostItem) {
@@ -43,6 +50,12 @@ extension CoordinationState {
         case .partition(let group, let partition):
             return PartitionGroup.epoch(of: partition, in: group, view)?.number ?? 0
         }
+    }
+
+    /// The oldest key that is named after its lease.
+    private func oldestEntry(of queue: EtcdLockQueue) -> KeyValue? {
+        let keys = (try? view.range(RangeQuery(queue.range, keysOnly: true)))?.keyValues ?? []
+        return keys.filter { $0.lease != .none && $0.key == queue.key(of: $0.lease) }.min { $0.created < $1.created }
     }
 
     /// With ``Feature/nestedLockNames``, keys of queues whose names continue this one's do not count.
