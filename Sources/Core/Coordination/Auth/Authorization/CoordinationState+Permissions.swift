@@ -43,8 +43,18 @@ extension CoordinationState {
     @inline(never)
     private mutating func checkPermissions(_ envelope: inout CommandEnvelope) -> AuthError? {
         let command = envelope.conditions.fences.isEmpty ? envelope.command : envelope.nested
-        return auth.rejection(of: command, by: envelope.principal) { [attached = leases.attached] lease in
-            attached.keys(of: lease).filter { !ClaimName.isFollower($0) }
+        let user = envelope.principal?.user
+        return auth.rejection(of: command, by: envelope.principal) { lease in
+            let keys = leases.attached.keys(of: lease).filter { !ClaimName.isFollower($0) }
+            return allows(.leasesOfOwners) ? keys + keys.compactMap { rulesKey(protecting: $0, from: user) } : keys
         }
+    }
+
+    /// Only those who may change a namespace's rules may end the claim of another user by its lease.
+    private func rulesKey(protecting key: [UInt8], from user: UserName?) -> [UInt8]? {
+        guard let name = ClaimName(claimKey: key), let rules = view.get(ClaimName.namespaceKey(name.namespace)),
+            UniqueNamespace(rules.value).ownersAreUsers, view.get(key).flatMap(Claim.init)?.record.owner != user?.utf8
+        else { return nil }
+        return rules.key
     }
 }
