@@ -43,7 +43,7 @@ package struct LifeCycle: Sendable {
     /// Those that end a command. SIGHUP is also the request to reload.
     package static let stopSignals: [Signal] = [.terminate, .interrupt, .quit, .hangup]
     /// Those that mean something only to the program.
-    package static let passedSignals: [Signal] = [.user1, .user2, .alarm, .windowChange]
+    package static let passedSignals: [Signal] = [.user1, .user2, .alarm, .windowChange] + Signal.realTime
     package static let suspendSignals: [Signal] = [.suspend, .backgroundRead, .backgroundWrite]
     /// For a program that has got Ctrl-Z, and restores the terminal before it stops.
     private static let suspendTime = Duration.milliseconds(100)

@@ -11,6 +11,12 @@ internal import ServerConfiguration
 @main
 enum HoldfastProgram {
     nonisolated static func main() {
+        ProgramEnvironment.openStandardStreams()
+        if let subject = ProgramEnvironment.invalidText(inVariables: ["HOLDFAST_", "ETCD_", "ETCDCTL_"]) {
+            let text = "holdfast: \(subject) is not valid UTF-8. For binary keys and values, use --hex or --base64.\n"
+            _ = write(STDERR_FILENO, text, text.utf8.count)
+            exit(2)
+        }
         let program = CommandLine.arguments.first ?? ""
         let arguments = Array(CommandLine.arguments.dropFirst())
         let environment = ProgramEnvironment.read()

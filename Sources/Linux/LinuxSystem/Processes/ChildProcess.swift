@@ -34,7 +34,8 @@ public final class ChildProcess {
         directory: String? = nil, ownGroup: Bool = false
     ) throws(SystemError) {
         var argumentPointers: [UnsafeMutablePointer<CChar>?] = arguments.map { strdup($0) } + [nil]
-        var environmentPointers: [UnsafeMutablePointer<CChar>?] = environment.map { strdup($0) } + [nil]
+        var environmentPointers: [UnsafeMutablePointer<CChar>?] =
+            environment.map { strdup(ProgramEnvironment.original(of: $0)) } + [nil]
         defer {
             for pointer in argumentPointers + environmentPointers { free(pointer) }
         }

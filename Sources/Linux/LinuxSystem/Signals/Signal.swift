@@ -26,6 +26,8 @@ public struct Signal: RawRepresentable, Hashable, Sendable, CustomStringConverti
     /// A process that does not handle it ignores it.
     public static let urgent = Signal(rawValue: SIGURG)
 
+    public static let realTime = (__libc_current_sigrtmin()...__libc_current_sigrtmax()).map(Signal.init)
+
     /// The signal's name as in a shell, or its number.
     public var description: String {
         switch self {
