@@ -37,7 +37,13 @@ struct ArgumentParser: Sendable {
         while let argument = rest.popFirst() {
             let entry = path.last
             let isLeaf = entry.map(\.commands.isEmpty) ?? false
+            let hasProgram = entry?.child == .words && line.words.count > entry?.words.count ?? 0
+            if hasProgram, dialect == .holdfast, argument == "--" || FlagSyntax.isFlag(argument) {
+                let name = FlagSyntax.split(argument).0
+                line.notes.append("the program does not get \(name): put flags before the program, and -- between them")
+            }
             if argument == "--", isLeaf {
+                if rest.isEmpty, entry?.child != .never, !hasProgram { throw line.problem("missing program after --") }
                 takeRest(rest, into: &line, of: entry)
                 break
             }
@@ -73,7 +79,7 @@ struct ArgumentParser: Sendable {
     private func addOptions(to line: inout ParsedArguments, of entry: CommandEntry) throws(UsageError) {
         var variables = VariableReader(environment.filter { !entry.ignoredVariables.contains($0.key) })
         try variables.add(to: &line)
-        line.notes = variables.notes
+        line.notes += variables.notes
         try entry.adjust(&line.given)
         line.options = try ClientOptions(line)
     }
