@@ -70,7 +70,7 @@ package final class ProgramRunner: Sendable {
 
     var stopSignal: Signal? { state.withLock { $0.lifeCycle.stop?.signal } }
 
-    var hasStarted: Bool { state.withLock { $0.started > 0 } }
+    package var hasStarted: Bool { state.withLock { $0.started > 0 } }
 
     var checksHealth: Bool { state.withLock { $0.lifeCycle.checksHealth(at: .now - began) } }
 

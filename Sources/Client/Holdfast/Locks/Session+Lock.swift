@@ -64,7 +64,7 @@ extension Session {
         var request = KeepLockRequest()
         (request.name, request.token) = (client.prefix + lock.name, lock.token.number)
         request.milliseconds = time.wholeMilliseconds
-        _ = try await client.write(.locksKeep, request)
+        _ = try await client.write(.locksKeep, request, isFinal: time == .zero)
     }
 
     private func enter(

@@ -71,7 +71,8 @@ struct LockCommand: SupervisingCommand {
             return ChangeCommand("Former holders no longer keep lock \(command.name) taken") { client in
                 let delays = try await NameDelays(command.name, client)
                 // With nothing to clear, the delay may be one that this user cannot see.
-                let unseen = delays.denialOfElection == nil ? [] : [client.lockName(ofElection: Key(command.name))]
+                let isUnseen = delays.denialOfElection != nil && !delays.isLockHeld
+                let unseen = isUnseen ? [client.lockName(ofElection: Key(command.name))] : []
                 let locks = delays.found.map(\.lock)
                 for lock in locks.isEmpty ? unseen + [command.name] : locks {
                     var request = KeepLockRequest()
@@ -202,7 +203,15 @@ struct LockCommand: SupervisingCommand {
             CommandContext.fenceVariable: context.fenceText(adding: lock.token),
         ]
         if let key { variables.merge(["ETCD_LOCK_KEY": "\(key)", "ETCD_LOCK_REV": "\(lock.token.number)"]) { $1 } }
-        return try await attempt.run(variables: variables)
+        do {
+            return try await attempt.run(variables: variables)
+        } catch {
+            // Another machine may be able to run it. In other modes this would end the times of other holders too.
+            if minimum > .zero, mode == .exclusive, !attempt.runner.hasStarted {
+                try? await session.keep(lock, for: .zero)
+            }
+            throw error
+        }
     }
 }
 

@@ -43,6 +43,9 @@ struct LockHoldersCommand: ClientCommand {
                 "a minimum time, or the lock delay of a former holder, keeps \(name) taken for \((delay + 999) / 1_000) s more"
             )
         }
+        if delay > 0, context.options.format == .table {
+            context.note("a delay keeps it taken for \((delay + 999) / 1_000) s more")
+        }
         try context.show(
             lines,
             json: .members([
@@ -55,6 +58,7 @@ struct LockHoldersCommand: ClientCommand {
 /// The minimum times and lock delays of a name: those of the lock, and those of the election.
 struct NameDelays {
     private(set) var found: [(lock: String, milliseconds: UInt64)] = []
+    private(set) var isLockHeld = false
     /// A user may have permission for only one of the two.
     private(set) var denialOfLock: HoldfastError?
     private(set) var denialOfElection: HoldfastError?
@@ -64,8 +68,9 @@ struct NameDelays {
             var request = DescribeLockRequest()
             request.name = lock
             do throws(HoldfastError) {
-                let delay = try await client.ask(.locksDescribe, request).delayedMilliseconds
-                if delay > 0 { found.append((lock, delay)) }
+                let state = try await client.ask(.locksDescribe, request)
+                if state.delayedMilliseconds > 0 { found.append((lock, state.delayedMilliseconds)) }
+                if lock == name { isLockHeld = !state.places.isEmpty }
             } catch {
                 guard error.kind != .invalid, error.code != .unsupported else { continue }
                 guard error.kind == .permissionDenied else { throw error }
