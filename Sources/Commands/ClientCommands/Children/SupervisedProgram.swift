@@ -74,7 +74,7 @@ struct SupervisedProgram: Sendable {
         // etcdctl never waits again.
         let deadline = context.dialect == .etcdctl ? HoldfastClock().now : deadline
         async let _ = warnIfMissing(in: context)
-        return try await run(in: context, logsWarnings: false) { runner, client in
+        return try await run(in: context, reportsLossItself: true) { runner, client in
             try await runner.hold(resource, until: deadline, isFenced: !context.fences.isEmpty, with: client, body)
         }
     }
@@ -92,7 +92,7 @@ struct SupervisedProgram: Sendable {
     }
 
     func run(
-        in context: CommandContext, logsWarnings: Bool = true,
+        in context: CommandContext, reportsLossItself: Bool = false,
         _ body: @escaping @Sendable (ProgramRunner, HoldfastClient) async throws -> Int32
     ) async throws -> ExitCode {
         try await context.withQueuedErrors { context in
@@ -103,7 +103,7 @@ struct SupervisedProgram: Sendable {
             let runner = ProgramRunner(settings, isAtTerminal: isAtTerminal, context.launcher ?? processes) {
                 context.note("holdfast: \($0)")
             }
-            let configuration = logsWarnings ? try context.loggingConfiguration() : try context.options.configuration
+            let configuration = try context.loggingConfiguration { !reportsLossItself || $0["of"] != nil }
             do {
                 return try await context.interruption.passingSignals(to: { runner.receive($0, isTyped: $1) }) {
                     try await HoldfastClient.connected(with: configuration) { client in
@@ -128,10 +128,14 @@ extension SupervisingCommand {
 
 extension CommandContext {
     /// For a command that runs for a long time: the warnings of its client go to standard error.
-    func loggingConfiguration() throws -> HoldfastClient.Configuration {
+    ///
+    /// - Parameter isShown: decides by the fields of a warning. Those about one resource have `of`.
+    func loggingConfiguration(isShown: @escaping @Sendable ([String: String]) -> Bool = { _ in true }) throws
+        -> HoldfastClient.Configuration
+    {
         var configuration = try options.configuration
         configuration.hooks.log = { entry in
-            guard entry.level == .warning else { return }
+            guard entry.level == .warning, isShown(entry.fields) else { return }
             note(
                 ([entry.message] + entry.fields.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }).joined(
                     separator: "; "))
