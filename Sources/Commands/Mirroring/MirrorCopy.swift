@@ -123,6 +123,7 @@ final class MirrorCopy {
             }
             try await send(.rules)
             claimed.authenticates = claimed.authenticates || rules.auth.isEnabled
+            claimed.mirrorsUsers = rules.auth.isEnabled
             if rules.auth.isEnabled, rulesVersion == nil, try await !target.users.status().mustLogIn {
                 observer.note(
                     "the second site requires no login until the takeover, so any client that can connect to it can change or drop the copy"
@@ -138,6 +139,11 @@ final class MirrorCopy {
     }
 
     private func goOnWithoutRules(because reason: String) async throws {
+        guard !claimed.mirrorsUsers else {
+            throw MirrorError(
+                "the mirror has the first site's users and cannot keep them up to date, because \(reason). A takeover would enable outdated permissions"
+            )
+        }
         // Earlier releases do not say it in their response.
         let isProtected = claimed.authenticates ? true : try await target.users.status().mustLogIn
         guard !isProtected, !options.allowsNoAuthentication else {

@@ -63,6 +63,8 @@ public struct MigrationResponse: DescribedMessage {
     /// Whether clients must log in; for a mirror, after the takeover. This and the level are set in every state.
     public var authenticates = false
     public var featureLevel: UInt64 = 0
+    /// Whether a takeover would enable the users of the first site.
+    public var mirrorsUsers = false
 
     public init() {}
 
@@ -73,6 +75,7 @@ public struct MigrationResponse: DescribedMessage {
         .bool(6, "mirror", \.mirror), .bytes(7, "prefix", \.prefix), .int64(8, "source_revision", \.sourceRevision),
         .uint64(9, "lag_milliseconds", \.lagMilliseconds), .uint64(10, "source_history", \.sourceHistory),
         .bool(11, "authenticates", \.authenticates), .uint64(12, "feature_level", \.featureLevel),
+        .bool(13, "mirrors_users", \.mirrorsUsers),
     ]
 }
 

@@ -48,8 +48,11 @@ extension CoordinationState {
     public var accessRules: AccessRules { AccessRules(auth: auth, quotas: quotas.quotas) }
 
     /// Whether clients must log in: now, or after the takeover if this is a mirror.
-    public var willAuthenticate: Bool {
-        if case .copying(let copy) = migration, copy.rules?.auth.isEnabled == true { true } else { auth.isEnabled }
+    public var willAuthenticate: Bool { mirrorsUsers || auth.isEnabled }
+
+    /// Whether a takeover would enable the users of the first site.
+    public var mirrorsUsers: Bool {
+        if case .copying(let copy) = migration { copy.rules?.auth.isEnabled == true } else { false }
     }
 
     /// Takes the rules of another cluster, whose keys follow. Authentication stays enabled if either cluster has it.

@@ -131,6 +131,7 @@ final class MigrationService: Service {
         var response = MigrationResponse()
         response.header = member.header(revision)
         response.authenticates = member.node.state.willAuthenticate
+        response.mirrorsUsers = member.node.state.mirrorsUsers
         response.featureLevel = UInt64(member.node.state.featureLevel)
         switch status {
         case .none: break
