@@ -104,7 +104,7 @@ final class MirrorCopy {
         goal.time = clock.now
         goal.revision = try await position().revision
         try await checkHistory()
-        guard goal.revision >= complete else { throw Self.sourceWentBack }
+        try await checkContinues(at: goal.revision)
         try await report()
         rulesReader.begin()
         try await checkSource()
@@ -190,6 +190,16 @@ final class MirrorCopy {
         guard first.state == .copying else { return }
         try await send(.abort)
         throw MirrorError("--from and --to are the same cluster")
+    }
+
+    private func checkContinues(at revision: MVCC.Revision) async throws {
+        guard revision < complete else { return }
+        if !sourceTellsTime {
+            // etcd names no history, so later runs will find that this one differs, also once the revisions have caught up.
+            history = .max
+            try await report()
+        }
+        throw Self.sourceWentBack
     }
 
     private static let sourceWentBack = MirrorError(
@@ -342,7 +352,7 @@ final class MirrorCopy {
         let (time, now) = (clock.now, try await position())
         guard now.cluster == sourceID else { throw MirrorError("another cluster now responds at --from") }
         try await checkSource()
-        guard now.revision >= complete else { throw Self.sourceWentBack }
+        try await checkContinues(at: now.revision)
         if complete >= goal.revision { (caughtUpAt, goal) = (goal.time, (now.revision, time)) }
         if complete >= now.revision { caughtUpAt = time }
         try await report(sourceRevision: now.revision)
