@@ -101,14 +101,13 @@ public struct RecoveryPoint: Sendable {
         return replay.state
     }
 
-    /// Whether authentication is enabled in the latest state of this history that the files give; nil if that needs another key.
-    public func isAuthenticatingAtEnd(of path: String, identities: [AgeIdentity]) -> Bool? {
+    /// The latest state of this history that the files give; nil if that needs another key.
+    public func latestState(in path: String, identities: [AgeIdentity]) -> CoordinationState? {
         for range in ((try? RestorableRange.all(at: path, identities: identities)) ?? []).reversed() {
             guard range.keyError == nil else { return nil }
-            guard let end = Self.endState(of: range), [0, end.history.id].contains(state.history.id) else { continue }
-            return end.auth.isEnabled
+            if let end = Self.endState(of: range), [0, end.history.id].contains(state.history.id) { return end }
         }
-        return false
+        return state
     }
 
     private init(_ target: Target, from range: RestorableRange) throws(ArchiveError) {

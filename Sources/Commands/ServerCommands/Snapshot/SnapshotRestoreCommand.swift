@@ -3,6 +3,7 @@ internal import BackupArchive
 internal import ClientCommands
 internal import Coordination
 internal import EtcdFiles
+internal import MVCC
 internal import Observability
 internal import Raft
 internal import Server
@@ -156,18 +157,8 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
             if let target { try StoredBackup(file, at: target, identities: identities) } else {
                 try StoredBackup(file, reading, identities: identities)
             }
-        if target != nil, !allowsNoAuthentication, !stored.contents.state.auth.isEnabled,
-            case let isEnabledLater = stored.point?.isAuthenticatingAtEnd(of: file, identities: identities),
-            isEnabledLater != false
-        {
-            let cause =
-                isEnabledLater == nil
-                ? "later files need another --identity, and may enable authentication"
-                : "authentication was enabled after this moment"
-            throw SnapshotError(
-                "\(cause), so everybody could use the restored cluster. Add --allow-no-auth, and enable it again before clients come; nothing was changed"
-            )
-        }
+        let warnings =
+            try stored.point.map { try compare($0.state, with: $0.latestState(in: file, identities: identities)) } ?? []
         let continuation: StoredBackup.Continuation =
             keepsRevisions
             ? .sameRevision : .newHistory(raisedBy: raise, keepsLeases: keepsLeases(of: stored.contents.source))
@@ -177,6 +168,33 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
             restored member \(settings.name) (\(String(member.rawValue, radix: 16))) of cluster \
             \(String(StoredBackup.clusterID(of: settings.initialCluster, restoredTo: state), radix: 16)) into \(settings.dataDirectory): \(report.summary)
 
-            """ + report.notes.map { "note: \($0)\n" }.joined()
+            """ + (report.notes + warnings).map { "note: \($0)\n" }.joined()
+    }
+
+    /// Rejects what the later files show to be unsafe, and returns notes.
+    ///
+    /// - Parameter latest: nil if the later files cannot be read.
+    private func compare(_ state: CoordinationState, with latest: CoordinationState?) throws -> [String] {
+        if !allowsNoAuthentication, !state.auth.isEnabled, latest?.auth.isEnabled != false {
+            let cause =
+                latest == nil
+                ? "later files need another --identity, and may enable authentication"
+                : "authentication was enabled after this moment"
+            throw SnapshotError(
+                "\(cause), so everybody could use the restored cluster. Add --allow-no-auth, and enable it again before clients come; nothing was changed"
+            )
+        }
+        guard let latest else { return [] }
+        if keepsRevisions, latest.revision > state.revision {
+            throw SnapshotError(
+                "the cluster went on to revision \(latest.revision.number), so --keep-revisions would use fencing tokens twice; nothing was changed"
+            )
+        }
+        guard state.auth.isEnabled, latest.auth.revision != state.auth.revision else { return [] }
+        let deleted = state.auth.users.filter { latest.auth[$0.name] == nil }.map { UsageError.quoted($0.name.text) }
+        return [
+            "users, passwords or permissions were changed after this moment: repeat those changes before clients come"
+        ]
+            + (deleted.isEmpty ? [] : ["deleted users exist again: \(deleted.joined(separator: ", "))"])
     }
 }
