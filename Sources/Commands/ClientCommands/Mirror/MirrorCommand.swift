@@ -149,6 +149,9 @@ struct MirrorCommand: ClientCommand {
                 : "Sequences may repeat the numbers that the first site gave out after that revision.")
         lines.add(
             done.authenticates ? "Authentication is enabled: clients log in again." : "Authentication is not enabled.")
+        lines.add(
+            "Clients of the first site use their locks until their TTL ends: stop them, or wait that long, before others connect."
+        )
         if done.doesFirstSiteRespond { lines.add("The first site still responds: stop it now.") }
         try context.show(
             lines,

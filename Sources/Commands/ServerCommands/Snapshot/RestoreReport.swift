@@ -30,6 +30,11 @@ struct RestoreReport {
     var notes: [String] {
         var notes: [String] = []
         if options.ignoresLogDirectory { notes.append("--wal-dir has no effect: the log is in --data-dir") }
+        if !options.keepsLeases(of: stored.contents.source), stored.contents.state.leases.count > 0 {
+            notes.append(
+                "clients of the old cluster use their locks until their TTL ends: stop them, or wait that long, before others connect"
+            )
+        }
         if let point = stored.point {
             notes.append(
                 "rebuilt from \(point.backup) and \(point.entries) log entries; the hashes of the state match the member's"
