@@ -84,7 +84,7 @@ extension HoldfastClient {
                 try await withWatch(of: range, after: cache.revision) { changes in
                     async let _ = checkAge(of: cache, range, changes)
                     while try await isSameHistory(as: cache) {
-                        while let batch = try await changes.reader.nextUnlessResumed() {
+                        while let batch = try await changes.nextUnlessResumed() {
                             cache.take(batch)
                             for change in batch.events { await listener(change) }
                         }

@@ -15,6 +15,11 @@ public struct WatchEvents: AsyncSequence, Sendable {
     /// ``WatchEventBatch/revision``.
     public func requestProgress() { reader.requestProgress() }
 
+    /// Nil when the watch has moved to another connection, and so perhaps to a cluster that was rebuilt.
+    package func nextUnlessResumed() async throws(HoldfastError) -> WatchEventBatch? {
+        try await reader.nextUnlessResumed()
+    }
+
     public func makeAsyncIterator() -> Iterator { Iterator(reader: reader) }
 
     public struct Iterator: AsyncIteratorProtocol {

@@ -1,3 +1,4 @@
+internal import EtcdAPI
 internal import Holdfast
 
 /// `make-mirror`: copies keys to another cluster, and then all further changes.
@@ -10,7 +11,8 @@ struct MakeMirrorCommand: ClientCommand {
         "max-txn-ops", .number(in: 1...10_000), "maximum number of keys in a transaction (default: 128)")
     private static let newPrefix = Flag(
         "dest-prefix", .text("PREFIX"), "prefix in the destination instead of --prefix")
-    private static let hasNoPrefix = Flag("no-dest-prefix", "remove --prefix from the keys in the destination")
+    private static let hasNoPrefix = Flag(
+        "no-dest-prefix", "remove --prefix from the keys in the destination; a key that equals it is left out")
 
     static let entry = CommandEntry(
         "make-mirror", ["DESTINATION"], "copy keys to another cluster, and follow their changes",
@@ -54,8 +56,24 @@ struct MakeMirrorCommand: ClientCommand {
     func run(in context: CommandContext) async throws -> ExitCode {
         var other = context
         other.options = try await destination.options(context)
-        return try await context.withClient { source in
+        return try await context.interruption.cancelling { [other] in try await copy(from: context, to: other) }
+    }
+
+    /// Two clusters can have the same ID, but only one has a new lease.
+    private func isOneCluster(_ source: HoldfastClient, _ target: HoldfastClient) async throws -> Bool {
+        try await target.withSession(timeToLive: .seconds(10)) { session in
+            try await source.ask(.leaseTimeToLive, LeaseTimeToLiveRequest(id: session.lease.number)).ttl > 0
+        }
+    }
+
+    private func copy(from context: CommandContext, to other: CommandContext) async throws -> ExitCode {
+        try await context.withClient { source in
             try await other.withClient { target in
+                if newPrefix.bytes.starts(with: prefix.bytes), (try? await isOneCluster(source, target)) == true {
+                    throw CommandError(
+                        "the destination is the same cluster, so each copy would be copied again: use a --dest-prefix outside --prefix"
+                    )
+                }
                 if context.options.user != nil, (try? await target.users.status().mustLogIn) == false {
                     context.note(
                         "the destination has no authentication: everybody who reaches it can read the copied keys")

@@ -34,10 +34,15 @@ final class MakeMirrorCopy: Sendable {
     private func copy(after revision: Revision?, note: (String) -> Void) async throws {
         var done = revision
         do {
+            let history = try await source.history()
             let start = if let revision { revision } else { try await copyAll() }
             done = start
             try await source.withWatch(of: .prefix(prefix), after: start) { changes in
-                for try await batch in changes {
+                while true {
+                    guard let batch = try await changes.nextUnlessResumed() else {
+                        try await checkSource(continues: history, through: done ?? start)
+                        continue
+                    }
                     // Events with the same revision are written in one transaction, as in the source.
                     var rest = batch.events[...]
                     while let first = rest.first {
@@ -50,11 +55,33 @@ final class MakeMirrorCopy: Sendable {
                 }
             }
         } catch let error as HoldfastError {
-            if let done {
+            if let done, error.code == .compacted {
+                note(
+                    "The changes after revision \(done) are lost. Delete the copied keys in the destination, and start again without --rev."
+                )
+            } else if let done {
                 note("All changes up to revision \(done) were copied: continue with --rev \(done.number + 1).")
             }
             throw error
         }
+    }
+
+    /// A cluster that was started again without its data has the same ID, and uses the same revisions for other changes.
+    private func checkSource(continues history: UInt64?, through revision: Revision) async throws {
+        var backoff = Backoff()
+        while true {
+            do throws(HoldfastError) {
+                let now = try await source.count(.key(Key(KeyRange.prefix(prefix).bounds.key))).revision
+                let present = try await source.history(at: now)
+                if now >= revision, history ?? 0 == 0 || present == history { return }
+                break
+            } catch {
+                guard error.isPassing else { throw error }
+                try await source.clock.sleep(for: backoff.next())
+            }
+        }
+        throw CommandError(
+            "the source was rebuilt or restored: its changes do not continue those up to revision \(revision)")
     }
 
     /// Copies all keys as of one revision, and returns that revision.
@@ -100,6 +127,10 @@ final class MakeMirrorCopy: Sendable {
                 $0.then {
                     for operation in part {
                         switch operation {
+                        // The prefix itself has no name in the destination.
+                        case .put(prefix, _) where newPrefix.bytes.isEmpty,
+                            .delete(prefix) where newPrefix.bytes.isEmpty:
+                            continue
                         case .put(let key, let value): $0.put(renamed(key), value)
                         case .delete(let key): $0.delete(.key(renamed(key)))
                         }
