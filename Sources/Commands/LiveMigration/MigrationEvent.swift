@@ -52,6 +52,8 @@ public enum MigrationError: Error, Hashable, Sendable {
     case otherSource(UInt64)
     /// The migration finished at the first revision, and the source is now at the second.
     case sourceChanged(Revision, Revision)
+    /// The migration has finished, and the source accepts writes again.
+    case sourceOpen
     /// Another run has claimed the target.
     case takenOver
     /// A migration cannot be aborted once the target serves clients.

@@ -51,6 +51,8 @@ public struct Migrator: Sendable {
         let (cluster, migration) = try await target.status()
         guard case .copying(let sourceID, _, _) = migration else {
             if migration.isFinished { throw MigrationError.alreadyFinished }
+            // The target may have been rebuilt after a switch.
+            if let alarm = try await source.alarms().first { throw MigrationError.otherAlarm(alarm) }
             return
         }
         guard try await source.position().cluster == sourceID else { throw MigrationError.otherSource(sourceID) }
@@ -99,6 +101,7 @@ public struct Migrator: Sendable {
         case .finished(_, let last):
             let now = try await source.position().revision
             guard now == last else { throw MigrationError.sourceChanged(last, now) }
+            guard try await !source.alarms().isEmpty else { throw MigrationError.sourceOpen }
             report(.finished(MigrationSummary(revision: last)))
             return nil
         case .none: throw MigrationError.invalidResponse

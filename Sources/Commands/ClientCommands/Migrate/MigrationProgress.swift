@@ -81,6 +81,8 @@ extension MigrationError {
         case .historyLost: "etcd compacts its changes before they are copied: compact less often during the migration"
         case .otherAlarm(let member):
             "etcd has a CORRUPT alarm (memberID:\(member)) that is not of this migration: its data is damaged, or it was moved elsewhere"
+        case .sourceOpen:
+            "the migration has finished, but the alarm of etcd was cleared, so both clusters accept writes: stop etcd"
         case .alarmCleared: "the alarm that stops the writes of etcd was cleared during the switch"
         case .different(let start, let end):
             "the keys from \(key(start, ifUnbounded: "the first")) to \(key(end, ifUnbounded: "the last")) differ, so the copy was dropped. "
