@@ -77,8 +77,7 @@ struct PasswordInput: Sendable {
     }
 
     func read(for user: String, _ context: CommandContext) async throws -> String {
-        if let given { return given }
-        let password = try await ask(for: user, context) ?? line(context)
+        let password = if let given { given } else { try await ask(for: user, context) ?? line(context) }
         guard !password.isEmpty else { throw CommandError("the password is empty\nNothing was changed.") }
         return password
     }
@@ -92,13 +91,20 @@ struct PasswordInput: Sendable {
             guard !first.isEmpty else { return "" }
             let second = try context.console.readSecret("Type password of \(user) again for confirmation: ")
             guard first == second else { throw CommandError("the two passwords differ\nNothing was changed.") }
-            return String(decoding: first, as: UTF8.self)
+            return try Self.text(of: first)
         }
     }
 
     /// Reads the first line only, as etcdctl does, so that a pipe that stays open does not block the command.
     private func line(_ context: CommandContext) throws -> String {
         let line = try context.console.readLine() ?? []
-        return String(decoding: line.prefix { $0 != UInt8(ascii: "\r") }, as: UTF8.self)
+        return try Self.text(of: Array(line.prefix { $0 != UInt8(ascii: "\r") }))
+    }
+
+    private static func text(of bytes: [UInt8]) throws -> String {
+        guard let text = String(validating: bytes, as: UTF8.self) else {
+            throw CommandError("the password is not valid UTF-8\nNothing was changed.")
+        }
+        return text
     }
 }

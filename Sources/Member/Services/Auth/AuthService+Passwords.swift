@@ -108,7 +108,7 @@ extension AuthService {
     }
 
     /// A lock may have been lost while the password waited for its hash.
-    private func write(_ command: AuthCommand, _ call: Call) throws(RequestError) {
+    func write(_ command: AuthCommand, _ call: Call) throws(RequestError) {
         try member.whileFencesHold(call) { [unowned member] () throws(RequestError) in
             try member.write(.auth(command), call)
         }

@@ -1,5 +1,6 @@
 internal import Bytes
 internal import Coordination
+internal import Credentials
 internal import EtcdAPI
 internal import GRPC
 internal import MVCC
@@ -31,6 +32,9 @@ final class AuthService: Service {
         [
             Route(.authenticate, authenticate), Route(.userAdd, addUser),
             Route(.userChangePassword) { [self] request, call throws(RequestError) in
+                if let hash = try Self.hash(request.hashedPassword, insteadOf: request.password) {
+                    return try write(.changePassword(UserName(request.name), hash: hash), call)
+                }
                 readAndQueue(PasswordTask(.changePassword(UserName(request.name)), password: request.password), call)
             },
             change(.authEnable) { _ in .enable },
@@ -86,7 +90,19 @@ final class AuthService: Service {
         if request.options?.noPassword == true {
             return try member.write(.auth(.addUser(name, .noPassword)), call)
         }
+        if let hash = try Self.hash(request.hashedPassword, insteadOf: request.password) {
+            return try write(.addUser(name, .password(hash: hash)), call)
+        }
         readAndQueue(PasswordTask(.addUser(name), password: request.password), call)
+    }
+
+    /// Nil if the password counts.
+    private static func hash(_ text: String, insteadOf password: String) throws(RequestError) -> [UInt8]? {
+        guard password.isEmpty, !text.isEmpty else { return nil }
+        guard let hash = Base64.standard.decode(Array(text.utf8)), BcryptHash(text: hash) != nil else {
+            throw RequestError(.invalidArgument, "holdfast: hashedPassword is not a bcrypt hash in base64")
+        }
+        return hash
     }
 
     // MARK: Reads
