@@ -42,7 +42,11 @@ typedef void (*free_callback)(void *parent, void *data, void *all_data, int inde
     F(int, X509_check_host, (void *, const char *, size_t, unsigned, char **))           \
     F(int, X509_check_ip_asc, (void *, const char *, unsigned))                          \
     F(void *, X509_get_subject_name, (const void *))                                     \
-    F(int, X509_NAME_get_text_by_NID, (void *, int, char *, int))                        \
+    F(int, X509_NAME_get_index_by_NID, (void *, int, int))                               \
+    F(void *, X509_NAME_get_entry, (const void *, int))                                  \
+    F(void *, X509_NAME_ENTRY_get_data, (const void *))                                  \
+    F(int, ASN1_STRING_to_UTF8, (unsigned char **, const void *))                        \
+    F(void, CRYPTO_free, (void *, const char *, int))                                    \
     F(void *, SSL_CTX_get0_certificate, (const void *))                                  \
     F(const void *, X509_get0_notBefore, (const void *))                                 \
     F(const void *, X509_get0_notAfter, (const void *))                                  \
@@ -99,6 +103,23 @@ static struct rules *rules_of(void *context) {
     return NULL;
 }
 
+size_t copenssl_common_name(void *certificate, char *name, size_t count) {
+    void *subject = X509_get_subject_name(certificate);
+    int last = -1;
+    for (int next; (next = X509_NAME_get_index_by_NID(subject, COMMON_NAME, last)) >= 0;) last = next;
+    if (last < 0) return 0;
+    unsigned char *text = NULL;
+    int length = ASN1_STRING_to_UTF8(&text, X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, last)));
+    // A name with a zero byte would be read differently from what the CA signed.
+    size_t kept = length > 0 && (size_t)length + 1 < count && !memchr(text, 0, (size_t)length) ? (size_t)length : 0;
+    if (kept > 0) {
+        memcpy(name, text, kept);
+        name[kept] = 0;
+    }
+    CRYPTO_free(text, "", 0);
+    return kept;
+}
+
 static int is_named(void *certificate, const char *name, int is_host) {
     if (is_host) {
         // Negative if the text is not an address.
@@ -106,9 +127,7 @@ static int is_named(void *certificate, const char *name, int is_host) {
         return (is_for < 0 ? X509_check_host(certificate, name, 0, NEVER_CHECK_SUBJECT, NULL) : is_for) == 1;
     }
     char found[256];
-    int length = X509_NAME_get_text_by_NID(X509_get_subject_name(certificate), COMMON_NAME, found, sizeof found);
-    // A name that fills the buffer may be truncated; one that contains a zero byte is a different name.
-    return length > 0 && length + 1 < (int)sizeof found && strlen(found) == (size_t)length && strcmp(found, name) == 0;
+    return copenssl_common_name(certificate, found, sizeof found) > 0 && strcmp(found, name) == 0;
 }
 
 static int is_allowed(void *certificate, const struct rules *rules) {

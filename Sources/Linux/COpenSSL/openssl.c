@@ -39,8 +39,6 @@
     F(void, X509_free, (void *))                                                                         \
     F(int, X509_check_host, (void *, const char *, size_t, unsigned, char **))                           \
     F(int, X509_check_ip_asc, (void *, const char *, unsigned))                                          \
-    F(void *, X509_get_subject_name, (const void *))                                                     \
-    F(int, X509_NAME_get_text_by_NID, (void *, int, char *, int))                                        \
     F(const char *, X509_verify_cert_error_string, (long))                                               \
     F(const void *, BIO_s_mem, (void))                                                                   \
     F(void *, BIO_new, (const void *))                                                                   \
@@ -168,7 +166,7 @@ const char *copenssl_suite(const char *name) {
 
 // MARK: Sessions
 
-enum { ERROR_WANT_READ = 2, ERROR_ZERO_RETURN = 6, BIO_PENDING = 10, COMMON_NAME = 13, NAME_NOT_ALLOWED = 62, PIECE_MAX = 1 << 30 };
+enum { ERROR_WANT_READ = 2, ERROR_ZERO_RETURN = 6, BIO_PENDING = 10, NAME_NOT_ALLOWED = 62, PIECE_MAX = 1 << 30 };
 
 static int piece(size_t count) { return count > PIECE_MAX ? PIECE_MAX : (int)count; }
 
@@ -247,8 +245,7 @@ int copenssl_session_is_for(copenssl_session *session, const char *name) {
 size_t copenssl_session_common_name(copenssl_session *session, char *name, size_t count) {
     void *certificate = SSL_get1_peer_certificate(session);
     if (!certificate) return 0;
-    int length = X509_NAME_get_text_by_NID(X509_get_subject_name(certificate), COMMON_NAME, name, piece(count));
+    size_t length = copenssl_common_name(certificate, name, count);
     X509_free(certificate);
-    // A name with an embedded zero byte would be read differently from what the CA signed. One that fills the buffer may be truncated.
-    return length > 0 && (size_t)length + 1 < count && strlen(name) == (size_t)length ? (size_t)length : 0;
+    return length;
 }

@@ -18,4 +18,7 @@ const char *copenssl_load_encryption(void *library);
 // The passphrase callback for keys. It provides no passphrase.
 int copenssl_no_password(char *text, int count, int writes, void *data);
 
+// Writes the last common name of the subject, which is the one that etcd uses. Returns its length; 0 if there is no usable one.
+size_t copenssl_common_name(void *certificate, char *name, size_t count);
+
 #endif
