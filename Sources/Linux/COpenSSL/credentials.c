@@ -11,6 +11,7 @@ typedef void (*free_callback)(void *parent, void *data, void *all_data, int inde
 
 #define FUNCTIONS(F)                                                                     \
     F(void *, BIO_new_mem_buf, (const void *, int))                                      \
+    F(size_t, BIO_ctrl_pending, (void *))                                                \
     F(int, BIO_free, (void *))                                                           \
     F(void *, PEM_read_bio_X509, (void *, void **, void *, void *))                      \
     F(void *, PEM_read_bio_X509_CRL, (void *, void **, void *, void *))                  \
@@ -242,7 +243,8 @@ int copenssl_context_revoke(copenssl_context *context, const void *lists, size_t
         file = BIO_new_mem_buf(lists, (int)count);
         list = d2i_X509_CRL_bio(file, NULL);
     }
-    int is_good = list != NULL;
+    // The reader of PEM skips other data. A list in DER has a zero byte before its signature.
+    int is_good = list != NULL && !(is_text && memchr(lists, 0, count));
     while (list) {
         void **longer = realloc(rules->revocations, (rules->revocation_count + 1) * sizeof *longer);
         if (!longer) {
@@ -252,7 +254,10 @@ int copenssl_context_revoke(copenssl_context *context, const void *lists, size_t
         }
         rules->revocations = longer;
         rules->revocations[rules->revocation_count++] = list;
-        list = is_text ? PEM_read_bio_X509_CRL(file, NULL, copenssl_no_password, NULL) : NULL;
+        // A line end may follow.
+        if (!is_text && BIO_ctrl_pending(file) <= 2) break;
+        list = is_text ? PEM_read_bio_X509_CRL(file, NULL, copenssl_no_password, NULL) : d2i_X509_CRL_bio(file, NULL);
+        if (!is_text && !list) is_good = 0;
     }
     BIO_free(file);
     return is_good && (!is_text || is_at_end());
