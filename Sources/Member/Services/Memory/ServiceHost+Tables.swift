@@ -67,6 +67,13 @@ extension ServiceHost {
             "client-ids": .clientIDs, "request-ids": .requestIDs, "tokens": .tokens, "audit": .audit, "fences": .fences,
             "sequences": .sequences, "registry-history": .registryHistory,
         ]
+        if tables[request.table] == .tokens {
+            guard case .simple = tokenIssuer else {
+                throw RequestError(
+                    .failedPrecondition,
+                    "holdfast: JSON web tokens are not stored; to end them, replace the signing key")
+            }
+        }
         if let table = tables[request.table], ![.audit, .registryHistory].contains(table) || user == nil {
             return try write(.policy(.reclaim(.clear(table, of: user))), call)
         }
