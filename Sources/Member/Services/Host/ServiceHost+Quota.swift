@@ -23,12 +23,18 @@ extension ServiceHost {
             throw RequestError(EtcdError.tooManyRequests)
         }
         if usesReserve, quota.hasRoom(for: bytes - quota.reserveBytes - settings.requestBytesMax, in: view) { return }
-        if raiseNoSpace() {
+        if mayRaiseNoSpace(call, isNearlyFull: quota.level(view) > .tight), raiseNoSpace() {
             log.error(
                 "NOSPACE alarm: store quota reached; writes fail, reads still work. Delete what fills the store, or raise --quota-backend-bytes.",
                 ["quota": .count(quota.bytesMax ?? 0), "largest": .text(StoreUsage(node.state).text)])
         }
         throw RequestError(EtcdError.noSpace)
+    }
+
+    /// The alarm stops the writes of all users. A large request of one of them, which may not even be permitted, only fails by itself.
+    func mayRaiseNoSpace(_ call: Call?, isNearlyFull: Bool) -> Bool {
+        guard let call else { return isNearlyFull || !isAuthEnabled }
+        return (try? requirePermission(call) { isNearlyFull ? $0.anyUserError($1) : $0.adminError($1) }) != nil
     }
 
     func hasRoom(for bytes: Int) -> Bool { quota.hasRoom(for: bytes, in: node.state.view) }

@@ -52,7 +52,7 @@ extension ServiceHost {
             throw RequestError(EtcdError.tooManyRequests)
         case .noSpace where isRetry(call): return 0
         case .noSpace:
-            raiseNoSpaceForMemory()
+            if mayRaiseNoSpace(call, isNearlyFull: isOutOfMemory) { raiseNoSpaceForMemory() }
             guard memory.hasReserve(for: growth), emptiesQueue(command) else { throw RequestError(EtcdError.noSpace) }
             return growth
         }
