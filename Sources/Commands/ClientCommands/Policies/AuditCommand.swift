@@ -48,17 +48,22 @@ struct AuditCommand: ClientCommand {
         (range.milliseconds, range.bytes) = (
             try line.value(of: keep).map(milliseconds) ?? 0, UInt64(try line.value(of: size) ?? 0)
         )
-        return ChangeCommand("writes to \(Escapes.quoted(prefix)) are \(range.disabled ? "no longer " : "")recorded") {
+        return ChangeCommand {
             [range, namesValues = line.flags[keepsValues.name] != nil] client in
             var range = range
-            let known: AuditedRanges =
-                range.disabled ? AuditedRanges() : try await client.ask(.auditRanges, PolicyListRequest())
-            if let old = known.ranges.first(where: { $0.prefix == prefix }) {
+            let known: AuditedRanges = try await client.ask(.auditRanges, PolicyListRequest())
+            if !range.disabled, let old = known.ranges.first(where: { $0.prefix == prefix }) {
                 if range.milliseconds == 0 { range.milliseconds = old.milliseconds }
                 if range.bytes == 0 { range.bytes = old.bytes }
                 if !namesValues { range.values = old.values }
             }
             _ = try await client.change(.auditConfigure, range)
+            let outer = known.ranges.filter { !$0.disabled && $0.prefix != prefix && prefix.starts(with: $0.prefix) }
+            guard range.disabled, let next = outer.max(by: { $0.prefix.count < $1.prefix.count }) else {
+                return "writes to \(Escapes.quoted(prefix)) are \(range.disabled ? "no longer " : "")recorded"
+            }
+            return
+                "writes to \(Escapes.quoted(prefix)) are now recorded in \(Escapes.quoted(next.prefix))\(next.values ? ", with their values" : "")"
         }
     }
 

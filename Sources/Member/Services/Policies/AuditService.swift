@@ -46,7 +46,7 @@ final class AuditService: Service {
         for range in audit.ranges where range.lacksRecords(at: time) {
             nextLog = member.loop.now + .seconds(60)
             member.log.warn(
-                "audit records were deleted before their age, because their range is full. Raise its --size with `holdfast audit configure`.",
+                "audit records were deleted before their age. Unless an operator cleared them, their range is full: raise its --size with `holdfast audit configure`.",
                 ["prefix": .bytes(range.settings.prefix), "size": .unsigned(range.settings.bytes)])
         }
     }
