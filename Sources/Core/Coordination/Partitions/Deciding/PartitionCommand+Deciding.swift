@@ -164,6 +164,14 @@ extension PartitionCommand {
                 return .rejected(
                     RegistryError(.notOwner, "the members that had the partitions before the plan have left"))
             }
+            if registry.featureLevel >= Feature.partitionSuccessors.level, case let closed = state.closedMembers,
+                state.partitions.contains(where: { closed.contains($0.next) })
+            {
+                return .rejected(
+                    RegistryError(
+                        .notOwner, "a member that had partitions before the plan is drained or cordoned: end that first"
+                    ))
+            }
         }
         var puts = [PutOperation(key: state.keys.decision, value: decision.encoded)]
         if decision.verdict == .approve, registry.featureLevel >= Feature.partitionRollback.level {

@@ -22,10 +22,15 @@ extension PartitionGroup {
         standBy(isApproved: isApproved)
     }
 
+    /// Those that are cordoned or drained.
+    var closedMembers: Set<Revision> {
+        let names = Set(settings.cordoned + settings.draining)
+        return Set(members.filter { names.contains($0.name) }.map(\.number))
+    }
+
     /// Members that are cordoned or drained get no partitions, including those that were already moving to them.
     private mutating func forgetTheClosed() {
-        let names = Set(settings.cordoned + settings.draining)
-        let closed = Set(members.filter { names.contains($0.name) }.map(\.number))
+        let closed = closedMembers
         guard !closed.isEmpty else { return }
         for index in partitions.indices where closed.contains(partitions[index].next) { partitions[index].stay() }
     }
