@@ -136,7 +136,12 @@ extension HoldfastClient {
         request.isRepeatable = isIdempotent
         request.fields = fields
         request.grants = grants
-        var response = try await send(request, id: id, isFinal: isFinal)
+        var response =
+            if id == nil, let fenced = addingItemTokens(to: request) {
+                try await send(fenced, orWithoutItemTokens: request, isFinal: isFinal)
+            } else {
+                try await send(request, id: id, isFinal: isFinal)
+            }
         if response.isShortened { response.message = try await withoutPrefix.completing(response, of: request) }
         guard guarded != nil else { return removingPrefix(from: try decode(response)) }
         return removingPrefix(from: try (decode(response) as TxnResponse).guardedResponse())

@@ -19,7 +19,7 @@ public final class QueueItem: Sendable {
     private let keys: ItemKeys
     /// The value of the key that marks the item as taken. It differs for each attempt.
     private let mark: Value
-    private let client: HoldfastClient
+    let client: HoldfastClient
     private let completed = Atomic(false)
     /// Calls of ``complete(with:)`` that have not ended.
     private let completing = Atomic(0)

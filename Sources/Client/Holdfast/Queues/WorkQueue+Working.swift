@@ -22,7 +22,7 @@ extension WorkQueue {
     /// Processes items one after the other, oldest first, until the task is cancelled. It waits through outages.
     ///
     /// An item is complete when `process` returns. If `process` throws, or this program fails, the item is tried again.
-    /// The cluster rejects the puts, deletions and transactions of `process` once another worker may have the item,
+    /// The cluster rejects the writes of `process` to keys, topics and names once another worker may have the item,
     /// except those with a ``RequestID`` of the application.
     ///
     /// If the task is cancelled and `process` then throws, the item comes back at once, and the attempt does not count.
@@ -85,13 +85,20 @@ extension WorkQueue {
     ) async throws -> Bool {
         let item = try await next(in: session, retries)
         do {
-            let grants = FencingContext.current.adding(item.condition)
+            let grants = FencingContext.current.adding(item)
             try await client.run(
                 { try await FencingContext.$current.withValue(grants) { try await process(item) } },
                 until: { await item.loss() }
             ).get()
         } catch {
-            guard !item.isComplete else { return true }
+            guard !item.isComplete else {
+                if !Task.isCancelled {
+                    client.configuration.log(
+                        .warning, "work failed after its item was complete",
+                        ["queue": "\(name)", "item": item.id, "reason": "\(error)"])
+                }
+                return true
+            }
             // An attempt that was only interrupted is no reason to give up on the item, or to wait.
             guard !Task.isCancelled, !(error is UnfitWorker) else {
                 if !countsCancellation, Holding.current?.isLost != true { await item.takeBackAttempt() }

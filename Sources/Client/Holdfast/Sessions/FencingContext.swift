@@ -1,3 +1,5 @@
+internal import Synchronization
+
 /// The sessions and fencing tokens on which the running code depends. Calls are sent only while all sessions are valid,
 /// and every write carries the tokens.
 ///
@@ -6,11 +8,35 @@ struct FencingContext: Sendable {
     @TaskLocal static var current = FencingContext()
 
     var sessions: [SessionClock] = []
-    var tokens: [FencingToken] = []
+    private(set) var tokens: [FencingToken] = []
     /// Conditions that are true while the locks are held, for servers that do not know fencing tokens.
-    var conditions: [Transaction.Condition] = []
+    private var lockConditions: [Transaction.Condition] = []
+    private var items: [QueueItem] = []
+    /// Shared by all code under the outermost token.
+    private var commits: CommitTokens?
     /// The resources that are held exclusively.
     private var exclusive: Set<String> = []
+
+    private final class CommitTokens: Sendable {
+        let byConsumer = Mutex<[[String]: Int64]>([:])
+    }
+
+    /// The items of queues that this code has not completed yet.
+    var openItems: [QueueItem] { items.filter { !$0.isComplete } }
+
+    /// With the keys as they are in the store, including a client's prefix.
+    var conditions: [Transaction.Condition] {
+        items.isEmpty ? lockConditions : lockConditions + openItems.map(\.condition)
+    }
+
+    /// The token for a consumer's commit. It does not fall when an inner lock is released, which would look like a former holder.
+    func commitToken(of consumer: String, in topic: String) -> Int64? {
+        guard let highest = tokens.map(\.number).max(), let commits else { return nil }
+        return commits.byConsumer.withLock { known in
+            if tokens.count > 1, highest > known[[topic, consumer]] ?? 0 { known[[topic, consumer]] = highest }
+            return max(highest, known[[topic, consumer]] ?? 0)
+        }
+    }
 
     /// Whether all sessions are still valid.
     var isAlive: Bool { sessions.allSatisfy(\.isAlive) }
@@ -21,10 +47,9 @@ struct FencingContext: Sendable {
         return grants
     }
 
-    /// - Parameter condition: with the keys as they are in the store, including a client's prefix.
-    func adding(_ condition: Transaction.Condition) -> FencingContext {
+    func adding(_ item: QueueItem) -> FencingContext {
         var grants = self
-        grants.conditions.append(condition)
+        grants.items.append(item)
         return grants
     }
 
@@ -35,7 +60,8 @@ struct FencingContext: Sendable {
         var grants = self
         grants.tokens.append(token)
         if isExclusive { grants.exclusive.insert(token.resource) }
-        if let condition { grants.conditions.append(condition) }
+        if let condition { grants.lockConditions.append(condition) }
+        grants.commits = commits ?? CommitTokens()
         return grants
     }
 

@@ -91,7 +91,7 @@ public struct Topic: Sendable {
         request.topic = name
         request.consumer = consumer
         request.offset = offset
-        request.token = FencingContext.current.tokens.map(\.number).max() ?? token
+        request.token = FencingContext.current.commitToken(of: consumer, in: name) ?? token
         _ = try await client.write(.topicsCommit, request, isFinal: isFinal)
     }
 

@@ -1,4 +1,5 @@
 internal import EtcdAPI
+internal import HoldfastAPI
 internal import Protobuf
 
 /// Writes that depend on a key instead of a fencing token: under a lock on etcd, and for an item of a queue.
@@ -11,6 +12,33 @@ extension FencingContext {
         request.compares = conditions.flatMap(\.compares)
         request.success = [operation]
         return request
+    }
+}
+
+/// No transaction can contain a write to a topic or a name, so these carry the tokens of the items instead.
+extension HoldfastClient {
+    /// Nil if the request needs none.
+    func addingItemTokens(to request: CallRequest) -> CallRequest? {
+        guard request.method == .topicsPublish || request.method == .topicsCommit || request.method == .uniqueChange
+        else { return nil }
+        let items = request.grants.openItems.filter { $0.client.runtime === runtime }
+        var request = request
+        for item in items { request.grants = request.grants.adding(item.token) }
+        return items.isEmpty ? nil : request
+    }
+
+    /// Clusters below feature level 5 do not know these tokens.
+    func send(_ fenced: CallRequest, orWithoutItemTokens plain: CallRequest, isFinal: Bool) async throws(HoldfastError)
+        -> CallResponse
+    {
+        do throws(HoldfastError) {
+            return try await send(fenced, isFinal: isFinal)
+        } catch {
+            guard error.outcome == .notApplied, error.lacksFeatureLevel || error.code == .invalidArgument else {
+                throw error
+            }
+            return try await send(plain, isFinal: isFinal)
+        }
     }
 }
 
