@@ -22,7 +22,10 @@ public struct KeyRange: Hashable, Sendable {
 
     /// All keys from the first one up to, but not including, the second.
     public static func range(_ range: Range<Key>) -> Self {
-        Self(start: range.lowerBound.bytes, end: range.upperBound.bytes)
+        let (start, end) = (range.lowerBound.bytes, range.upperBound.bytes)
+        // No key lies below these two ends, which have other meanings in a request.
+        return end.isEmpty || end == [0]
+            ? Self(start: [1], end: [1]) : Self(start: start.isEmpty ? [0] : start, end: end)
     }
 
     /// This key and all keys after it.
