@@ -232,7 +232,7 @@ public final class QueueItem: Sendable {
             }
         #endif
         transaction.then(build)
-        if let problem = transaction.problem { throw problem }
+        for queue in transaction.queues { try queue.check(isOf: client) }
         let response: TxnResponse = try await client.write(.kvTxn, transaction.request, isFinal: isFinal)
         return response.succeeded
     }

@@ -111,10 +111,22 @@ extension HoldfastClient {
     public func queue(_ name: Key) -> WorkQueue { WorkQueue(name: name, client: self) }
 }
 
+extension WorkQueue {
+    /// A transaction puts its own client's prefix before each key.
+    func check(isOf other: HoldfastClient) throws(HoldfastError) {
+        try checkName()
+        guard client.prefix.utf8.elementsEqual(other.prefix.utf8) else {
+            throw HoldfastError(
+                .invalidArgument, .notApplied,
+                "queue \(name) belongs to a client with another prefix than this transaction")
+        }
+    }
+}
+
 extension Transaction.Operations {
     /// Adds an item to a queue of the same client, together with the other operations.
     public mutating func put(_ value: some ValueConvertible, into queue: WorkQueue) {
-        do { try queue.checkName() } catch { problem = problem ?? error }
+        queues.append(queue)
         put(queue.newKey(), value.asValue)
     }
 }
@@ -122,7 +134,7 @@ extension Transaction.Operations {
 extension TransactionScope {
     /// Adds an item to a queue of the same client, together with the other writes.
     public func put(_ value: some ValueConvertible, into queue: WorkQueue) {
-        do { try queue.checkName() } catch { reject(error) }
+        do { try queue.check(isOf: client) } catch { reject(error) }
         put(queue.newKey(), value)
     }
 }

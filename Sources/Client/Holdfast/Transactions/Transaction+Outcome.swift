@@ -41,7 +41,7 @@ extension HoldfastClient {
     ) async throws(HoldfastError) -> Transaction.Outcome {
         var transaction = Transaction()
         build(&transaction)
-        if let problem = transaction.problem { throw problem }
+        for queue in transaction.queues { try queue.check(isOf: self) }
         let response: TxnResponse = try await write(.kvTxn, transaction.request, id: id)
         let (revision, responses) = (revision(response.header), response.responses.map(Transaction.Response.init))
         return response.succeeded ? .succeeded(revision, responses) : .otherwise(revision, responses)

@@ -59,7 +59,7 @@ public final class TransactionScope: Sendable {
         var problem: HoldfastError?
     }
 
-    private let client: HoldfastClient
+    let client: HoldfastClient
     private let state = Mutex(State())
 
     fileprivate init(_ client: HoldfastClient) { self.client = client }
