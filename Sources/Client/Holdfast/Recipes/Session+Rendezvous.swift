@@ -12,11 +12,12 @@ extension Session {
     public func withDoubleBarrier<Result>(
         count: Int, at name: Key, isolation: isolated (any Actor)? = #isolation, _ body: () async throws -> Result
     ) async throws -> Result {
-        let (all, start, places) = (KeyRange.prefix(Key("\(name)/")), Key("\(name)/start"), Key("\(name)/places/"))
-        let place = Key("\(places)\(lease)")
+        func key(_ rest: String) -> Key { Key(name.bytes + "/\(rest)".utf8) }
+        let (all, start, places) = (KeyRange.prefix(key("")), key("start"), key("places/"))
+        let place = key("places/\(lease)")
         // Other keys belong to barriers whose names continue this one.
         func isPlace(_ found: KeyValue) -> Bool {
-            found.lease.map { Key("\(places)\($0)") } == found.key
+            found.lease.map { key("places/\($0)") } == found.key
         }
         let arrived = try await attach(place, "")
         do {

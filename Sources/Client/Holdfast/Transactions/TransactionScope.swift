@@ -140,7 +140,7 @@ public final class TransactionScope: Sendable {
     public func publish(_ message: some ValueConvertible, to topic: String) -> PendingMessage {
         let bytes = message.asValue.bytes
         return state.withLock { state in
-            if !state.published.payloads.isEmpty, state.published.topic != topic {
+            if !state.published.payloads.isEmpty, !state.published.topic.utf8.elementsEqual(topic.utf8) {
                 state.problem =
                     state.problem
                     ?? HoldfastError(.invalidArgument, .notApplied, "a transaction can publish to only one topic")
