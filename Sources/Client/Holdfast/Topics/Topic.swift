@@ -34,7 +34,7 @@ public struct Topic: Sendable {
     /// - Returns: whether this call has created it.
     @discardableResult
     public func createIfMissing(keeping retention: Retention = Retention()) async throws(HoldfastError) -> Bool {
-        var request = configuring(retention)
+        var request = try configuring(retention)
         let record = Key("\0holdfast/topic/\(name)\0s")
         guard let condition = try await client.conditionUnlessExists(record) else { return false }
         request.transaction = condition
@@ -47,7 +47,10 @@ public struct Topic: Sendable {
         _ = try await client.write(.topicsConfigure, configuring(retention))
     }
 
-    private func configuring(_ retention: Retention) -> ConfigureTopicRequest {
+    private func configuring(_ retention: Retention) throws(HoldfastError) -> ConfigureTopicRequest {
+        guard retention.messages ?? 0 >= 0, retention.bytes ?? 0 >= 0, retention.age ?? .zero >= .zero else {
+            throw HoldfastError(.invalidArgument, .notApplied, "a limit of the retention is negative")
+        }
         var request = ConfigureTopicRequest()
         request.topic = name
         request.messages = UInt64(retention.messages ?? 0)
