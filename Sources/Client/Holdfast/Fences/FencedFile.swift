@@ -51,6 +51,9 @@ public struct FencedFile: Sendable {
 
     /// Runs `body` while this process has the file's lock.
     private func alone<Output>(_ body: (borrowing Directory) throws -> Output) async throws(HoldfastError) -> Output {
+        guard !file.isLink else {
+            throw HoldfastError(.invalidArgument, .notApplied, "\(path) is a symbolic link: use its target")
+        }
         do {
             let folder = try Directory.open(file.folder)
             let lock = try await lock(folder)

@@ -21,6 +21,12 @@ struct ReplacedFile: Sendable {
         name = slash.map { String(path[path.index(after: $0)...]) } ?? path
     }
 
+    /// Replacing a symbolic link would leave its target as it is.
+    var isLink: Bool {
+        var status = stat()
+        return lstat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFLNK
+    }
+
     /// - Parameter folder: the open ``folder``.
     func replace(with bytes: [UInt8], in folder: borrowing Directory, _ permissions: Permissions) throws(SystemError) {
         let file = try folder.open("\(name).new", .create)
