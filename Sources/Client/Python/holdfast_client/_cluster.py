@@ -400,7 +400,7 @@ class Stream:
         while True:
             self._check()
             try:
-                return await self._receive(self._exchange or await self._open(), until)
+                return await self._receive(self._exchange or await self._open(until), until)
             except (HoldfastError, ValueError) as error:
                 await self.resume(error if isinstance(error, HoldfastError) else Unavailable(str(error)))
             if cluster.runtime.now() >= until:
@@ -415,11 +415,16 @@ class Stream:
         log.debug("resuming %s after: %s", self._path, error.message)
         await self._retries.next(math.inf)
 
-    async def _open(self) -> Exchange:
+    async def begin(self) -> None:
+        """Sends the request now. Reading repeats it after a failure, and raises the errors."""
+        with contextlib.suppress(HoldfastError, ValueError):
+            await self._open(0)
+
+    async def _open(self, until: float) -> Exchange:
         cluster = self._cluster
         deadline = cluster.runtime.now() + cluster.configuration.timeout
         silence = SILENCE_SECONDS * 2 ** min(self._retries.round, 4)
-        login = await cluster.login(deadline, self._check)
+        login = await cluster.login(min(deadline, max(until, cluster.runtime.now() + silence)), self._check)
         exchange = await cluster.connect(self._retries.member, login, min(silence, self._check()))
         try:
             await cluster.send(exchange, self._path, self.headers, self._request(), self._retries, deadline)

@@ -280,6 +280,7 @@ class Keys(Sessions):
         if after is None:
             after = _wire.revision(await self._read("/v3/kv/range", {**keys, "count_only": True}, self._check()))
         with contextlib.closing(_Watch(self._cluster, keys, after, self._check())) as events:
+            await events._stream.begin()
             yield events
 
     async def _wait_for_change(self, keys: JSON, after: int, until: float, check: Check) -> None:

@@ -184,6 +184,7 @@ class Topics(Locks):
         is_end = start == "next" or (start == "oldest" and not status.get("messages"))
         offset = start if isinstance(start, int) else int(status["next"]) if is_end else 0
         with contextlib.closing(_Subscription(self._cluster, topic, offset, self._check())) as messages:
+            await messages._stream.begin()
             yield messages
 
     @contextlib.asynccontextmanager
