@@ -215,7 +215,13 @@ class Keys(Sessions):
         """All keys with this prefix. To follow their changes, watch after the revision of the result."""
         request, items = {**_wire.key_range(prefix, True), "limit": _PAGE_KEYS}, list[KeyValue]()
         while True:
-            page = await self._read("/v3/kv/range", request)
+            try:
+                page = await self._read("/v3/kv/range", request)
+            except LimitReached as error:
+                if "read less at once" not in error.message or request["limit"] == 1:
+                    raise
+                request["limit"] = max(1, request["limit"] // 4)
+                continue
             items += key_values(page)
             revision = request.setdefault("revision", _wire.revision(page))
             if not page.get("more"):
