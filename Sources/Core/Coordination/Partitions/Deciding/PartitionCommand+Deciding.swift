@@ -104,6 +104,9 @@ extension PartitionCommand {
                     .exists, "the group's partitions cannot be divided otherwise, since keys would belong to others",
                     current: Int64(state.settings.partitions)))
         }
+        if registry.featureLevel >= Feature.partitionSuccessors.level, settings.approval == .rebalancing {
+            state.cancelDrains(of: Set(state.settings.draining).subtracting(settings.draining))
+        }
         state.settings = settings
         for index in state.partitions.indices where !settings.splits && state.partitions[index].reshaping != nil {
             if state.partitions[index].owner != .zero { state.partitions[index].stay() }
@@ -183,6 +186,15 @@ extension PartitionCommand {
 }
 
 extension PartitionGroup {
+    /// These moves have begun without approval, so they end without it.
+    fileprivate mutating func cancelDrains(of names: Set<[UInt8]>) {
+        let numbers = Set(members.filter { names.contains($0.name) }.map(\.number))
+        for index in partitions.indices where numbers.contains(partitions[index].owner) && !partitions[index].isRecalled
+        {
+            partitions[index].stay()
+        }
+    }
+
     /// Cancels the moves of all partitions that have an owner.
     fileprivate mutating func stay() {
         for index in partitions.indices where partitions[index].owner != .zero {
