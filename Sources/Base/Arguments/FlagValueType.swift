@@ -35,6 +35,15 @@ extension FlagValueType where Value == [String] {
     public static func list(_ placeholder: String) -> Self {
         Self(placeholder: placeholder, allowed: "a comma-separated list") { $0.split(separator: ",").map(String.init) }
     }
+
+    /// A list without the spaces that people put after commas.
+    public static func names(_ placeholder: String) -> Self {
+        Self(placeholder: placeholder, allowed: "a comma-separated list") { text in
+            text.split(separator: ",").map { word in
+                String(word.drop(while: \.isWhitespace).reversed().drop(while: \.isWhitespace).reversed())
+            }.filter { !$0.isEmpty }
+        }
+    }
 }
 
 extension FlagValueType where Value: FixedWidthInteger {

@@ -25,8 +25,8 @@ struct PartitionConfigureCommand: ClientCommand {
         "maximum number of partitions that move at the same time; 0 removes the limit")
     private static let isPaused = Flag("pause", "stop moving partitions between live members; --pause=false resumes")
     private static let cordoned = Flag(
-        "cordon", .list("MEMBER,…"), "assign no new partitions to these members; they keep their current ones")
-    private static let draining = Flag("drain", .list("MEMBER,…"), "move all partitions away from these members")
+        "cordon", .names("MEMBER,…"), "assign no new partitions to these members; they keep their current ones")
+    private static let draining = Flag("drain", .names("MEMBER,…"), "move all partitions away from these members")
     private static let pins = Flag("pins", .pins, "assign these partitions to a member as long as it is in the group")
     private static let standbys = Flag(
         "standbys", .number(in: 0...4), "number of standby members for each partition, 0 to 4 (default: 0)")

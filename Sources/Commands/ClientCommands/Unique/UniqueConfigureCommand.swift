@@ -5,7 +5,7 @@ internal import JSON
 /// `unique configure`: creates a namespace or changes its policy.
 struct UniqueConfigureCommand: ClientCommand {
     private static let steps = Flag(
-        "steps", .list("STEP,…"),
+        "steps", .names("STEP,…"),
         "how names are normalized before they are compared: unicode, lookalike, trim, ascii-lowercase, email, email-without-tag, email-without-dots"
     )
     private static let allowed = Flag(
@@ -16,7 +16,7 @@ struct UniqueConfigureCommand: ClientCommand {
         "bytes-min", .number(in: 1...512), "minimum length of a name in bytes (default: 1)")
     private static let bytesMax = Flag(
         "bytes-max", .number(in: 1...512), "maximum length of a name in bytes, up to 512 (default: 512)")
-    private static let reserved = Flag("reserved", .list("NAME,…"), "names that cannot be claimed")
+    private static let reserved = Flag("reserved", .names("NAME,…"), "names that cannot be claimed")
     private static let claimsMax = Flag(
         "claims-max", .number(in: 0...Int.max), "maximum number of claimed names; 0 removes the limit")
     private static let claimsPerOwnerMax = Flag(
@@ -60,7 +60,7 @@ struct UniqueConfigureCommand: ClientCommand {
     init(_ line: ParsedArguments) throws(UsageError) {
         namespace = line.words[0]
         isRehearsal = try line.has(Self.isRehearsal)
-        let (steps, reserved) = (try Self.words(line, Self.steps), try Self.words(line, Self.reserved))
+        let (steps, reserved) = (try line.value(of: Self.steps), try line.value(of: Self.reserved))
         let (allowed, quarantine) = (try line.value(of: Self.allowed), try line.value(of: Self.quarantine))
         let (least, most) = (try line.value(of: Self.bytesMin), try line.value(of: Self.bytesMax))
         let (all, own) = (try line.value(of: Self.claimsMax), try line.value(of: Self.claimsPerOwnerMax))
@@ -79,13 +79,6 @@ struct UniqueConfigureCommand: ClientCommand {
             policy.ownersAreUsers = areUsers ?? policy.ownersAreUsers
             policy.indexesOwners = isIndexing ?? policy.indexesOwners
         }
-    }
-
-    /// People put a space after each comma.
-    private static func words(_ line: ParsedArguments, _ flag: Flag<[String]>) throws(UsageError) -> [String]? {
-        try line.value(of: flag)?.map { word in
-            String(word.drop(while: \.isWhitespace).reversed().drop(while: \.isWhitespace).reversed())
-        }.filter { !$0.isEmpty }
     }
 
     func run(in context: CommandContext) async throws -> ExitCode {
