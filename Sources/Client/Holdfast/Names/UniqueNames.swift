@@ -203,6 +203,7 @@ extension UniqueNames {
     public func list(
         beginningWith prefix: String = "", of owner: String? = nil, limit: Int = .max
     ) async throws(HoldfastError) -> [Claim] {
+        guard owner != "" else { throw HoldfastError(.invalidArgument, .notApplied, "the owner is empty") }
         var (found, request) = ([Claim](), ListClaimsRequest())
         (request.prefix, request.owner) = (prefix, owner ?? "")
         while found.count < limit {
