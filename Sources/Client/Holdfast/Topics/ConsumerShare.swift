@@ -21,7 +21,7 @@ package struct ConsumerShare: Sendable {
         var pause = Duration.seconds(2)
         while (try? await topic.client.pause(for: pause)) != nil {
             guard let positions = try? await topic.description().consumers else { continue }
-            if positions.contains(where: { $0.consumer == consumer && $0.token > token.number }) {
+            if positions.contains(where: { $0.consumer.utf8.elementsEqual(consumer.utf8) && $0.token > token.number }) {
                 return HoldfastError(.staleToken, .notApplied, "consumer \(consumer) was reset")
             }
             // Each partition of a group reads the positions of all.

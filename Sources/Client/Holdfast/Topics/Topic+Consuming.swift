@@ -96,7 +96,7 @@ extension Topic {
     @discardableResult
     package func storePosition(of consumer: String, storesToken: Bool = false) async throws(HoldfastError) -> Bool {
         let status = try await status()
-        guard status.consumers[consumer] == nil else {
+        guard status.position(of: consumer) == nil else {
             // A commit of a lower offset does not move the position.
             if storesToken { try await commit(0, of: consumer) }
             return true
@@ -107,7 +107,7 @@ extension Topic {
 
     /// What follows `GROUP/NUMBER` in the name of a position; nil if it is not one of this group.
     static func division(of consumer: String, in group: String) -> String? {
-        guard consumer.hasPrefix("\(group)/") else { return nil }
+        guard consumer.utf8.starts(with: "\(group)/".utf8) else { return nil }
         let name = consumer.dropFirst(group.count + 1)
         let rest = name.drop(while: \.isNumber)
         return rest.count < name.count && (rest.isEmpty || rest.hasPrefix("-of-")) ? String(rest) : nil

@@ -16,9 +16,9 @@ extension Topic {
     {
         let topic = try await description()
         // Beside a consumer `a`, one called `a/1` may be another consumer.
-        let isSingle = topic.consumers.contains { $0.consumer == consumer }
+        let isSingle = topic.consumers.contains { $0.consumer.utf8.elementsEqual(consumer.utf8) }
         let found = topic.consumers.filter {
-            $0.consumer == consumer
+            $0.consumer.utf8.elementsEqual(consumer.utf8)
                 || Self.division(of: $0.consumer, in: consumer).map { !isSingle || !$0.isEmpty } == true
         }
         guard !found.isEmpty else {
@@ -75,7 +75,8 @@ extension Topic {
     package func tokenToContinue(_ consumer: String) async throws(HoldfastError) -> Int64 {
         guard FencingContext.current.tokens.isEmpty else { return 0 }
         let topic = try await client.unlessRejected { () throws(HoldfastError) in try await description() }
-        guard let position = topic?.consumers.first(where: { $0.consumer == consumer }), position.token > 0,
+        guard let position = topic?.consumers.first(where: { $0.consumer.utf8.elementsEqual(consumer.utf8) }),
+            position.token > 0,
             let isRunning = try await isRunning(position)
         else { return 0 }
         guard !isRunning else {

@@ -65,7 +65,7 @@ extension TopicPosition {
         case .offset(let given): offset = given == -1 ? status?.nextOffset ?? -1 : given
         case .consumer(let name):
             // The status lacks the consumers if the user may not read them.
-            if let committed = status?.consumers[name] { offset = committed } else { consumer = name }
+            if let committed = status?.position(of: name) { offset = committed } else { consumer = name }
         }
         // In a topic with messages the member chooses the oldest, because each publish may delete that one.
         if offset == 0, let status, status.messages == 0 { offset = status.nextOffset }

@@ -138,7 +138,7 @@ extension TopicRelay {
         var position = known ?? RelayPosition(at: status.firstOffset, of: status, history: history)
         guard position.claim(for: target) else { throw takenError }
         // The limits that have deleted messages may have been removed since.
-        if known == nil, status.firstOffset > 1, status.consumers[consumer] != nil, try await stored() == nil {
+        if known == nil, status.firstOffset > 1, status.position(of: consumer) != nil, try await stored() == nil {
             throw HoldfastError(
                 .offsetGone, .notApplied,
                 "relay \(name) has run before, but this destination has no position, and the source has no messages before offset \(status.firstOffset)"

@@ -57,7 +57,7 @@ public struct TopicRelay: Sendable {
                     case .oldest: status.firstOffset
                     case .next: status.nextOffset
                     case .offset(let offset): offset
-                    case .consumer(let name): status.consumers[name] ?? status.firstOffset
+                    case .consumer(let name): status.position(of: name) ?? status.firstOffset
                     }
                 guard (status.firstOffset...status.nextOffset).contains(offset) else {
                     throw HoldfastError(

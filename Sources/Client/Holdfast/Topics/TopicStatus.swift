@@ -14,6 +14,10 @@ public struct TopicStatus: Hashable, Sendable {
     public var retention: Topic.Retention
     /// For each consumer, the first message that it has not processed. Only ``Topic/status()`` returns them.
     public var consumers: [String: Int64]
+    private let positions: [[UInt8]: Int64]
+
+    /// Tells names apart by their bytes, as the cluster does and a dictionary of strings does not.
+    package func position(of consumer: String) -> Int64? { positions[Array(consumer.utf8)] }
 
     init(_ message: TopicDescription) {
         name = message.topic
@@ -22,6 +26,7 @@ public struct TopicStatus: Hashable, Sendable {
         bytes = Int(clamping: message.bytes)
         retention = Topic.Retention(message.retention ?? ConfigureTopicRequest())
         consumers = Dictionary(message.consumers.map { ($0.consumer, $0.offset) }) { _, last in last }
+        positions = Dictionary(message.consumers.map { (Array($0.consumer.utf8), $0.offset) }) { _, last in last }
     }
 }
 

@@ -90,7 +90,7 @@ struct TopicSubscribeCommand: ClientCommand {
             switch start {
             case .oldest, .next: Int64(0)
             case .offset(let offset): offset
-            case .consumer(let name): status.consumers[name] ?? 0
+            case .consumer(let name): status.position(of: name) ?? 0
             }
         // The member rejects an offset that is gone, or was never assigned.
         return first > newest ?? -1 && (isSubscribed || first == 0 || first >= status.firstOffset)
