@@ -51,6 +51,15 @@ public struct TopicRelay: Sendable {
             let (status, history) = try await sourceState()
             return try await destination.transaction { scope in
                 let old = try parse(try await scope.get(key))
+                // Offsets jump after a restore. Without that, the lower ones are other messages than those that were applied.
+                if start == nil, let old, old.differs(from: history), status.firstOffset < old.next,
+                    status.nextOffset < 1 << 40
+                {
+                    throw HoldfastError(
+                        .failedPrecondition, .notApplied,
+                        "the source of relay \(name) was rebuilt, or is another cluster, so there is nothing to continue: reset it to the oldest message, or to an offset"
+                    )
+                }
                 let offset: Int64 =
                     switch start {
                     case nil: max(old?.next ?? 0, status.firstOffset)
@@ -69,6 +78,11 @@ public struct TopicRelay: Sendable {
                 return offset
             }
         }
+    }
+
+    /// Fails if a relay with this name copies into another topic, or runs a function.
+    package func check(copiesInto target: String) async throws {
+        try await retrying { if var position = try await stored(), !position.claim(for: target) { throw takenError } }
     }
 
     func stored() async throws(HoldfastError) -> RelayPosition? {

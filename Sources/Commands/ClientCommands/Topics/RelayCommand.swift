@@ -4,7 +4,7 @@ internal import LinuxSystem
 
 /// `relay`: copies a topic to another cluster.
 struct RelayCommand: ClientCommand {
-    private enum Goal {
+    private enum Goal: Equatable {
         case copy
         case wait(Int64)
         /// Nil to continue.
@@ -42,6 +42,7 @@ struct RelayCommand: ClientCommand {
 
     private let topic: String
     private let target: String
+    private let namesTarget: Bool
     private let name: String
     private let goal: Goal
     private let sourceEndpoints: [String]?
@@ -57,6 +58,7 @@ struct RelayCommand: ClientCommand {
         (topic, destination) = (line.words[0], try DestinationCluster(endpoints, line))
         sourceEndpoints = try line.sourceEndpoints(Self.from)
         let target = try line.value(of: Self.into) ?? line.words[0]
+        namesTarget = line.flags[Self.into.name] != nil
         (self.target, name) = (target, try line.value(of: Self.name) ?? target)
         guard !name.isEmpty else { throw line.problem("the name of the relay is empty") }
         let offset = try line.value(of: Self.wait)
@@ -69,6 +71,7 @@ struct RelayCommand: ClientCommand {
         try await HoldfastClient.connected(with: try other.loggingConfiguration()) { destination in
             try await context.withClient(of: sourceEndpoints) { source in
                 let relay = source.topic(topic).relay(to: destination, named: name)
+                if namesTarget, goal != .copy { try await relay.check(copiesInto: target) }
                 switch goal {
                 case .copy: try await context.interruption.cancelling { try await copy(relay, context) }
                 case .wait(let offset): try await relay.wait(for: offset)
