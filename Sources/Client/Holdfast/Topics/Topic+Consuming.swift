@@ -72,7 +72,7 @@ extension Topic {
                     "group \(group) has divided topic \(name) in another way, as its position \(other) shows: use the same partitions and key, or another name"
                 )
             }
-            try await members.require(partitions: partitions, for: name)
+            try await members.require(partitions: partitions, for: name, division: division)
             try await session.withPartitions(of: members, as: PartitionMember("consumer-\(session.lease)")) {
                 partition in
                 var share = ConsumerShare(
@@ -134,14 +134,15 @@ extension Topic {
 
 extension PartitionGroup {
     /// Creates the group unless it exists. An existing one keeps its settings.
-    fileprivate func require(partitions: Int, for topic: String) async throws(HoldfastError) {
+    fileprivate func require(partitions: Int, for topic: String, division: String) async throws(HoldfastError) {
         guard partitions <= 1_024 else {
             throw HoldfastError(
                 .invalidArgument, .notApplied, "a consumer group has at most 1,024 partitions, not \(partitions)")
         }
         let notePrefix = "consumer group of topic "
         var wanted = PartitionSettings(partitions: partitions)
-        wanted.note = notePrefix + topic
+        // Members that start together find no positions yet.
+        wanted.note = notePrefix + topic + (division.isEmpty ? "" : ", with positions N\(division)")
         guard try await !createIfMissing(wanted) else { return }
         let table = try await table()
         guard table.count == partitions else {
@@ -153,7 +154,8 @@ extension PartitionGroup {
         if let note = try? table.settings.note, note.hasPrefix(notePrefix), note != wanted.note {
             throw HoldfastError(
                 .failedPrecondition, .notApplied,
-                "\(name) is the \(note): use another name for topic \(topic)")
+                "\(name) is the \(note): use another name for topic \(topic)\(division.isEmpty ? "" : " with these partitions and this key")"
+            )
         }
     }
 }
