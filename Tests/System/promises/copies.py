@@ -1,0 +1,89 @@
+"""Mirrors, relays, restores and migrations whose two sides no longer fit together."""
+
+import shutil
+
+from shell import Shell
+
+from harness import Lab, Member, expect, programs, wait_until
+
+
+def rebuild(member: Member) -> None:
+    member.kill()
+    shutil.rmtree(member.directory)
+    member.start()
+
+
+def test_mirror_of_rebuilt_etcd(lab: Lab) -> None:
+    first, sh = lab.member(server=programs.etcd_3_5()).start(), Shell(lab.member().start())
+    line = f"holdfast mirror start --from {first.endpoint} --to {sh.member.endpoint}"
+    first.put("old")
+    mirror = sh.start("mirror", line)
+    mirror.wait_for_output("and following")
+    mirror.stop()
+    rebuild(first)
+    sh.fails(line, "it has lost data")
+    for _ in range(3):
+        first.put("new")
+    sh.fails(line, "was rebuilt")
+
+
+def test_mirror_without_root(lab: Lab) -> None:
+    sh, second = Shell(lab.member("--bcrypt-cost", "4").start()), lab.member().start()
+    sh.log_in_as_root()
+    line = f"holdfast mirror start --from {sh.member.endpoint} --to {second.endpoint} --prefix app/"
+    mirror = sh.start("mirror", line)
+    mirror.wait_for_output("and following")
+    mirror.stop()
+    sh.fails(f"{line} --user admin:pw", "outdated permissions")
+
+
+def test_make_mirror(lab: Lab) -> None:
+    sh, second = Shell(lab.member().start()), lab.member().start()
+    sh.fails(f"holdfast make-mirror {sh.member.endpoint}", "the same cluster")
+    sh.member.put("app/")
+    for event, text in [("stop", "continue with --rev"), ("rebuild", "was rebuilt")]:
+        copy = sh.start(event, f"holdfast make-mirror {second.endpoint} --prefix app/ --no-dest-prefix")
+        for key in [f"{event}-copied", f"{event}-followed"]:
+            sh.member.put(f"app/{key}")
+            wait_until("it arrives", lambda key=key: second.get(key))
+        if event == "stop":
+            copy.stop()
+        else:
+            rebuild(sh.member)
+        copy.wait_for_output(text)
+
+
+def test_relay(lab: Lab) -> None:
+    sh, second = Shell(lab.member().start()), lab.member().start()
+    line = f"holdfast relay t --to {second.endpoint} --name site"
+    fill = "holdfast topic configure t; seq 3 | holdfast topic publish t --lines"
+    sh(fill)
+    relay = sh.start("relay", line)
+    sh(f"{line} --wait-for 3")
+    relay.stop()
+    for flag in ["--wait-for 2", "--reset oldest"]:
+        sh.fails(f"{line} --into other {flag}", "another name")
+    rebuild(sh.member)
+    sh(fill)
+    sh.fails(f"{line} --reset continue", "nothing to continue")
+
+
+def test_restore_of_earlier_moment(lab: Lab) -> None:
+    sh = Shell(lab.member("--bcrypt-cost", "4", "--backup-directory", lab.folder / "backups").start())
+    sh.member.process.wait_for_output("backup verified")
+    sh.log_in_as_root()
+    revision = sh.member.put("key")
+    sh("holdfast user delete admin; holdfast del key")
+    restore = "holdfast snapshot restore backups --single-member --to-revision"
+    sh.until(f"{restore} {revision + 1} --data-dir latest")
+    sh.fails(f"{restore} {revision} --data-dir kept --keep-revisions", "fencing tokens twice")
+    expect("it names deleted users", "admin" in sh(f"{restore} {revision} --data-dir earlier | grep 'exist again'"))
+
+
+def test_alarm_after_migration(lab: Lab) -> None:
+    etcd, sh = lab.member(server=programs.etcd_3_5()).start(), Shell(lab.member().start())
+    line = f"holdfast migrate --from {etcd.endpoint} --to"
+    sh(f"{line} {sh.member.endpoint}")
+    sh.fails(f"{line} {lab.member().start().endpoint} --abort", "CORRUPT alarm")
+    sh(f"holdfast alarm disarm --endpoints {etcd.endpoint}")
+    sh.fails(f"{line} {sh.member.endpoint}", "both clusters accept writes")

@@ -1,0 +1,46 @@
+"""Locks and their programs, with unusual neighbours and mistakes on the command line."""
+
+from shell import Shell
+
+from harness import Lab, encode, expect
+
+LOCK = "holdfast lock --ttl 600"
+
+
+def test_other_keys_of_etcd_locks(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh.member.call("lease/grant", ID=-7, TTL=600)
+    sh.member.call("lock/lock", name=encode("a"), lease=-7)
+    sh.fails(f"{LOCK} --etcd a --wait 0s -- true", "held by another", 75)
+    sh(f"for run in 1 2; do {LOCK} --etcd b -- holdfast put b/last $run; done")
+    expect("data below the name does not make the token stale", sh.member.get("b/last"), "2")
+
+
+def test_what_the_program_gets(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh.fails(rf"{LOCK} a -- touch $'\xe9'", "not valid UTF-8", 2)
+    sh.fails(f"{LOCK} a -- $UNSET", "missing program", 2)
+    expect("a variable keeps its bytes", sh(rf"V=$'\xe9' {LOCK} a -- printenv V | od -An -tx1"), "e9 0a")
+    expect("no input", sh(f"{LOCK} a -- readlink /proc/self/fd/0 <&-"), "/dev/null")
+    expect("a flag that it loses is named", "does not get --shared" in sh(f"{LOCK} a true --shared 2>&1"))
+    script = 'trap "echo got; exit" 37; kill -37 $PPID; for i in $(seq 600); do sleep 0.1; done'
+    expect("a real-time signal", sh(f"{LOCK} a -- sh -c '{script}'"), "got")
+
+
+def test_minimum_time(lab: Lab) -> None:
+    sh = Shell(lab.member("--bcrypt-cost", "4").start())
+    sh("echo '#!/missing' >job; chmod +x job")
+    sh.fails(f"{LOCK} a --min-hold 1h -- ./job", "cannot start")
+    expect("another machine runs the job", sh(f"{LOCK} a --wait 0s -- echo ran"), "ran")
+    sh.log_in_as_root()
+    sh.add_user("ann", "readwrite --lock a")
+    sh(f"HOLDFAST_USER=ann:pw {LOCK} a --min-hold 1h -- holdfast lock --clear a")
+    expect("its holder can clear it", sh(f"{LOCK} a --wait 0s -- echo ran"), "ran")
+
+
+def test_failed_release(lab: Lab) -> None:
+    sh = Shell(lab.member("--bcrypt-cost", "4").start())
+    sh.log_in_as_root()
+    sh.add_user("ann", "readwrite --lock a")
+    job = "env HOLDFAST_USER=root:pw holdfast user passwd ann --new-user-password new"
+    expect("it is reported", "a release has failed" in sh(f"HOLDFAST_USER=ann:pw {LOCK} a -- {job} 2>&1"))

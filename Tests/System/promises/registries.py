@@ -1,0 +1,69 @@
+"""Names, partitions and consumers, where two of their rules meet."""
+
+from shell import Shell
+
+from harness import Lab, expect
+
+
+def test_lease_of_another_owner(lab: Lab) -> None:
+    sh = Shell(lab.member("--bcrypt-cost", "4").start())
+    sh.log_in_as_root()
+    sh("holdfast unique configure users --owners-are-users --index-owners")
+    for user in ["ann", "bob"]:
+        sh.add_user(user, "readwrite --namespace users")
+    sh.member.call("lease/grant", ID=7, TTL=600)
+    sh("holdfast unique claim users mia ann --lease 7 --user ann:pw")
+    sh.fails("holdfast lease revoke 7 --user bob:pw", "permission denied")
+    sh.fails("holdfast unique list users --owner ''", "the owner is empty")
+    sh("holdfast lease revoke 7 --user ann:pw")
+
+
+def wait_for_share(sh: Shell, name: str, count: int) -> None:
+    sh.until(f"[ $(holdfast partition table g -w json | grep -o '\"owner\": *\"{name}\"' | wc -l) = {count} ]")
+
+
+def start_group(lab: Lab) -> Shell:
+    sh = Shell(lab.member().start())
+    sh("holdfast partition configure g --partitions 4")
+    for name, count in [("a", 4), ("b", 2)]:
+        sh.start(name, f"holdfast partition join g {name} --ttl 600 -- sleep 600")
+        wait_for_share(sh, name, count)
+    return sh
+
+
+def test_rollback_of_drain(lab: Lab) -> None:
+    sh = start_group(lab)
+    sh("holdfast partition configure g --approval everything --drain 'x, a'")
+    plan = sh("holdfast partition plan g | awk '/^To approve/ {print $NF}'")
+    sh(f"holdfast partition approve g {plan}")
+    wait_for_share(sh, "b", 4)
+    sh.fails(f"holdfast partition rollback g {plan}", "drained or cordoned")
+    sh(f"holdfast partition configure g --drain ''; holdfast partition rollback g {plan}")
+    wait_for_share(sh, "a", 2)
+
+
+def test_cancelled_drain(lab: Lab) -> None:
+    sh = start_group(lab)
+    sh("holdfast partition configure g --approval rebalancing --pause")
+    before = sh("holdfast partition table g")
+    for flag in ["--drain a", "--drain ''"]:
+        sh(f"holdfast partition configure g {flag}")
+    expect("no move is left", sh("holdfast partition table g"), before)
+
+
+def test_group_without_positions(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh("holdfast topic configure t")
+    consume = "holdfast topic consume t g --group --partitions 2 --ttl 600"
+    first = sh.start("first", f"{consume} --key-field 1 -- cat")
+    sh.until("holdfast topic info t | grep g/")
+    first.stop()
+    sh("holdfast topic reset t g --forget")
+    sh.fails(f"{consume} --key-field 2 -- cat", "use another name")
+
+
+def test_consumers_in_two_normal_forms(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh("holdfast topic configure t; holdfast topic publish t first")
+    for name in ["caf\u00e9", "cafe\u0301"]:
+        expect("each gets the message", "first" in sh(f"holdfast topic subscribe t --consumer {name} --no-follow"))

@@ -1,0 +1,69 @@
+"""Passwords, certificates and limits: none gives more than the operator meant."""
+
+from pathlib import Path
+
+from shell import Shell
+
+from harness import Lab, encode, expect, rejection, run
+from harness.api import Endpoint
+from harness.certificates import Authority
+
+HASH_OF_NEW = "$2a$04$abcdefghijklmnopqrstuusf96eeUQLgQWR72RBesvIE8CjOJNM9O"
+
+
+def test_passwords(lab: Lab) -> None:
+    sh = Shell(lab.member("--bcrypt-cost", "4").start())
+    sh.log_in_as_root()
+    for path, name in [("add", "ann"), ("changepw", "admin")]:
+        sh.member.call(f"auth/user/{path}", name=name, hashedPassword=encode(HASH_OF_NEW))
+        results = [rejection(Endpoint(sh.member.port).log_in, name, text) == "accepted" for text in ["new", ""]]
+        expect(f"{path} uses the hash", results, [True, False])
+    sh.fails("holdfast user add bob:", "empty")
+    sh.fails("holdfast user passwd ann --new-user-password ''", "empty")
+    sh.fails(r"printf '\xe9\n' | holdfast user passwd ann", "UTF-8")
+
+
+def test_tokens_that_are_not_stored(lab: Lab) -> None:
+    run("sh", "-c", "umask 077; openssl rand -hex 32 >key")
+    sh = Shell(lab.member("--auth-token", "jwt,sign-method=HS256,priv-key=key").start())
+    sh.fails("holdfast quota clear tokens ann", "replace the signing key")
+
+
+def test_large_write_raises_no_alarm(lab: Lab) -> None:
+    sh = Shell(lab.member("--bcrypt-cost", "4", "--quota-backend-bytes", "4000000").start())
+    sh.log_in_as_root()
+    for key in "abc":
+        sh.member.put(key, "v" * 900_000)
+    user = Endpoint(sh.member.port)
+    user.log_in("admin", "pw")
+    for client in [user, Endpoint(sh.member.port)]:
+        expect("it is rejected", rejection(client.put, "d", "v" * 1_400_000) != "accepted")
+        expect("others write", rejection(sh.member.put, "e"), "accepted")
+
+
+def test_inner_audit_range(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh("holdfast audit configure a/ --values; holdfast audit configure a/secret/")
+    expect("the outer range takes over", "with their values" in sh("holdfast audit disable a/secret/"))
+
+
+def test_certificates(lab: Lab) -> None:
+    first, second = Authority(lab.folder, "first"), Authority(lab.folder, "second")
+    server = first.issue("server")
+    first.issue("nested", "root/CN=admin")
+    second.issue("revoked", "admin")
+    Path("ca.cnf").write_text("[ca]\ndefault_ca=own\n[own]\ndatabase=index\ndefault_md=sha256\ndefault_crl_days=9\n")
+    run("sh", "-ec", """
+        ca() { openssl ca -config ca.cnf -cert $1.crt -keyfile $1.key $2; }
+        touch index; cat first.crt second.crt >both.crt
+        ca first -gencrl | openssl crl -outform DER >lists
+        ca second "-revoke revoked.crt"
+        ca second -gencrl | openssl crl -outform DER >>lists""")
+    flags = ["--cert-file", server.file, "--key-file", server.key, "--trusted-ca-file", "both.crt",
+             "--client-cert-auth", "--client-crl-file", "lists", "--bcrypt-cost", "4"]
+    sh = Shell(lab.cluster(1, flags=flags, tls=first.client_context(server)).start()[0])
+    sh.member.enable_authentication("admin", "pw")
+    holdfast = f"holdfast --endpoints {sh.member.url} --cacert first.crt"
+    sh(f"{holdfast} --cert nested.crt --key nested.key put a b")
+    sh.fails(f"{holdfast} --cert nested.crt --key nested.key user list", "permission denied")
+    sh.fails(f"{holdfast} --cert revoked.crt --key revoked.key put a b --timeout 2s", "no member can be reached")
