@@ -40,7 +40,9 @@ struct UpgradeCommand: ClientCommand {
         } catch let error as HoldfastError where finishes {
             let isCertain = [.failedPrecondition, .permissionDenied, .staleToken].contains(error.code)
             let effect =
-                isCertain ? "Nothing was changed." : "The level may have been raised: see `holdfast upgrade status`."
+                isCertain
+                ? "Nothing was changed."
+                : "The level may have been raised, or may still be: run the command again, and take no member back."
             let code = error.message.contains("\(error.code):") ? "" : "\(error.code): "
             throw CommandError("\(code)\(error.message)\n\(effect)")
         }

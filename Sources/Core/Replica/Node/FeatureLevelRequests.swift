@@ -1,4 +1,5 @@
 internal import Bytes
+internal import Coordination
 
 /// The raises of the cluster's feature level that operators want from this member, and the one that it has sent.
 struct FeatureLevelRequests: Sendable {
@@ -10,6 +11,18 @@ struct FeatureLevelRequests: Sendable {
     private var leaderSince: UInt64 = 0
 
     mutating func want(_ level: UInt32) { wanted = max(wanted, level) }
+
+    /// A request that has failed must not take effect later: members may have gone back to the older release since.
+    mutating func keepWanted(by held: [Request]) {
+        let isHeld = held.contains { request in
+            if case .write(let command) = request.operation {
+                Command.featureLevelRaised(by: command) != nil
+            } else {
+                false
+            }
+        }
+        if !isHeld { wanted = 0 }
+    }
 
     func hasSent(_ level: UInt32) -> Bool { level <= sent }
 

@@ -28,6 +28,7 @@ extension ReplicaNode {
 
     /// Raises the cluster's feature level as far as requested, if all members, learners included, are recorded as supporting it.
     mutating func keepFeatureLevel(_ effects: inout Effects) {
+        if levelRequests.wanted > 0 { levelRequests.keepWanted(by: pending.held.requests) }
         let wanted = max(automaticFeatureLevel, levelRequests.wanted)
         guard state.featureLevel < wanted, mode == .serving, !isDiskFull,
             let common = state.members.featureLevel(of: raft.configuration.members.map(\.rawValue))
