@@ -151,6 +151,14 @@ def test_from_dcc07189(lab: Lab) -> None:
     expect("the older release ends, and logs why", "this release is too old for the cluster" in last.process.output())
 
 
+def test_finish_at_an_older_member(lab: Lab) -> None:
+    cluster = lab.cluster(server=Server(programs.released("dcc07189")))
+    cluster[0].server = programs.holdfast()
+    older = cluster.start()[2]
+    wait_until("the releases are recorded", lambda: "supports level 6" in holdfast(older, "upgrade status"))
+    expect("it fails", attempt(lab.holdfast, "upgrade", "finish", "--endpoints", older.endpoint).returncode, 1)
+
+
 def second_site_of_abf8708(lab: Lab) -> Member:
     second = lab.member(server=Server(programs.released("abf8708"))).start()
     wait_until("it has its feature level", lambda: "feature level 4" in holdfast(second, "upgrade status"))

@@ -17,7 +17,7 @@ struct UpgradeCommand: ClientCommand {
                 "finish", [], "enable the features of the new release; this cannot be undone",
                 details: """
                     Until then the cluster stores nothing that the older release cannot read, and members can go back to it.
-                    Fails if a member does not run the new release yet.
+                    Fails unless every member was last started with the new release.
                     """,
                 examples: [.init("upgrade finish", "after the last member, once the new release has proved itself")]
             ) { line throws(UsageError) in UpgradeCommand(finishes: true) },
@@ -28,11 +28,7 @@ struct UpgradeCommand: ClientCommand {
     func run(in context: CommandContext) async throws -> ExitCode {
         let response: UpgradeResponse
         do {
-            // Both calls can be repeated.
-            response = try await context.withClient {
-                guard finishes else { return try await $0.ask(.upgradeStatus, UpgradeRequest()) }
-                return try await $0.changeRepeatably(.upgradeFinish, UpgradeRequest())
-            }
+            response = try await askAnyMember(context)
         } catch let error as HoldfastError where error.code == .unsupported {
             throw CommandError(
                 "a member at these endpoints runs an older release, or etcd: upgrade it, or ask another member. Nothing was changed."
@@ -46,11 +42,37 @@ struct UpgradeCommand: ClientCommand {
             let code = error.message.contains("\(error.code):") ? "" : "\(error.code): "
             throw CommandError("\(code)\(error.message)\n\(effect)")
         }
+        // A member of the older release finishes at its own level.
+        if finishes, response.members.contains(where: { $0.featureLevel > response.featureLevel }) {
+            throw CommandError("the upgrade is not finished: \(Self.summary(of: response))")
+        }
         let members = response.members.map { [String($0.id, radix: 16), $0.memberName, "\($0.featureLevel)"] }
         try context.show(
             Lines([Self.summary(of: response)] + members.map { "\($0[0]), \($0[1]), supports level \($0[2])" }),
             json: Self.json(of: response), table: TextTable(["id", "name", "supports level"], members))
         return .done
+    }
+
+    /// The first release knows neither call.
+    private func askAnyMember(_ context: CommandContext) async throws -> UpgradeResponse {
+        do {
+            return try await ask(context)
+        } catch let error as HoldfastError where error.code == .unsupported && !finishes {
+            for endpoint in context.options.endpoints {
+                var single = context
+                single.options.endpoints = [endpoint]
+                if let response = try? await ask(single) { return response }
+            }
+            throw error
+        }
+    }
+
+    /// Both calls can be repeated.
+    private func ask(_ context: CommandContext) async throws -> UpgradeResponse {
+        try await context.withClient {
+            guard finishes else { return try await $0.ask(.upgradeStatus, UpgradeRequest()) }
+            return try await $0.changeRepeatably(.upgradeFinish, UpgradeRequest())
+        }
     }
 
     private static func summary(of response: UpgradeResponse) -> String {
