@@ -13,6 +13,7 @@ struct MembershipChangeValidator {
     var isStarted: (MemberID) -> Bool = { _ in true }
     /// Whether the first member reaches the second; true if that is not known.
     var reaches: (MemberID, MemberID) -> Bool = { _, _ in true }
+    var mayLead: (MemberID) -> Bool = { _ in true }
 
     /// Returns the steps of the change for the consensus core.
     func steps(for change: MembershipChange) throws(MembershipError) -> ConfigurationChange {
@@ -79,7 +80,8 @@ struct MembershipChangeValidator {
         let received = voters.filter { $0 == leader || status(of: $0)?.isRecentlyActive ?? false }
         guard 2 * received.count > voters.count else { throw .unhealthy }
         // Without this leader, another one needs links of its own.
-        let canElect = received.contains { next in 2 * received.count { $0 == next || reaches(next, $0) } > voters.count
+        let canElect = received.contains { next in
+            mayLead(next) && 2 * received.count { $0 == next || reaches(next, $0) } > voters.count
         }
         guard voters.contains(leader) || canElect else { throw .unhealthy }
     }

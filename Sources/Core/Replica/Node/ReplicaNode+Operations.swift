@@ -90,7 +90,8 @@ extension ReplicaNode {
             reaches: { [monitor = health.monitor] one, other in
                 guard let first = monitor[one], let second = monitor[other] else { return true }
                 return first.heard.contains(other) && second.heard.contains(one)
-            }
+            },
+            mayLead: { [alarms = state.alarms] in alarms.isCorrupt(Alarm.everyone) || !alarms.isCorrupt($0.rawValue) }
         ).steps(for: change)
     }
 
