@@ -42,9 +42,8 @@ struct EndpointHealthCommand: ClientCommand {
             // The key need not exist: a linearizable read contacts a majority in any case.
             _ = try await client.get("health")
         } catch {
-            // Permissions are checked after the read was confirmed by a quorum, so the member is healthy.
+            // Permissions are checked after the read was confirmed by a quorum, so the member serves.
             guard error.message == EtcdError.permissionDenied.message else { throw error }
-            return nil
         }
         var alarms = try await client.alarms()
         if alarms.contains(where: { $0.kind == .corrupt }) {
