@@ -37,7 +37,15 @@ struct MemberAddCommand: ResponseCommand {
     func run(in context: CommandContext) async throws -> ExitCode {
         let request = MemberAddRequest(peerURLs: peerURLs.split(separator: ",").map(String.init), isLearner: isLearner)
         let response: MemberAddResponse = try await context.withClient {
-            try await $0.changeMembers(.memberAdd, request)
+            // etcdctl accepts it, and the name is not part of the request.
+            if context.dialect == .holdfast,
+                (try? await $0.members(.local))?.contains(where: { $0.name == name }) == true
+            {
+                context.note(
+                    "warning: a member is called \(name) already: remove it first, or start the new one with another name"
+                )
+            }
+            return try await $0.changeMembers(.memberAdd, request)
         }
         guard let added = response.member else {
             throw CommandError("invalid response from the member: the new member is missing in it")
