@@ -1,3 +1,4 @@
+internal import Glibc
 public import LinuxSystem
 internal import Synchronization
 
@@ -71,8 +72,13 @@ public struct Console: Sendable {
 private enum StandardInput {
     /// Returns a line without its terminator; nil at the end of the input.
     static func readLine() -> [UInt8]? {
-        guard var line = Swift.readLine(strippingNewline: true) else { return nil }
-        return line.withUTF8 { Array($0) }
+        // Swift's readLine would replace bytes that are not UTF-8.
+        var line: [UInt8] = []
+        while let byte = UInt8(exactly: getchar()) {
+            if byte == UInt8(ascii: "\n") { return line.last == UInt8(ascii: "\r") ? line.dropLast() : line }
+            line.append(byte)
+        }
+        return line.isEmpty ? nil : line
     }
 }
 
