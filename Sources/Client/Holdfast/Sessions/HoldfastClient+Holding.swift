@@ -33,13 +33,23 @@ extension HoldfastClient {
                     end = channel.continuation
                     end?.yield()
                     group.addTask {
-                        await holding.watch(during: channel.stream) { if await loss() != nil { holding.lose() } }
+                        await holding.watch(during: channel.stream) {
+                            if let error = await loss() { holding.lose(error) }
+                        }
                         return (false, nil)
                     }
                 }
                 return nil as HoldfastError?
             }
-            return lost.map { .failure($0) } ?? work.result
+            guard case .failure(let own) = work.result else {
+                return (lost ?? holding.lateLoss).map { .failure($0) } ?? work.result
+            }
+            guard var lost else { return work.result }
+            // The loss may have interrupted a write.
+            if let own = own as? HoldfastError, own.outcome == .unknown {
+                (lost.outcome, lost.request) = (.unknown, own.request)
+            }
+            return .failure(lost)
         }
     }
 
@@ -87,11 +97,20 @@ package final class Holding: Sendable {
 
     private let outer = Holding.current
     private let wasLost = Atomic(false)
+    private let error = Mutex<HoldfastError?>(nil)
 
     /// Whether this resource or that of an enclosing scope is lost.
     package var isLost: Bool { wasLost.load(ordering: .acquiring) || outer?.isLost == true }
 
+    /// A loss after the work was cancelled.
+    fileprivate var lateLoss: HoldfastError? { error.withLock { $0 } }
+
     func lose() { wasLost.store(true, ordering: .releasing) }
+
+    fileprivate func lose(_ cause: HoldfastError) {
+        error.withLock { $0 = cause }
+        lose()
+    }
 
     /// Cancelled work may take long to stop, and must still learn of a loss. This ignores the cancellation of its own task.
     ///

@@ -420,6 +420,12 @@ class Sessions:
         except Cancelled as error:
             if not interrupter.end(error):
                 raise
+            try:
+                hold.check()
+            except LockLost as loss:
+                # The cancellation may have interrupted a write.
+                loss.outcome = Outcome.UNKNOWN
+                raise loss from None
         except GeneratorExit as error:
             # The loss has cancelled the task that reads a generator with this block, and that task now closes it.
             if not (hold._origin.is_this_context() and interrupter.end(error)):

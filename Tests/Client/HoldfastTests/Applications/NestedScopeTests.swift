@@ -58,7 +58,8 @@ import TimeTestKit
             await #expect(throws: HoldfastError.self) {
                 try await client.transaction { $0.then { $0.put("item", into: queue) } }
             }
-            #expect(try await client.count(.all).content == 0)
+            let count = try await client.count(.all).content
+            #expect(count == 0)
         }
     }
 
