@@ -1,4 +1,5 @@
 internal import EtcdAPI
+internal import LinuxSystem
 internal import Protobuf
 
 /// A client of a Holdfast or etcd cluster.
@@ -92,9 +93,13 @@ public struct HoldfastClient: Sendable {
         _ body: (HoldfastClient) async throws -> Result
     ) async throws -> Result {
         let client = HoldfastClient(configuration)
-        // The scope cancels this task when it ends.
-        async let _ = client.run()
-        return try await body(client)
+        // A cancelled body still needs the client, to keep its leases until it ends and to release them.
+        let running = Task(executorPreference: CurrentSimulation.system?.executor) { try? await client.run() }
+        let result: Swift.Result<Result, any Error>
+        do { result = .success(try await body(client)) } catch { result = .failure(error) }
+        running.cancel()
+        _ = await running.value
+        return try result.get()
     }
 }
 

@@ -71,4 +71,20 @@ import TimeTestKit
             #expect(try await client.count(.range(Key("")..<Key("m"))).content == 1)
         }
     }
+
+    @Test func `a client outlives the cancellation of its body`() async throws {
+        try await withTestServer { observer in
+            let holder = Task {
+                try await HoldfastClient.connected(with: observer.configuration) { client in
+                    try await client.withLock("a", timeToLive: .seconds(3_600)) { _ in
+                        try await Task.sleep(for: .forever)
+                    }
+                }
+            }
+            try await eventually { try await observer.lockStatus("a").holders.count == 1 }
+            holder.cancel()
+            _ = await holder.result
+            #expect(try await observer.lockStatus("a").holders.isEmpty)
+        }
+    }
 }
