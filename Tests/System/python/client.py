@@ -1105,3 +1105,8 @@ def test_database(_: Lab) -> None:
     for connection in [database, types.SimpleNamespace(cursor=database.cursor, connection=database)]:
         with raises("it needs a transaction, also in a framework's wrapper", ValueError):
             client.fence_transaction(connection, "report", 10**15)
+
+
+def test_one_https_endpoint_secures_the_others(_: Lab) -> None:
+    endpoints = client._settings.Configuration(Settings("https://127.0.0.1:1,127.0.0.1:2")).endpoints
+    expect("no password goes in plain text", [endpoint.tls is not None for endpoint in endpoints], [True, True])

@@ -75,7 +75,8 @@ class Configuration:
             skips = word in ("1", "t", "true")
             if not skips and word not in ("", "0", "f", "false"):
                 raise ValueError("HOLDFAST_INSECURE_SKIP_TLS_VERIFY must be true or false")
-        wants_tls = bool(text("CACERT") or text("CERT") or skips)
+        names_tls = any(url.lower().startswith("https:") for url in urls)
+        wants_tls = bool(text("CACERT") or text("CERT") or skips or names_tls)
         urls = [url if "://" in url else f"{'https' if wants_tls else 'http'}://{url}" for url in urls]
         has_tls = any(url.lower().startswith("https:") for url in urls)
         tls = _tls(text("CACERT"), text("CERT"), text("CERT_KEY"), skips) if has_tls else None
