@@ -130,6 +130,7 @@ extension HoldfastClient {
         fields: [(name: String, value: String)] = [], grants: FencingContext = .current, takesID: Bool = true,
         isIdempotent: Bool = false, isFinal: Bool = false
     ) async throws(HoldfastError) -> Response {
+        let grants = grants.isEmpty ? grants : try await grants.known(to: self)
         let message = addingPrefix(to: message)
         // A guard differs with each holder, and the repeated write would count as another one. Its ID already keeps it from happening twice.
         let guarded = id == nil ? grants.transaction(guarding: message) : nil
@@ -256,6 +257,7 @@ extension HoldfastClient {
     func revision(_ header: ResponseHeader?) -> Revision {
         let number = header?.revision ?? 0
         runtime.saw(number)
+        if let id = header?.clusterID, id != 0 { runtime.clusterID = id }
         return Revision(number)
     }
 }

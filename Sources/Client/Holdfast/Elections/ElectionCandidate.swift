@@ -37,8 +37,9 @@ struct ElectionCandidate {
     }
 
     /// Rejects a candidate inside the leadership that it would wait for.
-    func checkWaiting(isBounded: Bool = false, _ name: String) throws(HoldfastError) {
-        try FencingContext.current.checkWaiting(for: token(Revision(0)), isExclusive: true, isBounded: isBounded, name)
+    func checkWaiting(isBounded: Bool = false, _ name: String) async throws(HoldfastError) {
+        try await FencingContext.current.known(to: session.client).checkWaiting(
+            for: token(Revision(0)), isExclusive: true, isBounded: isBounded, name)
     }
 
     /// Waits until all earlier candidates have left.

@@ -18,7 +18,7 @@ extension Session {
         try names.take(name)
         defer { names.release(name) }
         let candidate = ElectionCandidate(session: self, election: election)
-        try candidate.checkWaiting(name)
+        try await candidate.checkWaiting(name)
         try await checkPermissionForLockDelay(of: election)
         let entered = try await candidate.enter(value)
         do {
@@ -28,7 +28,7 @@ extension Session {
                 election: election, token: token, key: candidate.key, client: client, lease: lease)
             // Servers that do not know fencing tokens check instead that the candidate's key exists.
             let condition = try await client.knowsTokens() ? nil : candidate.condition(since: entered)
-            let grants = FencingContext.current.adding(token, while: condition, isExclusive: true)
+            let grants = FencingContext.current.adding(token, of: client, while: condition, isExclusive: true)
             let result = try await client.run(
                 {
                     try await afterLockDelay(of: election) {

@@ -30,12 +30,19 @@ final class ClientRuntime: Sendable {
     private let lastTicket = Atomic<UInt64>(0)
     /// The highest revision that any response contained.
     private let seen = Atomic<Int64>(0)
+    private let cluster = Atomic<UInt64>(0)
 
     init(_ configuration: HoldfastClient.Configuration) { self.configuration = configuration }
 
     var lastSeen: Revision { Revision(seen.load(ordering: .acquiring)) }
 
     func saw(_ revision: Int64) { seen.max(revision, ordering: .acquiringAndReleasing) }
+
+    /// That of the last response; 0 before the first.
+    var clusterID: UInt64 {
+        get { cluster.load(ordering: .relaxed) }
+        set { cluster.store(newValue, ordering: .relaxed) }
+    }
 
     // MARK: Calls
 

@@ -73,7 +73,7 @@ extension Session {
         // With `tryOnly` there is no wait, and the cluster responds that the lock is taken.
         if !tryOnly {
             let token = FencingToken("held", client.absolute(Key(name)).bytes, 0)
-            try FencingContext.current.checkWaiting(
+            try await FencingContext.current.known(to: client).checkWaiting(
                 for: token, isExclusive: mode == .exclusive, isBounded: isBounded, "lock \(name)")
         }
         var request = AcquireRequest()
@@ -126,7 +126,7 @@ extension Session {
             try await wait(for: place, atMost: time)
             wasHeld = true
             let grants = FencingContext.current.adding(
-                place.lock.token, while: place.condition, isExclusive: mode == .exclusive)
+                place.lock.token, of: client, while: place.condition, isExclusive: mode == .exclusive)
             let result = try await client.run(
                 { try await FencingContext.$current.withValue(grants) { try await body(place.lock) } },
                 until: { await place.loss() }
@@ -153,7 +153,7 @@ struct EtcdLockEntry: LockEntry {
         _ name: String, tryOnly: Bool, isBounded: Bool, _ session: Session
     ) async throws(HoldfastError) -> Self {
         let candidate = ElectionCandidate(session: session, election: Key(name), isLock: true)
-        if !tryOnly { try candidate.checkWaiting(isBounded: isBounded, "lock \(name)") }
+        if !tryOnly { try await candidate.checkWaiting(isBounded: isBounded, "lock \(name)") }
         let since = try await candidate.enter("")
         do throws(HoldfastError) {
             if tryOnly, try await candidate.last(before: since) != nil {

@@ -173,7 +173,9 @@ struct PartitionWorker {
         let (work, holding) = (work, task.holding)
         children.addTask {
             do {
-                try await FencingContext.$current.withValue(FencingContext.current.adding(partition.token)) {
+                try await FencingContext.$current.withValue(
+                    FencingContext.current.adding(partition.token, of: session.client)
+                ) {
                     try await Holding.$current.withValue(holding) {
                         try await Self.run(work, on: partition, until: recalled)
                     }

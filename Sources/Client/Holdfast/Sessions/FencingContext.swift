@@ -8,14 +8,19 @@ struct FencingContext: Sendable {
     @TaskLocal static var current = FencingContext()
 
     var sessions: [SessionClock] = []
-    private(set) var tokens: [FencingToken] = []
-    /// Conditions that are true while the locks are held, for servers that do not know fencing tokens.
-    private var lockConditions: [Transaction.Condition] = []
+    private var grants: [Grant] = []
     private var items: [QueueItem] = []
     /// Shared by all code under the outermost token.
     private var commits: CommitTokens?
-    /// The resources that are held exclusively.
-    private var exclusive: Set<String> = []
+
+    private struct Grant {
+        var token: FencingToken
+        /// True while it is held, for servers that do not know fencing tokens.
+        var condition: Transaction.Condition?
+        var isExclusive: Bool
+        /// The client that has got it; nil if another process has.
+        var origin: ClientRuntime?
+    }
 
     private final class CommitTokens: Sendable {
         let byConsumer = Mutex<[[String]: Int64]>([:])
@@ -25,8 +30,21 @@ struct FencingContext: Sendable {
     var openItems: [QueueItem] { items.filter { !$0.isComplete } }
 
     /// With the keys as they are in the store, including a client's prefix.
-    var conditions: [Transaction.Condition] {
-        items.isEmpty ? lockConditions : lockConditions + openItems.map(\.condition)
+    var conditions: [Transaction.Condition] { grants.compactMap(\.condition) + openItems.map(\.condition) }
+
+    var tokens: [FencingToken] { grants.map(\.token) }
+
+    var isEmpty: Bool { grants.isEmpty && items.isEmpty }
+
+    /// Without what other clusters have granted, which this one would reject. Their sessions still count.
+    func known(to client: HoldfastClient) async throws(HoldfastError) -> FencingContext {
+        var known = self
+        for origin in grants.compactMap(\.origin) + items.map(\.client.runtime) where origin !== client.runtime {
+            guard try await client.hasOtherCluster(than: origin) else { continue }
+            known.grants.removeAll { $0.origin === origin }
+            known.items.removeAll { $0.client.runtime === origin }
+        }
+        return known
     }
 
     /// The token for a consumer's commit. It does not fall when an inner lock is released, which would look like a former holder.
@@ -55,14 +73,14 @@ struct FencingContext: Sendable {
 
     /// - Parameter isExclusive: whether all others have to wait for the resource.
     func adding(
-        _ token: FencingToken, while condition: Transaction.Condition? = nil, isExclusive: Bool = false
+        _ token: FencingToken, of client: HoldfastClient? = nil, while condition: Transaction.Condition? = nil,
+        isExclusive: Bool = false
     ) -> FencingContext {
-        var grants = self
-        grants.tokens.append(token)
-        if isExclusive { grants.exclusive.insert(token.resource) }
-        if let condition { grants.lockConditions.append(condition) }
-        grants.commits = commits ?? CommitTokens()
-        return grants
+        var context = self
+        context.grants.append(
+            Grant(token: token, condition: condition, isExclusive: isExclusive, origin: client?.runtime))
+        context.commits = commits ?? CommitTokens()
+        return context
     }
 
     /// Rejects a wait that could not end, because the waiting code holds the resource itself.
@@ -75,12 +93,24 @@ struct FencingContext: Sendable {
     func checkWaiting(
         for token: FencingToken, isExclusive: Bool, isBounded: Bool = false, _ name: String
     ) throws(HoldfastError) {
-        let isHeld = tokens.contains { $0.resource == token.resource }
-        guard exclusive.contains(token.resource) || isExclusive && isHeld else { return }
+        guard grants.contains(where: { $0.token.resource == token.resource && ($0.isExclusive || isExclusive) }) else {
+            return
+        }
         var error = HoldfastError(
             isBounded ? .timedOut : .failedPrecondition, .notApplied,
             "this task already holds \(name), and would wait for itself. Acquire it once, around both uses.")
         error.isLockBusy = isBounded
         throw error
+    }
+}
+
+extension HoldfastClient {
+    /// A restored cluster has a new ID at the old addresses, and must still reject the old tokens.
+    fileprivate func hasOtherCluster(than other: ClientRuntime) async throws(HoldfastError) -> Bool {
+        guard Set(configuration.endpoints).isDisjoint(with: other.configuration.endpoints), other.clusterID != 0 else {
+            return false
+        }
+        let own = runtime.clusterID != 0 ? runtime.clusterID : try await status().cluster
+        return own != other.clusterID
     }
 }

@@ -122,7 +122,9 @@ struct SessionLease: Sendable {
             engine.keep(session)
         }
         try await send(request, of: session) {
-            keep($0, granted: (try? LeaseGrantResponse(decoding: $0.message))?.ttl, $1)
+            let response = try? LeaseGrantResponse(decoding: $0.message)
+            client.runtime.clusterID = response?.header?.clusterID ?? 0
+            keep($0, granted: response?.ttl, $1)
         }
         // The TTL counts from when a request was sent, and the grant may have waited for the end of an outage.
         let end = clock.now + client.configuration.requestTimeout

@@ -94,7 +94,7 @@ public struct Topic: Sendable {
         request.topic = name
         request.consumer = consumer
         request.offset = offset
-        request.token = FencingContext.current.commitToken(of: consumer, in: name) ?? token
+        request.token = try await FencingContext.current.known(to: client).commitToken(of: consumer, in: name) ?? token
         _ = try await client.write(.topicsCommit, request, isFinal: isFinal)
     }
 

@@ -7,7 +7,7 @@ internal import Protobuf
 extension FencingContext {
     /// The write with the conditions. Nil if there are none, or if a transaction cannot contain the request, such as a change of leases.
     func transaction(guarding message: some ProtobufMessage) -> TxnRequest? {
-        guard !conditions.isEmpty, let operation = RequestOp(message) else { return nil }
+        guard !isEmpty, !conditions.isEmpty, let operation = RequestOp(message) else { return nil }
         var request = TxnRequest()
         request.compares = conditions.flatMap(\.compares)
         request.success = [operation]
@@ -21,7 +21,7 @@ extension HoldfastClient {
     func addingItemTokens(to request: CallRequest) -> CallRequest? {
         guard request.method == .topicsPublish || request.method == .topicsCommit || request.method == .uniqueChange
         else { return nil }
-        let items = request.grants.openItems.filter { $0.client.runtime === runtime }
+        let items = request.grants.openItems
         var request = request
         for item in items { request.grants = request.grants.adding(item.token) }
         return items.isEmpty ? nil : request

@@ -198,7 +198,7 @@ public final class TransactionScope: Sendable {
 
     private func commit(_ writes: TxnRequest, with messages: PublishRequest) async throws(HoldfastError) -> Bool {
         var (request, transaction) = (messages, client.addingPrefix(to: writes))
-        let guards = FencingContext.current.conditions.flatMap(\.compares)
+        let guards = try await FencingContext.current.known(to: client).conditions.flatMap(\.compares)
         transaction.compares += guards
         request.transaction = transaction.encoded()
         let response: PublishResponse = try await client.write(.topicsPublish, request)
