@@ -44,3 +44,10 @@ def test_failed_release(lab: Lab) -> None:
     sh.add_user("ann", "readwrite --lock a")
     job = "env HOLDFAST_USER=root:pw holdfast user passwd ann --new-user-password new"
     expect("it is reported", "a release has failed" in sh(f"HOLDFAST_USER=ann:pw {LOCK} a -- {job} 2>&1"))
+
+
+def test_nested_locks(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    for outer, inner in [("", "--shared"), ("--permits 1", "--permits 1")]:
+        sh.fails(f"{LOCK} a {outer} -- {LOCK} a {inner} -- true", "would wait for itself")
+    expect("two shared holds", sh(f"{LOCK} a --shared -- {LOCK} a --shared -- echo ran"), "ran")

@@ -84,10 +84,26 @@ extension Session {
         request.delayMilliseconds = lockDelay.wholeMilliseconds
         request.label = label.isEmpty ? Self.processLabel : label
         do throws(HoldfastError) {
-            return try await FencedLockEntry.enter(request, self)
+            let entry = try await FencedLockEntry.enter(request, self)
+            if !entry.isHeld, mode != .exclusive {
+                try await checkWaiting(entry, permits: Int(request.permits), isBounded: isBounded)
+            }
+            return entry
         } catch {
             guard error.code == .unsupported, mode == .exclusive, lockDelay == .zero else { throw error }
             return try await EtcdLockEntry.enter(name, tryOnly: tryOnly, isBounded: isBounded, self)
+        }
+    }
+
+    /// An entry that has to wait although this code has a shared hold or all permits, perhaps by a parent process, waits for this code.
+    private func checkWaiting(_ entry: FencedLockEntry, permits: Int, isBounded: Bool) async throws(HoldfastError) {
+        do throws(HoldfastError) {
+            let (held, token) = (try await FencingContext.current.known(to: client), entry.lock.token)
+            guard held.tokens.count(where: { $0.resource == token.resource }) >= permits else { return }
+            try held.checkWaiting(for: token, isExclusive: true, isBounded: isBounded, "lock \(entry.lock.name)")
+        } catch {
+            await entry.leave()
+            throw error
         }
     }
 
