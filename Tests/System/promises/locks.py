@@ -12,6 +12,7 @@ def test_other_keys_of_etcd_locks(lab: Lab) -> None:
     sh.member.call("lease/grant", ID=-7, TTL=600)
     sh.member.call("lock/lock", name=encode("a"), lease=-7)
     sh.fails(f"{LOCK} --etcd a --wait 0s -- true", "held by another", 75)
+    sh.member.put("b/leased", lease=-7)
     sh(f"for run in 1 2; do {LOCK} --etcd b -- holdfast put b/last $run; done")
     expect("data below the name does not make the token stale", sh.member.get("b/last"), "2")
 

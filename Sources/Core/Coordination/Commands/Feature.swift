@@ -60,7 +60,7 @@ public enum Feature: CaseIterable, Sendable {
     case reclaimKeys
     /// Checkpoints compare the copy of a mirror or a migration too.
     case checkpointsOfCopies
-    /// Keys without a lease below the name of an etcd lock do not make its holder's token stale.
+    /// Other keys below the name of an etcd lock do not make its holder's token stale.
     case dataBelowLocks
     /// Where owners are users, a lease with a user's claim is closed to other users.
     case leasesOfOwners

@@ -29,7 +29,9 @@ extension CoordinationState {
         case .lease(let lease): return Int64(clamping: leases[lease]?.generation ?? 0)
         case .queue(let name):
             guard let oldest = holder(of: EtcdLockQueue(name)) else { return 0 }
-            if oldest.lease == .none, oldest.created.number != fence.token, allows(.dataBelowLocks),
+            if oldest.created.number != fence.token,
+                oldest.lease == .none || oldest.key != EtcdLockQueue(name).key(of: oldest.lease),
+                allows(.dataBelowLocks),
                 oldestEntry(of: EtcdLockQueue(name))?.created.number == fence.token
             {
                 return fence.token

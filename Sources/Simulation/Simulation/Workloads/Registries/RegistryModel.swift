@@ -142,7 +142,7 @@ struct RegistryModel {
             }
             guard let oldest = own.min(by: { $0.created < $1.created }) else { return false }
             let entries = own.filter { $0.lease != .none && $0.key == EtcdLockQueue(name).key(of: $0.lease) }
-            let skipsData = oldest.lease == .none && claims.level >= Feature.dataBelowLocks.level
+            let skipsData = claims.level >= Feature.dataBelowLocks.level
             return oldest.created.number == fence.token
                 || (skipsData && entries.map(\.created.number).min() == fence.token)
         }
