@@ -75,7 +75,8 @@ int clinux_marked_processes(
 }
 
 int clinux_is_session_wrapper(const char *name) {
-    static const char *const wrappers[] = {"su", "runuser", "sudo", "doas", "script", "setsid"};
+    static const char *const wrappers[] = {
+        "su", "runuser", "sudo", "doas", "script", "setsid", "dumb-init", "bwrap", "sshpass", "expect"};
     for (size_t i = 0; i < sizeof wrappers / sizeof wrappers[0]; i++) {
         if (strcmp(name, wrappers[i]) == 0) return 1;
     }

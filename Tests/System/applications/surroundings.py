@@ -84,6 +84,25 @@ def test_wrappers(lab: Lab) -> None:
             wait_for_state(job, "Z", f"after {event} the job under {wrapper[0]} ends")
 
 
+def test_job_outlives_its_wrapper(lab: Lab) -> None:
+    member = lab.member().start()
+    script = f"trap '' TERM; echo $PPID >wrapper; {JOB}"
+    holder = lab.start("holder", *command(member, "lock job --grace 600s", "setsid", "--wait", "sh", "-c", script))
+    wrapper, job = take_pid("wrapper"), take_pid()
+    holder.terminate()
+    wait_until("the wrapper is reaped", lambda: not Path(f"/proc/{wrapper}").exists())
+    holder.stop(signal.SIGKILL)
+    wait_for_state(job, "Z", "the job ends with the command")
+
+
+def test_own_session_at_terminal(lab: Lab) -> None:
+    member = lab.member().start()
+    with typed(shlex.join(command(member, "lock job", "setsid", "--wait", "sh", "-c", f"sh -c '{JOB}'; true"))):
+        job = take_pid()
+        revoke_all(member)
+        wait_for_state(job, "Z", "the job ends at a loss")
+
+
 def test_orphans(lab: Lab) -> None:
     member = lab.member().start()
     script = f"(timeout 600 sh -c '{JOB}' &); trap '' TERM; sleep 600"

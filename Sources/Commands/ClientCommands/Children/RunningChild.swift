@@ -24,6 +24,18 @@ final class RunningChild: SupervisedProcess {
         /// Nil if the program is not supervised, and once all its processes have ended: their IDs may be reused then.
         var family: ProcessFamily?
         var wasDismissed = false
+        var otherGroups: [Int32: GuardedGroup] = [:]
+    }
+
+    /// A group in another session, which is killed when this process ends.
+    private final class GuardedGroup: Sendable {
+        static let countMax = 16
+        private let killOnExit: KillOnExit
+
+        init(_ group: Int32) throws {
+            killOnExit = try KillOnExit()
+            killOnExit.apply(to: group, toGroup: true)
+        }
     }
 
     private let pid: Int32
@@ -107,6 +119,10 @@ final class RunningChild: SupervisedProcess {
             state.family?.send(
                 signal, sparingOwnGroup: receivers == .allOutsideOwnGroup,
                 leavingChildrenTo: canBeHandled ? Self.ownName : nil)
+            for group in state.family?.groupsOfOtherSessions ?? []
+            where state.otherGroups[group] == nil && state.otherGroups.count < GuardedGroup.countMax {
+                state.otherGroups[group] = try? GuardedGroup(group)
+            }
             // A process may have made a new group just before it was stopped.
             if signal == .stop { state.family?.send(signal) }
             // A process that was stopped, for example because it read from a terminal, handles no signal.

@@ -16,6 +16,9 @@ public struct ProcessFamily: Sendable {
     /// The tables in a row in which ``isRunning()`` has found nothing, and from when on another one counts.
     private var emptyTables: (count: Int, since: UInt64)?
 
+    /// The groups of its processes in other sessions, as last found. A ``ProcessGuard`` finds them only while their `su` runs.
+    public private(set) var groupsOfOtherSessions: Set<Int32> = []
+
     /// For a child that was started with `ownGroup`.
     public init(ofLeader pid: Int32, mark: ProcessMark? = nil) { (self.mark, group) = (mark, pid) }
 
@@ -101,6 +104,7 @@ public struct ProcessFamily: Sendable {
         // The table may be older than the child.
         for (pid, start) in known where found[pid] == nil { found[pid] = Self.process(pid, startedAt: start) }
         known = found.mapValues(\.startedAt)
+        groupsOfOtherSessions = Set(found.values.filter { $0.session != getsid(0) && $0.group > 1 }.map(\.group))
         return found
     }
 

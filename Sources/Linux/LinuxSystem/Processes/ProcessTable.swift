@@ -35,7 +35,8 @@ struct ProcessTable: Sendable {
         let own = getsid(0)
         let pids = ((try? Directory.open("/proc").items()) ?? []).compactMap { Int32($0.name) }
         var bySession = Dictionary(grouping: pids) { getsid($0) }
-        var next = Array(sessions) + [own]
+        // A program may begin a session itself.
+        var next = Array(sessions) + [own] + Self.children(of: ThisProcess.id).map { getsid($0) }.filter { $0 > 0 }
         while let session = next.popLast() {
             for pid in bySession.removeValue(forKey: session) ?? [] {
                 // Zombies do not count, because a container may have no process that reaps them.
