@@ -67,3 +67,18 @@ def test_consumers_in_two_normal_forms(lab: Lab) -> None:
     sh("holdfast topic configure t; holdfast topic publish t first")
     for name in ["caf\u00e9", "cafe\u0301"]:
         expect("each gets the message", "first" in sh(f"holdfast topic subscribe t --consumer {name} --no-follow"))
+
+
+def test_rollback_during_handover(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh("holdfast partition configure g --partitions 2 --approval rebalancing")
+    job = "trap 'touch stopping; until [ -e go ]; do sleep 0.1; done; exit' TERM; echo >>starts; sleep 600 & wait"
+    sh.start("a", f'holdfast partition join g a --ttl 600 --grace 600s -- sh -c "{job}"')
+    sh.until("[ $(wc -l <starts) = 2 ]")
+    sh.start("b", "holdfast partition join g b --ttl 600 -- sleep 600")
+    sh.until("holdfast partition plan g | awk '/^To approve/ {print $NF}' | grep . >plan")
+    sh("holdfast partition approve g $(cat plan)")
+    sh.until("[ -e stopping ]")
+    sh("holdfast partition rollback g $(cat plan); touch go")
+    sh.until("[ $(wc -l <starts) = 3 ]")
+    wait_for_share(sh, "a", 2)

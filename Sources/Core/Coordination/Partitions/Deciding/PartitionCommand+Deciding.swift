@@ -41,11 +41,16 @@ extension PartitionCommand {
                     }
                 #endif
                 // A late retry must not release a newer grant.
-                if partition.owner == member, partition.epoch == grant.epoch {
+                if partition.owner == member, partition.epoch == grant.epoch, grant.epoch < registry.revision {
                     state.partitions[grant.partition].free()
                     // Otherwise its load would go to an arbitrary member.
                     if state.settings.assignor == .load, partition.next == .zero {
                         state.partitions[grant.partition].next = member
+                    }
+                    // Its move was cancelled after the worker had begun to stop.
+                    if partition.next == .zero, partition.reshaping == nil, state.keepsReleased(member) {
+                        state.partitions[grant.partition].next = member
+                        state.partitions[grant.partition].grant(at: registry.revision)
                     }
                 }
             }
@@ -186,6 +191,11 @@ extension PartitionCommand {
 }
 
 extension PartitionGroup {
+    fileprivate func keepsReleased(_ number: Revision) -> Bool {
+        guard featureLevel >= Feature.partitionSuccessors.level, let seat = seats[number] else { return false }
+        return !members[seat].isAway && !settings.draining.contains(members[seat].name)
+    }
+
     /// These moves have begun without approval, so they end without it.
     fileprivate mutating func cancelDrains(of names: Set<[UInt8]>) {
         let numbers = Set(members.filter { names.contains($0.name) }.map(\.number))
