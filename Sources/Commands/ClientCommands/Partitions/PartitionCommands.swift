@@ -109,7 +109,7 @@ enum PartitionDecisionCommands {
             example: "with the ID that `partition plan` prints"),
         entry(
             "reject", .reject, "reject a plan, so that its partitions stay", done: "is rejected",
-            "Also cancels the remaining moves of the plan that was approved before.",
+            "Also cancels the remaining moves of the plan that was approved before. If no new plan waits, PLAN is 0.",
             example: "with the ID that `partition plan` prints"),
         entry(
             "rollback", .rollBack, "move partitions back to where they were before a plan", done: "is rolled back",
@@ -125,7 +125,7 @@ enum PartitionDecisionCommands {
             name, ["GROUP", "PLAN"], summary, details: details, flags: [note],
             examples: [.init("partition \(name) orders 8f3a52c01b7d9e64", example)]
         ) { line throws(UsageError) in
-            guard let plan = UInt64(line.words[1], radix: 16), plan != 0 else {
+            guard let plan = UInt64(line.words[1], radix: 16), plan != 0 || verdict == .reject else {
                 throw line.problem(
                     "\(UsageError.quoted(line.words[1])): use the ID of a plan, such as 8f3a52c01b7d9e64")
             }
