@@ -82,3 +82,21 @@ def test_rollback_during_handover(lab: Lab) -> None:
     sh("holdfast partition rollback g $(cat plan); touch go")
     sh.until("[ $(wc -l <starts) = 3 ]")
     wait_for_share(sh, "a", 2)
+
+
+def test_large_messages_after_small_ones(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh("holdfast topic configure t --bytes 200000; seq 5000 | holdfast topic publish t --lines")
+    sh("for n in 1 2 3 4 5; do head -c 100000 /dev/zero | holdfast topic publish t; done")
+    status = sh.member.call("/holdfast/v1/topics/describe", topic="t")["topics"][0]
+    expect("the topic keeps its limit", int(status["bytes"]) <= 200_000 + 65_536)
+
+
+def test_reset_of_hung_consumer_beside_group(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh("holdfast topic configure t; seq 2 | holdfast topic publish t --lines")
+    sh.member.call("/holdfast/v1/topics/commit", topic="t", consumer="c/0-of-1", offset=1)
+    sh.start("consumer", "holdfast topic consume t c --ttl 600 -- sh -c 'touch got-$(cat); sleep 600'")
+    sh.until("[ -e got-1 ]")
+    expect("the group stays", "c/0" not in sh("holdfast topic reset t c --to 2"))
+    sh.until("[ -e got-2 ]")

@@ -64,6 +64,8 @@ public enum Feature: CaseIterable, Sendable {
     case dataBelowLocks
     /// Where owners are users, a lease with a user's claim is closed to other users.
     case leasesOfOwners
+    /// A publish deletes thousands of old messages if the retention asks for that.
+    case promptRetention
 
     /// The feature level that introduced it. It never changes after a release.
     @inlinable
@@ -77,7 +79,7 @@ public enum Feature: CaseIterable, Sendable {
             5
         case .delayPerHolder, .partitionSuccessors, .nameRules, .replacementByLoad, .exactQuotas,
             .revisionForCompaction, .raisedAuthRevision, .reclaimKeys, .checkpointsOfCopies, .dataBelowLocks,
-            .leasesOfOwners:
+            .leasesOfOwners, .promptRetention:
             6
         }
     }

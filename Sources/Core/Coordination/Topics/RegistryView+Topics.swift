@@ -29,18 +29,22 @@ extension RegistryView {
         return first
     }
 
-    /// The last offset that can be deleted when `added` messages are appended. This checks only a few messages,
-    /// so a stricter retention takes effect over many publishes.
+    /// The last offset that can be deleted when `added` messages are appended. The number is limited,
+    /// so a much stricter retention takes effect over several publishes.
     private func lastOutdated(
         of messages: KeyRange, _ retention: TopicRetention, _ end: TopicEnd, _ added: Int
     ) -> Int64? {
         let count = store.count(messages) + added
+        let most =
+            added
+            + (featureLevel >= Feature.promptRetention.level
+                ? TopicLimits.deletedPerPublishMax : 2 * retention.messagesBetweenLooks)
         var gone = 0
         var last: Int64?
         store.scan(messages) { key, value in
             let head = TopicMessageHead(value)
             let age = end.milliseconds - min(head.milliseconds, end.milliseconds)
-            guard gone < added + 2 * retention.messagesBetweenLooks,
+            guard gone < most,
                 retention.lets(go: UInt64(count - gone), bytes: end.bytes - head.bytesBefore, age: age)
             else { return false }
             gone += 1
