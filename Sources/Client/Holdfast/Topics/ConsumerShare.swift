@@ -30,11 +30,8 @@ package struct ConsumerShare: Sendable {
         return nil
     }
 
-    /// Waits before another attempt. A reset ends the wait with an error that makes the consumer start again.
-    package func pause(for duration: Duration) async throws {
-        try await topic.client.run({ try await topic.client.clock.sleep(for: duration) }, until: { await reset() })
-            .get()
-    }
+    /// Waits before another attempt.
+    package func pause(for duration: Duration) async throws { try await topic.client.clock.sleep(for: duration) }
 
     /// Stores this process's token before it reads the position, so that `topic reset` can replace the token from then on.
     ///
@@ -95,7 +92,7 @@ package struct ConsumerShare: Sendable {
                     #if Mutations
                         if hasMutation(.commitsBatchBeforeProgram) { try await commits.commit(end) }
                     #endif
-                    try await process(own)
+                    try await topic.client.run({ try await process(own) }, until: { await reset() }).get()
                     try await commits.commit(end)
                 }
             }

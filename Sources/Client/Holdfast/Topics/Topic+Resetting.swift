@@ -15,11 +15,11 @@ extension Topic {
         )]
     {
         let topic = try await description()
-        // Beside a consumer `a`, one called `a/1` may be another consumer.
+        // Beside a consumer `a`, one called `a/1` is another consumer, or belongs to a group.
         let isSingle = topic.consumers.contains { $0.consumer.utf8.elementsEqual(consumer.utf8) }
         let found = topic.consumers.filter {
             $0.consumer.utf8.elementsEqual(consumer.utf8)
-                || Self.division(of: $0.consumer, in: consumer).map { !isSingle || !$0.isEmpty } == true
+                || (!isSingle && Self.division(of: $0.consumer, in: consumer) != nil)
         }
         guard !found.isEmpty else {
             throw HoldfastError(.notFound, .notApplied, "topic \(name) has no consumer or group \(consumer)")
