@@ -17,6 +17,8 @@ struct RelayPosition: Equatable, Sendable {
     private(set) var next: Int64
     /// All messages from this offset up to ``next`` have taken effect.
     private(set) var since: Int64
+    /// The offsets from this one up to ``since`` were missing in the source.
+    private(set) var gapStart: Int64?
     /// The end of the source topic at the last reset. A gap before it is from a restore that was known then.
     private var knownEnd: Int64
 
@@ -24,6 +26,9 @@ struct RelayPosition: Equatable, Sendable {
         (topic, target, self.history) = (Self.escaped(status.name), old?.target ?? "", history)
         (next, knownEnd) = (offset, status.nextOffset)
         since = old.flatMap { $0.next == offset ? $0.since : nil } ?? offset
+        gapStart = old.flatMap {
+            $0.next == offset ? $0.gapStart : $0.next < offset && offset == status.firstOffset ? $0.next : nil
+        }
     }
 
     /// Nil for a value that no relay has written.
@@ -39,11 +44,13 @@ struct RelayPosition: Equatable, Sendable {
         else { return nil }
         (self.topic, self.target, self.history) = (topic, target, history)
         (self.next, self.since, self.knownEnd) = (next, since, knownEnd)
+        gapStart = offset("gap")
     }
 
     var value: Value {
         Value(
             "next=\(next) since=\(since) known-end=\(knownEnd) history=\(String(history, radix: 16)) topic=\(topic) into=\(target)"
+                + (gapStart.map { " gap=\($0)" } ?? "")
         )
     }
 
@@ -72,7 +79,7 @@ struct RelayPosition: Equatable, Sendable {
         #endif
         if message.offset != next {
             guard message.offset <= knownEnd else { return false }
-            since = message.offset
+            (gapStart, since) = (next, message.offset)
         }
         next = message.offset + 1
         if history == 0 { history = current }

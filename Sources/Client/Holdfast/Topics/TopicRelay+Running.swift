@@ -61,7 +61,14 @@ extension TopicRelay {
         let target = target ?? topic.name
         try await retrying {
             let (status, history) = try await sourceState()
-            try await destination.topic(target).createIfMissing(keeping: status.retention)
+            if try await destination.topic(target).createIfMissing(keeping: status.retention),
+                let position = try await stored(), position.next > position.since
+            {
+                destination.configuration.log(
+                    .warning,
+                    "the topic with a relay's copies was deleted; a reset to the oldest message copies them again",
+                    ["relay": name, "topic": target])
+            }
             if let error = try await loopError(into: target, from: history) { throw error }
             try await relay(into: target, atMost: Topic.publishedMax) { $1.publish($0.value, to: target) }
         }

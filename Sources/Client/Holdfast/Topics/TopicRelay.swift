@@ -51,15 +51,7 @@ public struct TopicRelay: Sendable {
             let (status, history) = try await sourceState()
             return try await destination.transaction { scope in
                 let old = try parse(try await scope.get(key))
-                // Offsets jump after a restore. Without that, the lower ones are other messages than those that were applied.
-                if start == nil, let old, old.differs(from: history), status.firstOffset < old.next,
-                    status.nextOffset < 1 << 40
-                {
-                    throw HoldfastError(
-                        .failedPrecondition, .notApplied,
-                        "the source of relay \(name) was rebuilt, or is another cluster, so there is nothing to continue: reset it to the oldest message, or to an offset"
-                    )
-                }
+                if start == nil, let old, old.differs(from: history) { try await checkContinues(old, status) }
                 let offset: Int64 =
                     switch start {
                     case nil: max(old?.next ?? 0, status.firstOffset)
@@ -78,6 +70,25 @@ public struct TopicRelay: Sendable {
                 return offset
             }
         }
+    }
+
+    /// Fails if another history of the source has messages before the position that were not applied.
+    private func checkContinues(_ old: RelayPosition, _ status: TopicStatus) async throws {
+        guard status.firstOffset < old.next else { return }
+        // Offsets jump after a restore.
+        guard status.nextOffset >= 1 << 40 else {
+            throw HoldfastError(
+                .failedPrecondition, .notApplied,
+                "the source of relay \(name) was rebuilt, or is another cluster, so there is nothing to continue: reset it to the oldest message, or to an offset"
+            )
+        }
+        guard let gap = old.gapStart,
+            try await atSource({ try await topic.countMessages(from: gap, before: old.since) }) > 0
+        else { return }
+        throw HoldfastError(
+            .failedPrecondition, .notApplied,
+            "the source of relay \(name) has messages again that it lacked earlier: reset it to offset \(max(gap, status.firstOffset)), or to a later one to skip them"
+        )
     }
 
     /// Fails if a relay with this name copies into another topic, or runs a function.

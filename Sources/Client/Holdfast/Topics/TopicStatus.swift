@@ -54,10 +54,11 @@ extension Topic {
     }
 
     /// The number of stored messages from an offset on. Offsets cannot be counted: after a restore they jump.
-    package func countMessages(from offset: Int64) async throws(HoldfastError) -> Int {
-        let messages = KeyRange.prefix(Key("\0holdfast/topic/\(name)\0m"))
-        let start = messages.start + withUnsafeBytes(of: offset.bigEndian, Array.init)
-        return try await client.withoutPrefix.count(KeyRange(start: start, end: messages.end)).content
+    package func countMessages(from offset: Int64, before end: Int64 = .max) async throws(HoldfastError) -> Int {
+        func key(_ offset: Int64) -> [UInt8] {
+            Array("\0holdfast/topic/\(name)\0m".utf8) + withUnsafeBytes(of: offset.bigEndian, Array.init)
+        }
+        return try await client.withoutPrefix.count(KeyRange(start: key(offset), end: key(end))).content
     }
 
     /// The offset of the newest message; nil if there is none.
