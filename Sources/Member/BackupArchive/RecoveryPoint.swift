@@ -50,7 +50,9 @@ public struct RecoveryPoint: Sendable {
             try requireOneHistory(in: all, of: all)
         }
         var failure: ArchiveError?
-        for range in covering.reversed() {
+        // A backup at the revision itself may have later changes that take no revision, such as those of users.
+        let late = covering.filter { $0.revision.map(Target.revision) == target }
+        for range in covering.reversed().filter({ !late.contains($0) }) + late {
             do throws(ArchiveError) {
                 return try RecoveryPoint(target, from: range)
             } catch {
@@ -103,11 +105,16 @@ public struct RecoveryPoint: Sendable {
 
     /// The latest state of this history that the files give; nil if that needs another key.
     public func latestState(in path: String, identities: [AgeIdentity]) -> CoordinationState? {
-        for range in ((try? RestorableRange.all(at: path, identities: identities)) ?? []).reversed() {
-            guard range.keyError == nil else { return nil }
-            if let end = Self.endState(of: range), [0, end.history.id].contains(state.history.id) { return end }
+        // The member with the newest backup may have stopped before the others.
+        var (latest, read) = (state, Set<ArchiveFolder>())
+        for range in ((try? RestorableRange.all(at: path, identities: identities)) ?? []).reversed()
+        where !read.contains(range.folder) {
+            guard range.keyError == nil || !read.isEmpty else { return nil }
+            guard let end = Self.endState(of: range), [0, end.history.id].contains(state.history.id) else { continue }
+            read.insert(range.folder)
+            if end.appliedIndex >= latest.appliedIndex { latest = end }
         }
-        return state
+        return latest
     }
 
     private init(_ target: Target, from range: RestorableRange) throws(ArchiveError) {

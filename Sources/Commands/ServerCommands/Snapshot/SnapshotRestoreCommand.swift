@@ -184,7 +184,15 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
                 "\(cause), so everybody could use the restored cluster. Add --allow-no-auth, and enable it again before clients come; nothing was changed"
             )
         }
-        guard let latest else { return [] }
+        guard let latest else {
+            if keepsRevisions {
+                throw SnapshotError(
+                    "later files need another --identity, and may have writes that forbid --keep-revisions; nothing was changed"
+                )
+            }
+            return state.auth.isEnabled
+                ? ["later files need another --identity, and may have changes of users that you must repeat"] : []
+        }
         if keepsRevisions, latest.revision > state.revision {
             throw SnapshotError(
                 "the cluster went on to revision \(latest.revision.number), so --keep-revisions would use fencing tokens twice; nothing was changed"
