@@ -51,6 +51,7 @@ def test_make_mirror(lab: Lab) -> None:
         else:
             rebuild(sh.member)
         copy.wait_for_output(text)
+    sh.fails(f"holdfast make-mirror {second.endpoint} --rev 5", "was rebuilt")
 
 
 def test_relay(lab: Lab) -> None:

@@ -36,6 +36,7 @@ final class MakeMirrorCopy: Sendable {
         do {
             let history = try await source.history()
             let start = if let revision { revision } else { try await copyAll() }
+            try await checkSource(continues: history, through: start)
             done = start
             try await source.withWatch(of: .prefix(prefix), after: start) { changes in
                 while true {
