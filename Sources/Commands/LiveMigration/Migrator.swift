@@ -51,9 +51,7 @@ public struct Migrator: Sendable {
         let (cluster, migration) = try await target.status()
         guard case .copying(let sourceID, _, _) = migration else {
             if migration.isFinished { throw MigrationError.alreadyFinished }
-            // The target may have been rebuilt after a switch.
-            if let alarm = try await source.alarms().first { throw MigrationError.otherAlarm(alarm) }
-            return
+            return try await requireOpenSource()
         }
         guard try await source.position().cluster == sourceID else { throw MigrationError.otherSource(sourceID) }
         guard case .copying(_, let number, _) = try await target.apply(.claim(source: sourceID)) else {
@@ -62,6 +60,12 @@ public struct Migrator: Sendable {
         let attempt = Attempt(self, sourceID: sourceID, WriteStop(target: cluster, attempt: number))
         try await attempt.reopenSource()
         try await attempt.send(.abort)
+        try await requireOpenSource()
+    }
+
+    /// An alarm stays if the target was rebuilt after a switch.
+    private func requireOpenSource() async throws {
+        if let alarm = try await source.alarms().first { throw MigrationError.otherAlarm(alarm) }
     }
 
     /// Brings the target close to the source, and then runs `body`.
