@@ -120,6 +120,11 @@ final class MigrationService: Service {
         member.enqueue(notice: .stoodStill(for: .milliseconds(source - own)))
     }
 
+    /// The reports may arrive at other members than the leader.
+    func everySecond() {
+        if let source = mirror?.report.details?.sourceMilliseconds { advanceClusterTime(toMilliseconds: source) }
+    }
+
     /// A hundred years.
     private static let millisecondsMax: UInt64 = 3_155_760_000_000
 
