@@ -30,8 +30,11 @@ package struct ConsumerShare: Sendable {
         return nil
     }
 
-    /// Waits before another attempt.
-    package func pause(for duration: Duration) async throws { try await topic.client.clock.sleep(for: duration) }
+    /// Waits before another attempt. A reset ends the wait with an error that makes the consumer start again.
+    package func pause(for duration: Duration) async throws {
+        try await topic.client.run({ try await topic.client.clock.sleep(for: duration) }, until: { await reset() })
+            .get()
+    }
 
     /// Stores this process's token before it reads the position, so that `topic reset` can replace the token from then on.
     ///
