@@ -67,3 +67,10 @@ def test_certificates(lab: Lab) -> None:
     sh(f"{holdfast} --cert nested.crt --key nested.key put a b")
     sh.fails(f"{holdfast} --cert nested.crt --key nested.key user list", "permission denied")
     sh.fails(f"{holdfast} --cert revoked.crt --key revoked.key put a b --timeout 2s", "no member can be reached")
+
+
+def test_advice_spares_shared_roles(lab: Lab) -> None:
+    sh = Shell(lab.member("--bcrypt-cost", "4").start())
+    sh.log_in_as_root()
+    sh("holdfast role add everyone; holdfast user add ann:pw; holdfast user grant-role ann everyone")
+    sh.fails("holdfast get salary --user ann:pw", "grant-permission ann read")

@@ -22,9 +22,10 @@ extension CommandContext {
             var granted: [Permission] = []
             for role in roles { granted += try await client.ask(.roleGet, AuthRoleGetRequest(role: role)).permissions }
             let missing = needs.filter { !$0.isCovered(by: granted) }.map { $0.flags(for: line, beside: granted) }
-            let role = (roles.first { $0 == user } ?? roles.first ?? user).shellWord
+            // Other users may have its other roles too.
+            let role = user.shellWord
             let grants = Set(missing).sorted().prefix(5).map { "role grant-permission \(role) \($0)" }
-            return roles.isEmpty && !grants.isEmpty
+            return !roles.contains(user) && !grants.isEmpty
                 ? ["role add \(role)", "user grant-role \(role) \(role)"] + grants : grants
         }
         guard let commands, !commands.isEmpty else { return }
