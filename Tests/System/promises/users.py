@@ -18,6 +18,8 @@ def test_passwords(lab: Lab) -> None:
         sh.member.call(f"auth/user/{path}", name=name, hashedPassword=encode(HASH_OF_NEW))
         results = [rejection(Endpoint(sh.member.port).log_in, name, text) == "accepted" for text in ["new", ""]]
         expect(f"{path} uses the hash", results, [True, False])
+    sh("holdfast user add cy --no-password")
+    sh.fails("holdfast user passwd cy --new-user-password new", "without a password")
     sh.fails("holdfast user add bob:", "empty")
     sh.fails("holdfast user passwd ann --new-user-password ''", "empty")
     sh.fails(r"printf '\xe9\n' | holdfast user passwd ann", "UTF-8")

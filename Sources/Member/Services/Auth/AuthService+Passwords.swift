@@ -50,6 +50,12 @@ extension AuthService {
         guard case .login(let name, _) = task.goal else {
             // Only root may use the processor time of this member for hashes.
             try member.requireRoot(call)
+            if case .changePassword(let name) = task.goal, case .noPassword? = member.node.state.auth[name]?.credential
+            {
+                throw RequestError(
+                    .failedPrecondition,
+                    "holdfast: this user was added without a password: delete it, and add it with one")
+            }
             return .hash(salt: SystemRandom.bytes(BcryptHash.saltBytes), cost)
         }
         let auth = member.node.state.auth
