@@ -7,6 +7,8 @@ public final class TLSContext {
     private var raw: OpaquePointer
     /// Identifies the loaded versions of the files.
     private var stamps: [FileStamp]
+    /// When a certificate that was not valid yet is loaded again, in nanoseconds since 1970.
+    private var retryAt = UInt64.max
     package private(set) var loaded: Loaded
 
     /// The certificates that are in use. Their files may have changed since, or have been pipes.
@@ -31,10 +33,19 @@ public final class TLSContext {
     @_optimize(none)
     public func refresh() throws(TLSError) -> Bool {
         let found = try Self.stamps(of: options.files)
-        guard found != stamps else { return false }
+        guard found != stamps || Clocks.realtime() >= retryAt else { return false }
         // Stored before loading, so that invalid files are reported only once.
-        stamps = found
+        (stamps, retryAt) = (found, .max)
         let made = try Self.make(options)
+        if let old = validity, old.begins <= 0, old.ends > 0, let new = Self.validity(of: made.0),
+            new.begins > 0 || new.ends < 0
+        {
+            copenssl_context_free(made.0)
+            if new.begins > 0 {
+                retryAt = Clocks.realtime() + UInt64(min(new.begins, old.ends, 86_400)) * 1_000_000_000
+            }
+            throw TLSError("\(ownFile): the certificate \(new.ends < 0 ? "has expired" : "is not valid yet")")
+        }
         copenssl_context_free(raw)
         (raw, loaded) = made
         return true
@@ -44,7 +55,9 @@ public final class TLSContext {
     public var ownFile: String { options.selfSigned?.certificateFile ?? options.certificateFile ?? "" }
 
     /// The seconds until this side's certificate becomes valid and until it expires; negative for times in the past. Nil without a certificate.
-    public var validity: (begins: Int64, ends: Int64)? {
+    public var validity: (begins: Int64, ends: Int64)? { Self.validity(of: raw) }
+
+    private static func validity(of raw: OpaquePointer) -> (begins: Int64, ends: Int64)? {
         var (begins, ends) = (Int64(0), Int64(0))
         return copenssl_context_validity(raw, &begins, &ends) == 1 ? (begins, ends) : nil
     }

@@ -76,3 +76,14 @@ def test_advice_spares_shared_roles(lab: Lab) -> None:
     sh.log_in_as_root()
     sh("holdfast role add everyone; holdfast user add ann:pw; holdfast user grant-role ann everyone")
     sh.fails("holdfast get salary --user ann:pw", "grant-permission ann read")
+
+
+def test_expired_certificate_is_not_loaded(lab: Lab) -> None:
+    authority = Authority(lab.folder, "ca")
+    server = authority.issue("server")
+    flags = ["--cert-file", server.file, "--key-file", server.key]
+    member = lab.cluster(1, flags=flags, tls=authority.client_context()).start()[0]
+    run("openssl", "x509", "-in", server.file, "-CA", "ca.crt", "-CAkey", "ca.key", "-days", "-1", "-out", "old.crt")
+    Path("old.crt").replace(server.file)
+    member.process.wait_for_output("has expired")
+    expect("the valid one stays", member.is_healthy())
