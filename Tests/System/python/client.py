@@ -1110,3 +1110,14 @@ def test_database(_: Lab) -> None:
 def test_one_https_endpoint_secures_the_others(_: Lab) -> None:
     endpoints = client._settings.Configuration(Settings("https://127.0.0.1:1,127.0.0.1:2")).endpoints
     expect("no password goes in plain text", [endpoint.tls is not None for endpoint in endpoints], [True, True])
+
+
+def test_renewed_files_are_loaded(lab: Lab) -> None:
+    authority = Authority(lab.folder, "ca")
+    own = authority.issue("own")
+    files = client._settings.Certificates(str(authority.file), str(own.file), str(own.key), False)
+    first = files.context()
+    own.key.write_text("half of a copy")
+    expect("invalid ones are not", files.context() is first)
+    authority.issue("own")
+    expect("new connections use them", files.context() is not first)

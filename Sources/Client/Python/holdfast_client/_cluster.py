@@ -224,7 +224,8 @@ class Cluster:
             endpoint = self.configuration.endpoints[member]
         try:
             seconds = max(min(seconds, self.configuration.timeout), 0.001)
-            connection = await self.runtime.connect(endpoint.host, endpoint.port, endpoint.tls, seconds)
+            tls = endpoint.tls.context() if endpoint.tls else None
+            connection = await self.runtime.connect(endpoint.host, endpoint.port, tls, seconds)
         except OSError as error:
             raise Unavailable(f"cannot connect: {str(error) or 'timed out'}") from None
         return Exchange(member, connection, login, is_reused=False)

@@ -1,5 +1,6 @@
 """Where the cluster is, and how to log in."""
 
+import contextlib
 import os
 import re
 import ssl
@@ -11,11 +12,31 @@ _UNITS = {"ms": 0.001, "s": 1, "m": 60, "h": 3_600, "d": 86_400}
 _ETCDCTL_NAMES = {"TIMEOUT": "COMMAND_TIMEOUT", "CERT_KEY": "KEY"}
 
 
+class Certificates:
+    """Loads the files again when they have changed. While they are invalid, the previous ones stay in use."""
+
+    def __init__(self, authorities: str, certificate: str, key: str, skips_verification: bool) -> None:
+        self._files, self._skips_verification = (authorities, certificate, key), skips_verification
+        self._loaded = self._stamps()
+        self._context = _tls(*self._files, skips_verification)
+
+    def _stamps(self) -> list[tuple[int, int]]:
+        with contextlib.suppress(OSError):
+            return [(found.st_ino, found.st_ctime_ns) for found in map(os.stat, filter(os.path.isfile, self._files))]
+        return []
+
+    def context(self) -> ssl.SSLContext:
+        if (stamps := self._stamps()) != self._loaded:
+            with contextlib.suppress(ValueError):
+                self._context, self._loaded = _tls(*self._files, self._skips_verification), stamps
+        return self._context
+
+
 @dataclass(frozen=True)
 class Endpoint:
     host: str
     port: int
-    tls: ssl.SSLContext | None
+    tls: Certificates | None
 
     def __str__(self) -> str:
         return f"[{self.host}]:{self.port}" if ":" in self.host else f"{self.host}:{self.port}"
@@ -79,7 +100,7 @@ class Configuration:
         wants_tls = bool(text("CACERT") or text("CERT") or skips or names_tls)
         urls = [url if "://" in url else f"{'https' if wants_tls else 'http'}://{url}" for url in urls]
         has_tls = any(url.lower().startswith("https:") for url in urls)
-        tls = _tls(text("CACERT"), text("CERT"), text("CERT_KEY"), skips) if has_tls else None
+        tls = Certificates(text("CACERT"), text("CERT"), text("CERT_KEY"), skips) if has_tls else None
         self.endpoints = [_endpoint(url, tls) for url in dict.fromkeys(urls)]
         if not self.endpoints:
             raise ValueError("there are no endpoints: give the members' addresses, such as 10.0.0.1:2379")
@@ -92,7 +113,7 @@ def _seconds(text: str) -> float:
     return sum(float(number) * _UNITS[unit] for number, unit in re.findall(part, text))
 
 
-def _endpoint(url: str, tls: ssl.SSLContext | None) -> Endpoint:
+def _endpoint(url: str, tls: Certificates | None) -> Endpoint:
     try:
         parts = urllib.parse.urlsplit(url)
         if parts.scheme in ("http", "https") and parts.hostname and parts.path in ("", "/"):
