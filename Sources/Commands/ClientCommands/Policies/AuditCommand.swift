@@ -99,7 +99,7 @@ struct AuditCommand: ClientCommand {
                 entries.map { [Self.time($0), Self.author($0), $0.action, Escapes.quoted($0.key), "\($0.revision)"] }))
         if last.next != 0 { context.note("there may be older records: raise --limit") }
         if last.lostThroughUnixMilliseconds > 0 { context.note(Self.loss(last.lostThroughUnixMilliseconds)) }
-        if entries.isEmpty, !last.audited {
+        if entries.isEmpty || request.exact, !last.audited {
             context.note("writes to these keys are not recorded: see `holdfast help audit`")
         }
         return .done
