@@ -170,11 +170,11 @@ struct PartitionWorker {
         let task = Task(partition: partition, recall: recall)
         tasks[partition.number] = task
         reports.own(partition.number, epoch: partition.token.number)
-        let (work, holding) = (work, task.holding)
+        let (work, holding, client) = (work, task.holding, client)
         children.addTask {
             do {
                 try await FencingContext.$current.withValue(
-                    FencingContext.current.adding(partition.token, of: session.client)
+                    FencingContext.current.adding(partition.token, of: client)
                 ) {
                     try await Holding.$current.withValue(holding) {
                         try await Self.run(work, on: partition, until: recalled)
