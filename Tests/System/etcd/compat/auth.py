@@ -103,7 +103,8 @@ def management(pair):
     same("UserAdd", {"name": b"h", "hashedPassword": b"x", "password": b"y"})
     for name in (b"u", b"nobody", b"", b"n"):
         same("UserGet", {"name": name})
-        same("UserChangePassword", {"name": name, "password": b"secret of " + name})
+        same("UserChangePassword", {"name": name, "password": b"secret of " + name},
+             allowed="auth-no-password" if name == b"n" else None)
     same("UserList", {})
     for name in (b"r", b"s", b"", b"r"):
         same("RoleAdd", {"name": name})
