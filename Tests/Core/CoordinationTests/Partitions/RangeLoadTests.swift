@@ -68,7 +68,8 @@ import Testing
     @Test func `ranges behind the last boundary keep their size in a round without reported keys`() throws {
         let names = (0..<1_200).map { "k\(String(10_000 + $0).dropFirst())" }
         var model = try LoadModel(
-            members: 6, partitions: 24, keyLoads: names.indices.map { $0 < 800 ? 0.2 : 3 }, names: names
+            members: 6, partitions: 24, keyLoads: names.indices.map { $0 < 800 ? 0.2 : Double($0 - 700) / 100 },
+            names: names
         ) {
             $0.splits = true
             $0.boundaries = (stride(from: 3, through: 79, by: 4) + [299, 599, 799]).map { Array(names[$0].utf8) }
