@@ -153,6 +153,8 @@ def without_names(raw, arguments):
         text = json.dumps(listed | {"members": sorted(listed["members"], key=lambda one: "name" in one)}, separators=(",", ":"))
     text = re.sub(r'"(cluster_id|member_id|raft_term|ID|id|leader|raftIndex|raftTerm|raftAppliedIndex|dbSize|dbSizeInUse|hash|memberID)":\d+', r'"\1":N', text)
     text = re.sub(r'"(ClusterID|MemberID|RaftTerm|ID|Leader|RaftIndex|RaftAppliedIndex|DBSize|Hash)" : \d+', r'"\1" : N', text)
+    if arguments[:2] == ["lease", "timetolive"]:
+        text = re.sub(r'("ttl":|"TTL" : )[1-9]\d\b', r"\1TIME", text)
     text = re.sub(r"\b[0-9a-f]{10,16}\b", "ID", text)
     text = re.sub(r"127\.0\.0\.1:\d{4,5}\b", "ADDRESS", text)
     # In the order of ids, which are random; short ones have spaces before.
