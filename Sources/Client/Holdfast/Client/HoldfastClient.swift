@@ -1,5 +1,4 @@
 internal import EtcdAPI
-internal import LinuxSystem
 internal import Protobuf
 
 /// A client of a Holdfast or etcd cluster.
@@ -94,12 +93,9 @@ public struct HoldfastClient: Sendable {
     ) async throws -> Result {
         let client = HoldfastClient(configuration)
         // A cancelled body still needs the client, to keep its leases until it ends and to release them.
-        let running = Task(executorPreference: CurrentSimulation.system?.executor) { try? await client.run() }
-        let result: Swift.Result<Result, any Error>
-        do { result = .success(try await body(client)) } catch { result = .failure(error) }
-        running.cancel()
-        _ = await running.value
-        return try result.get()
+        async let _ = client.runtime.run(ignoresCancellation: true)
+        defer { client.runtime.stop() }
+        return try await body(client)
     }
 }
 

@@ -252,8 +252,13 @@ final class ClientRuntime: Sendable {
 
     // MARK: Running
 
-    /// Runs the client until the task is cancelled.
-    func run() async throws(HoldfastError) {
+    func stop() {
+        isStopping.store(true, ordering: .sequentiallyConsistent)
+        post { $0?.stop() }
+    }
+
+    /// Runs the client until ``stop()``, or until the task is cancelled.
+    func run(ignoresCancellation: Bool = false) async throws(HoldfastError) {
         configuration.time.report(self) { [weak self] in self?.post { $0?.renewLeases() } }
         defer { configuration.time.report(self, nil) }
         var thread: SystemThread?
@@ -270,8 +275,7 @@ final class ClientRuntime: Sendable {
                 }
             }
         } onCancel: {
-            isStopping.store(true, ordering: .sequentiallyConsistent)
-            post { $0?.stop() }
+            if !ignoresCancellation { stop() }
         }
         if let ended = thread.take() { ended.join() }
         try result.get()
