@@ -72,7 +72,8 @@ public struct WorkQueue: Sendable {
         return String(repeating: "0", count: 16 - text.count) + text
     }
 
-    /// Removes the oldest item, and waits if there is none. The item is lost if this program fails before it has processed it.
+    /// Removes the oldest item, and waits if there is none. The item is lost if this program fails before it has processed it,
+    /// and may be lost if an error has the outcome unknown.
     ///
     /// Do not use this for a queue that has workers: it also takes the items that they are working on.
     public func take() async throws -> Value {
@@ -82,9 +83,12 @@ public struct WorkQueue: Sendable {
                 try await client.waitForChange(of: .prefix(items), after: oldest.revision)
                 continue
             }
-            let outcome = try await client.transaction {
-                $0.when(.revision(item.key, equals: item.modified))
-                $0.then { $0.delete(.key(item.key)) }
+            // A deletion that is cancelled on its way would lose the item.
+            let outcome = try await HoldfastClient.finishingRequests(!Task.isCancelled) { () throws(HoldfastError) in
+                try await client.transaction {
+                    $0.when(.revision(item.key, equals: item.modified))
+                    $0.then { $0.delete(.key(item.key)) }
+                }
             }
             if outcome.isSuccess { return item.value }
         }
