@@ -2,7 +2,7 @@
 
 from shell import Shell
 
-from harness import Lab, encode, expect
+from harness import Lab, encode, expect, wait_until
 
 LOCK = "holdfast lock --ttl 600"
 
@@ -52,3 +52,12 @@ def test_nested_locks(lab: Lab) -> None:
     for outer, inner in [("", "--shared"), ("--permits 1", "--permits 1")]:
         sh.fails(f"{LOCK} a {outer} -- {LOCK} a {inner} -- true", "would wait for itself")
     expect("two shared holds", sh(f"{LOCK} a --shared -- {LOCK} a --shared -- echo ran"), "ran")
+
+
+def test_deletion_after_new_password(lab: Lab) -> None:
+    sh = Shell(lab.member("--bcrypt-cost", "4").start())
+    sh.log_in_as_root()
+    leader = sh.start("leader", "holdfast elect e value --ttl 600 --user admin:pw -- sleep 600")
+    wait_until("it watches its key", lambda: sh.member.metrics()["etcd_debugging_mvcc_watcher_total"])
+    sh("holdfast user passwd admin --new-user-password new; holdfast del e/ --prefix")
+    expect("it stops", leader.exit_code(), 1)

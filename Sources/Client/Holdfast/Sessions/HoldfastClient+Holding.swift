@@ -66,12 +66,19 @@ extension HoldfastClient {
         while (try? await clock.sleep(for: pause)) != nil {
             do {
                 let read = try await get(key)
-                guard read.content.map(isOwn) == true else {
+                var isGone = read.content.map(isOwn) != true
+                if !isGone {
+                    // The event decides, because a watch outlives a change of the password, and a new read would fail.
+                    try await waitForChange(of: .key(key), after: read.revision) {
+                        isGone = $0.isDeletion
+                        return true
+                    }
+                }
+                guard !isGone else {
                     return HoldfastError(
                         .sessionExpired, .notApplied,
                         "this client's entry of \(what) was deleted: another client may have it")
                 }
-                try await waitForChange(of: .key(key), after: read.revision)
                 pause = .zero
             } catch {
                 if !hasWarned, (error as? HoldfastError)?.code == .permissionDenied {

@@ -289,12 +289,13 @@ class Keys(Sessions):
             await events._stream.begin()
             yield events
 
-    async def _wait_for_change(self, keys: JSON, after: int, until: float, check: Check) -> None:
-        """Also returns when the keys may have changed, or at `until`."""
+    async def _wait_for_change(self, keys: JSON, after: int, until: float, check: Check) -> Event | None:
+        """Returns None when the keys may have changed, or at `until`."""
         with contextlib.closing(_Watch(self._cluster, keys, after, check)) as events:
             try:
-                await events.next(until - self._runtime.now())
+                return await events.next(until - self._runtime.now())
             except HistoryGone:
                 pass
             except LimitReached:
                 await self._runtime.signal().wait(min(1, until - self._runtime.now()))
+        return None

@@ -338,9 +338,12 @@ class Locks(Keys):
         while hold.valid:
             try:
                 response = await self._read("/v3/kv/range", keys)
-                if not response.get("kvs"):
-                    return hold._lose("its entry was deleted, or its lease has ended")
-                await self._wait_for_change(keys, _wire.revision(response), math.inf, check_of(hold))
+                if response.get("kvs"):
+                    # The event decides, because a watch outlives a change of the password, and a new read would fail.
+                    event = await self._wait_for_change(keys, _wire.revision(response), math.inf, check_of(hold))
+                    if event is None or event.value is not None:
+                        continue
+                return hold._lose("its entry was deleted, or its lease has ended")
             except PermissionDenied:
                 return log.info(
                     "the user may not read the entry of the %s, so its deletion goes unnoticed", entry.title
