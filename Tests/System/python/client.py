@@ -1121,3 +1121,15 @@ def test_renewed_files_are_loaded(lab: Lab) -> None:
     expect("invalid ones are not", files.context() is first)
     authority.issue("own")
     expect("new connections use them", files.context() is not first)
+
+
+def test_watch_from_before_a_lost_lock(lab: Lab) -> None:
+    member = lab.member().start()
+    events_after_loss = []
+    with connect(member) as holdfast, holdfast.watch("key") as events:
+        member.put("key")
+        with contextlib.suppress(client.LockLost), holdfast.lock("job", ttl=TTL) as lock:
+            member.call("lease/revoke", ID=member.call("lease/leases")["leases"][0]["ID"])
+            wait_until("the lock is lost", lambda: not lock.valid)
+            events_after_loss.append(events.next())
+    expect("the former holder gets no event", events_after_loss, [])

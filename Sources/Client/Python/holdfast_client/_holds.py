@@ -292,6 +292,11 @@ class Sessions:
     def _check(self, *others: Hold) -> Check:
         return self._check_needed([*others, *self._holds()])
 
+    def _check_of_reader(self) -> Check:
+        """A watch or subscription may be read in a block that began after it."""
+        opened = self._check()
+        return lambda: min(opened(), self._check()())
+
     def _check_needed(self, holds: list[Hold]) -> Check:
         return lambda: check_of(*(hold for hold in holds if not self._is_free_of(hold)))()
 

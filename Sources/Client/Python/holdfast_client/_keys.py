@@ -285,7 +285,7 @@ class Keys(Sessions):
         keys = _wire.key_range(key, prefix)
         if after is None:
             after = _wire.revision(await self._read("/v3/kv/range", {**keys, "count_only": True}, self._check()))
-        with contextlib.closing(_Watch(self._cluster, keys, after, self._check())) as events:
+        with contextlib.closing(_Watch(self._cluster, keys, after, self._check_of_reader())) as events:
             await events._stream.begin()
             yield events
 

@@ -183,7 +183,7 @@ class Topics(Locks):
         # In a topic with messages the member chooses the oldest, because each publish may delete that one.
         is_end = start == "next" or (start == "oldest" and not status.get("messages"))
         offset = start if isinstance(start, int) else int(status["next"]) if is_end else 0
-        with contextlib.closing(_Subscription(self._cluster, topic, offset, self._check())) as messages:
+        with contextlib.closing(_Subscription(self._cluster, topic, offset, self._check_of_reader())) as messages:
             await messages._stream.begin()
             yield messages
 
