@@ -98,5 +98,6 @@ def test_reset_of_hung_consumer_beside_group(lab: Lab) -> None:
     sh.member.call("/holdfast/v1/topics/commit", topic="t", consumer="c/0-of-1", offset=1)
     sh.start("consumer", "holdfast topic consume t c --ttl 600 -- sh -c 'touch got-$(cat); sleep 600'")
     sh.until("[ -e got-1 ]")
+    sh.fails("holdfast lock other --ttl 600 -- holdfast topic subscribe t --consumer c --no-follow", "is running")
     expect("the group stays", "c/0" not in sh("holdfast topic reset t c --to 2"))
     sh.until("[ -e got-2 ]")

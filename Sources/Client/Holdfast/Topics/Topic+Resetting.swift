@@ -73,10 +73,13 @@ extension Topic {
     ///
     /// - Throws: ``HoldfastError/Code/taken`` while a process runs the consumer.
     package func tokenToContinue(_ consumer: String) async throws(HoldfastError) -> Int64 {
-        guard FencingContext.current.tokens.isEmpty else { return 0 }
+        let (tokens, lock) = (
+            FencingContext.current.tokens, FencingToken("held", Array(lockName(of: consumer).utf8), 0)
+        )
+        guard !tokens.contains(where: { $0.resource == lock.resource }) else { return 0 }
         let topic = try await client.unlessRejected { () throws(HoldfastError) in try await description() }
         guard let position = topic?.consumers.first(where: { $0.consumer.utf8.elementsEqual(consumer.utf8) }),
-            position.token > 0,
+            position.token > 0, !tokens.contains(where: { $0.number == position.token }),
             let isRunning = try await isRunning(position)
         else { return 0 }
         guard !isRunning else {
