@@ -79,6 +79,7 @@ struct PasswordInput: Sendable {
     func read(for user: String, _ context: CommandContext) async throws -> String {
         let password = if let given { given } else { try await ask(for: user, context) ?? line(context) }
         guard !password.isEmpty else { throw CommandError("the password is empty\nNothing was changed.") }
+        if password.utf8.count > 72 { context.note("warning: only the first 72 bytes of a password count") }
         return password
     }
 
