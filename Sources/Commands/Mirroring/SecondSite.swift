@@ -71,6 +71,8 @@ package struct SecondSite: Sendable {
         package var doSequencesJump: Bool
         /// Whether an alarm makes the second site reject requests.
         package var hasAlarm: Bool
+        /// Empty if everything was mirrored.
+        package var prefix: [UInt8]
     }
 
     /// Opens the second site to clients, unless the first one responds.
@@ -78,6 +80,7 @@ package struct SecondSite: Sendable {
     /// - Parameter source: nil if the first site is not asked.
     package func takeOver(from source: HoldfastClient?, isForced: Bool) async throws -> Takeover {
         let id = try await status().source
+        let began = client.clock.now
         let first = try await source?.askWhetherAlive()
         if let first, !isForced {
             let text =
@@ -87,6 +90,7 @@ package struct SecondSite: Sendable {
                 "\(text), and two sites that accept writes would give one lock to two clients. Stop it first, or use --force.\nNothing was changed."
             )
         }
+        if source != nil, !isForced { try await requireNoProgress(since: began) }
         let hadAuthentication = try await client.users.status().mustLogIn
         let hasAlarm = try await !client.alarms().isEmpty
         let askedAt = client.clock.now
@@ -98,7 +102,17 @@ package struct SecondSite: Sendable {
             knownLostRevisions: max(0, known - done.revision),
             lagMilliseconds: before.lagMilliseconds + UInt64((client.clock.now - askedAt) / .milliseconds(1)) + 1,
             doesFirstSiteRespond: first != nil, authenticates: done.authenticates || hadAuthentication,
-            doSequencesJump: done.allows(.takeoverHistory), hasAlarm: hasAlarm)
+            doSequencesJump: done.allows(.takeoverHistory), hasAlarm: hasAlarm, prefix: before.prefix)
+    }
+
+    /// The first site may run at other addresses than those that were asked. A mirror that catches up proves that.
+    private func requireNoProgress(since began: HoldfastClock.Instant) async throws {
+        try await client.clock.sleep(for: max(.seconds(2) - (client.clock.now - began), .zero))
+        let waited = client.clock.now - began
+        guard Duration.milliseconds(try await status().lagMilliseconds + 500) < waited else { return }
+        throw MirrorError(
+            "the first site still responds to `holdfast mirror start`. Stop that site first, or use --force.\nNothing was changed."
+        )
     }
 }
 

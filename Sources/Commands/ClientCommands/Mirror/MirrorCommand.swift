@@ -116,6 +116,10 @@ struct MirrorCommand: ClientCommand {
         return .done
     }
 
+    private static func scope(_ prefix: [UInt8]) -> [String] {
+        prefix.isEmpty ? [] : ["The copy has only the keys that begin with \(Escapes.quoted(prefix))."]
+    }
+
     private func show(_ status: MigrationResponse, _ context: CommandContext) throws(OutputClosed) {
         let (behind, lag) = (
             max(0, status.sourceRevision - status.revision), DurationText.go(.milliseconds(status.lagMilliseconds))
@@ -125,7 +129,7 @@ struct MirrorCommand: ClientCommand {
             ? "The first copy is not complete: no takeover is possible yet."
             : "At revision \(status.revision) of the first site, \(behind) behind when last seen. It has every write that is older than \(lag)."
         try context.show(
-            Lines(text),
+            Lines([text] + Self.scope(status.prefix)),
             json: .members([
                 "source": .text(String(status.source, radix: 16)), "prefix": .bytes(status.prefix),
                 "revision": .number(status.revision),
@@ -152,6 +156,7 @@ struct MirrorCommand: ClientCommand {
         lines.add(
             "Clients of the first site use their locks until their TTL ends: stop them, or wait that long, before others connect."
         )
+        for line in Self.scope(done.prefix) { lines.add("\(line)") }
         if done.doesFirstSiteRespond { lines.add("The first site still responds: stop it now.") }
         try context.show(
             lines,
