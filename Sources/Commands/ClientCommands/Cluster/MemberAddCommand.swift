@@ -51,7 +51,9 @@ struct MemberAddCommand: ResponseCommand {
             throw CommandError("invalid response from the member: the new member is missing in it")
         }
         let cluster = response.members.flatMap { member in
-            member.peerURLs.map { "\(member.id == added.id ? name : member.name)=\($0)" }
+            member.peerURLs.map {
+                "\(member.id == added.id ? name : member.name.isEmpty ? String(member.id, radix: 16) : member.name)=\($0)"
+            }
         }.joined(separator: ",")
         let start =
             "holdfast serve --name \(name) --initial-cluster-state existing --initial-cluster \(cluster) "

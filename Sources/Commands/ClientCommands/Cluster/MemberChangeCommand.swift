@@ -76,7 +76,7 @@ struct MemberChangeCommand: ResponseCommand {
     /// Finds a member by its name or ID.
     static func find(_ member: String, among members: [Holdfast.Member]) throws(CommandError) -> MemberID {
         // A name may look like an ID. The name then takes precedence, because the user chose it.
-        let named = members.filter { $0.name == member }
+        let named = members.filter { $0.name == member && !member.isEmpty }
         let found = named.count == 1 ? named : members.filter { $0.id.description == member.lowercased() }
         guard let id = found.first?.id else {
             let names = members.map { $0.name.isEmpty ? "\($0.id)" : $0.name }.joined(separator: ", ")
