@@ -77,7 +77,7 @@ def test_restore_of_earlier_moment(lab: Lab) -> None:
     sh("holdfast user delete admin; holdfast del key")
     restore = "holdfast snapshot restore backups --single-member --to-revision"
     sh.until(f"{restore} {revision + 1} --data-dir latest")
-    sh.fails(f"{restore} {revision} --data-dir kept --keep-revisions", "fencing tokens twice")
+    expect("it warns", "fencing tokens twice" in sh(f"{restore} {revision} --data-dir kept --keep-revisions"))
     expect("it names deleted users", "admin" in sh(f"{restore} {revision} --data-dir earlier | grep 'exist again'"))
 
 

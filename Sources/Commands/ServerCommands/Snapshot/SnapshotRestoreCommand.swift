@@ -184,23 +184,20 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
                 "\(cause), so everybody could use the restored cluster. Add --allow-no-auth, and enable it again before clients come; nothing was changed"
             )
         }
-        guard let latest else {
-            if keepsRevisions {
-                throw SnapshotError(
-                    "later files need another --identity, and may have writes that forbid --keep-revisions; nothing was changed"
-                )
-            }
-            return state.auth.isEnabled
-                ? ["later files need another --identity, and may have changes of users that you must repeat"] : []
-        }
-        if keepsRevisions, latest.revision > state.revision {
-            throw SnapshotError(
-                "the cluster went on to revision \(latest.revision.number), so --keep-revisions would use fencing tokens twice; nothing was changed"
+        var notes: [String] = []
+        // People also restore an earlier moment only to read it.
+        if keepsRevisions, latest.map({ $0.revision > state.revision }) ?? true {
+            notes.append(
+                "the files go on after this moment, so --keep-revisions would use fencing tokens twice: let no clients write to this cluster"
             )
         }
-        guard state.auth.isEnabled, latest.auth.revision != state.auth.revision else { return [] }
+        guard state.auth.isEnabled else { return notes }
+        guard let latest else {
+            return notes + ["later files cannot be read, and may have changes of users that you must repeat"]
+        }
+        guard latest.auth.revision != state.auth.revision else { return notes }
         let deleted = state.auth.users.filter { latest.auth[$0.name] == nil }.map { UsageError.quoted($0.name.text) }
-        return [
+        return notes + [
             "users, passwords or permissions were changed after this moment: repeat those changes before clients come"
         ]
             + (deleted.isEmpty ? [] : ["deleted users exist again: \(deleted.joined(separator: ", "))"])
