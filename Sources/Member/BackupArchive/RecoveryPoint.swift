@@ -103,18 +103,20 @@ public struct RecoveryPoint: Sendable {
         return replay.state
     }
 
-    /// The latest state of this history that the files give; nil if that needs another key.
+    /// The latest state of this history that the files give; nil if that needs another key, or the log has a gap.
     public func latestState(in path: String, identities: [AgeIdentity]) -> CoordinationState? {
         // The member with the newest backup may have stopped before the others.
-        var (latest, read) = (state, Set<ArchiveFolder>())
+        var (latest, read, lastIndex) = (state, Set<ArchiveFolder>(), UInt64(0))
         for range in ((try? RestorableRange.all(at: path, identities: identities)) ?? []).reversed()
         where !read.contains(range.folder) {
             guard range.keyError == nil || !read.isEmpty else { return nil }
+            let named = ((try? range.folder.logs()) ?? []).map { $0.closed?.last ?? max($0.first, 1) - 1 }.max() ?? 0
             guard let end = Self.endState(of: range), [0, end.history.id].contains(state.history.id) else { continue }
             read.insert(range.folder)
+            lastIndex = max(lastIndex, named)
             if end.appliedIndex >= latest.appliedIndex { latest = end }
         }
-        return latest
+        return latest.appliedIndex < lastIndex ? nil : latest
     }
 
     private init(_ target: Target, from range: RestorableRange) throws(ArchiveError) {

@@ -178,7 +178,7 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
         if !allowsNoAuthentication, !state.auth.isEnabled, latest?.auth.isEnabled != false {
             let cause =
                 latest == nil
-                ? "later files need another --identity, and may enable authentication"
+                ? "later files are damaged or need another --identity, and may enable authentication"
                 : "authentication was enabled after this moment"
             throw SnapshotError(
                 "\(cause), so everybody could use the restored cluster. Add --allow-no-auth, and enable it again before clients come; nothing was changed"
