@@ -83,7 +83,18 @@ def test_expired_certificate_is_not_loaded(lab: Lab) -> None:
     server = authority.issue("server")
     flags = ["--cert-file", server.file, "--key-file", server.key]
     member = lab.cluster(1, flags=flags, tls=authority.client_context()).start()[0]
-    run("openssl", "x509", "-in", server.file, "-CA", "ca.crt", "-CAkey", "ca.key", "-days", "-1", "-out", "old.crt")
+    request = run("openssl", "req", "-new", "-key", server.key, "-subj", "/CN=server")
+    run("openssl", "x509", "-req", "-CA", "ca.crt", "-CAkey", "ca.key", "-days", "-1", "-out", "old.crt", stdin=request)
     Path("old.crt").replace(server.file)
     member.process.wait_for_output("has expired")
     expect("the valid one stays", member.is_healthy())
+
+
+def test_unlock_beyond_rate(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh.member.call("lease/grant", ID=7, TTL=600)
+    keys = [sh.member.call("lock/lock", name=encode(f"app/{number}"), lease=7)["key"] for number in range(8)]
+    sh("holdfast quota set prefix app/ --writes 1")
+    for key in keys:
+        sh.member.call("lock/unlock", key=key)
+    expect("all are released", sh.member.keys(), [])

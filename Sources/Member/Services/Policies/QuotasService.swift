@@ -109,7 +109,7 @@ final class QuotasService: Service {
             }
         default: break
         }
-        guard let keys = Self.writtenKeys(of: command) else { return true }
+        guard !releasesLock(command), let keys = Self.writtenKeys(of: command) else { return true }
         let user = try member.user(of: call)
         let limited = quotas(of: keys, user, in: table).filter { $0.writesPerSecond > 0 }
         let now = member.loop.now.nanoseconds
@@ -126,6 +126,22 @@ final class QuotasService: Service {
             usage[quota.subject, default: Usage()].busyUntil = start + 1_000_000_000 / quota.writesPerSecond
         }
         return true
+    }
+
+    /// Whether it only deletes the key of an etcd lock or election, which is named after its lease.
+    private func releasesLock(_ command: Command) -> Bool {
+        let range: KeyRange
+        switch command {
+        case .deleteRange(let deletion): range = deletion.range
+        case .transaction(let transaction) where transaction.success.count == 1 && transaction.failure.isEmpty:
+            guard case .deleteRange(let deletion) = transaction.success[0] else { return false }
+            range = deletion.range
+        default: return false
+        }
+        guard range.isSingleKey, let found = member.node.state.view.get(range.key), found.lease != .none else {
+            return false
+        }
+        return range.key.reversed().starts(with: EtcdLockQueue([]).key(of: found.lease).reversed())
     }
 
     /// Nil for commands that no rate limits: those of operators, and those that release something.
