@@ -138,6 +138,8 @@ package final class WholeRun: WorkloadSite {
 
     package var lastChangeOfUsers: Duration? { world.lastChangeOfUsers }
 
+    package var lastClearOfTokens: Duration? { world.lastClearOfTokens }
+
     package var restrictedUser: HoldfastClient.Configuration.User? { composition.isRestricted ? Self.application : nil }
 
     package func keepsPromises(of type: any Workload.Type) -> Bool {

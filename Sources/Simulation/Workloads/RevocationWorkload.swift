@@ -61,7 +61,9 @@ package final class RevocationWorkload: Workload {
             let isCalm =
                 host.calmSince.map { $0 + .seconds(2) < began } == true && host.pausesOfCaller == pauses
                 && !host.hasTinyStore
-            guard hasChanged.value, isCalm, !Task.isCancelled, !host.isCallerDead else { throw error }
+            // That is how an operator ends such renewals. A member follows it within a second.
+            let wasCleared = host.lastClearOfTokens.map { $0 + .seconds(1) > began } == true
+            guard hasChanged.value, isCalm, !wasCleared, !Task.isCancelled, !host.isCallerDead else { throw error }
             host.violate(.leaseLasts, "the session of \(name) has ended with its password: \(error)")
         }
     }

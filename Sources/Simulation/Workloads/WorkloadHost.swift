@@ -27,6 +27,8 @@ package protocol WorkloadSite: Sendable {
     var requestBytesMax: Int? { get }
     /// When users or roles last changed, which makes clients log in again; nil if that is not known.
     var lastChangeOfUsers: Duration? { get }
+    /// When an operator last removed the login tokens; nil if that is not known.
+    var lastClearOfTokens: Duration? { get }
     /// A user who may use all keys and registries, and nothing else; nil if there is none.
     var restrictedUser: HoldfastClient.Configuration.User? { get }
 
@@ -46,6 +48,7 @@ package protocol WorkloadSite: Sendable {
 extension WorkloadSite {
     package var lastChangeOfUsers: Duration? { nil }
 
+    package var lastClearOfTokens: Duration? { nil }
     package var restrictedUser: HoldfastClient.Configuration.User? { nil }
 
     package func keepsPromises(of type: any Workload.Type) -> Bool { true }

@@ -9,6 +9,7 @@ final class ClusterModel {
     /// Nil until the first member has read its log.
     private(set) var history: CommittedHistory?
     private(set) var lastChangeOfUsers: Duration?
+    private(set) var lastClearOfTokens: Duration?
 
     init(in world: WholeWorld) { (kernel, electionNanoseconds) = (world.kernel, world.options.electionNanoseconds) }
 
@@ -19,6 +20,7 @@ final class ClusterModel {
             switch moment.command {
             case .auth(.authenticate), .auth(.extendToken): break
             case .auth: lastChangeOfUsers = time
+            case .policy(.reclaim(.clear(.tokens, _))): lastClearOfTokens = time
             default: break
             }
         }
@@ -40,6 +42,8 @@ extension WholeWorld {
     package var history: CommittedHistory? { members.first?.model?.history }
 
     package var lastChangeOfUsers: Duration? { members.first?.model?.lastChangeOfUsers }
+
+    package var lastClearOfTokens: Duration? { members.first?.model?.lastClearOfTokens }
 
     package var hasSmallRequests: Bool { features.flags.contains { $0.hasPrefix("--max-request-bytes") } }
 
