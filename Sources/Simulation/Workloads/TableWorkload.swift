@@ -1,5 +1,6 @@
 internal import EtcdAPI
 internal import Holdfast
+internal import HoldfastAPI
 
 /// Replaces or deletes a table of long keys in one revision, and reads it in every way. Its responses are large enough to be produced in parts.
 package final class TableWorkload: Workload {
@@ -74,12 +75,17 @@ package final class TableWorkload: Workload {
 
     /// Requests go to the members in turn.
     private func compareHashes(_ client: HoldfastClient) async throws {
-        let revision = try await client.status().revision.number
+        // The feature level decides what a hash covers.
+        func level() async throws -> UInt64 { try await client.ask(.upgradeStatus, UpgradeRequest()).featureLevel }
+        let (first, revision) = (try await level(), try await client.status().revision.number)
         for _ in 0..<3 {
             guard let found: HashKVResponse = try? await client.ask(.hashKV, HashKVRequest(revision: revision)) else {
                 continue
             }
-            let other = hashes.change { $0.updateValue(found.hash, forKey: [revision, found.compactRevision]) }
+            guard try await level() == first else { return }
+            let other = hashes.change {
+                $0.updateValue(found.hash, forKey: [revision, found.compactRevision, Int64(first)])
+            }
             if other ?? found.hash != found.hash { host.violate(.sameState, "revision \(revision) has two hashes") }
         }
     }

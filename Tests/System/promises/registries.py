@@ -101,3 +101,11 @@ def test_reset_of_hung_consumer_beside_group(lab: Lab) -> None:
     sh.fails("holdfast lock other --ttl 600 -- holdfast topic subscribe t --consumer c --no-follow", "is running")
     expect("the group stays", "c/0" not in sh("holdfast topic reset t c --to 2"))
     sh.until("[ -e got-2 ]")
+
+
+def test_hash_of_a_revision_stays(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh("holdfast put a b; holdfast lock a --ttl 600 -- true")
+    before = sh.member.call("maintenance/hashkv", revision=4)["hash"]
+    sh("holdfast quota clear registry-history")
+    expect("after a compaction of the registries", sh.member.call("maintenance/hashkv", revision=4)["hash"], before)

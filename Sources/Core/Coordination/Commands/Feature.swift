@@ -66,6 +66,8 @@ public enum Feature: CaseIterable, Sendable {
     case leasesOfOwners
     /// A publish deletes thousands of old messages if the retention asks for that.
     case promptRetention
+    /// HashKV leaves out the registries, whose compactions its response does not show.
+    case hashWithoutRegistries
 
     /// The feature level that introduced it. It never changes after a release.
     @inlinable
@@ -79,7 +81,7 @@ public enum Feature: CaseIterable, Sendable {
             5
         case .delayPerHolder, .partitionSuccessors, .nameRules, .replacementByLoad, .exactQuotas,
             .revisionForCompaction, .raisedAuthRevision, .reclaimKeys, .checkpointsOfCopies, .dataBelowLocks,
-            .leasesOfOwners, .promptRetention:
+            .leasesOfOwners, .promptRetention, .hashWithoutRegistries:
             6
         }
     }

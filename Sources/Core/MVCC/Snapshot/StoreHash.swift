@@ -12,7 +12,9 @@ public struct StoreHash: Sendable {
 
     /// - Parameter revision: ``Revision/zero`` or less for the latest.
     /// - Throws: `compacted` or `futureRevision`, like a range at that revision.
-    public init(_ view: StoreView, at revision: Revision) throws(StoreError) {
+    public init(_ view: StoreView, at revision: Revision, withRegistries: Bool = true) throws(StoreError) {
+        var view = view
+        if !withRegistries { view.system = Keyspace() }
         if revision > view.revision { throw .futureRevision }
         if revision > .zero, revision < view.compacted { throw .compacted }
         self.revision = revision > .zero ? revision : view.revision

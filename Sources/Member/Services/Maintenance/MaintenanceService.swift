@@ -145,7 +145,8 @@ extension MaintenanceService {
         let view = member.node.state.view
         guard hashings.count < Self.hashingsMax else { throw RequestError(EtcdError.tooManyRequests) }
         do throws(StoreError) {
-            let hash = try StoreHash(view, at: revision ?? .zero)
+            let withRegistries = revision == nil || !member.node.state.allows(.hashWithoutRegistries)
+            let hash = try StoreHash(view, at: revision ?? .zero, withRegistries: withRegistries)
             hashings.append(Hashing(call: call, hash: hash, isWhole: revision == nil))
         } catch {
             throw RequestError(error)
