@@ -218,7 +218,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case forcedClusterDropsCopy = 360
     case mirrorCompletesBeforeChanges = 361
     case restoreKeepsClusterID = 362
-    case cacheIgnoresHistory = 363
+    case streamIgnoresHistory = 363
     case batchIgnoresFences = 364
     case batchIgnoresRequestIDs = 365
     case comparesOnlyFoldedSkeleton = 366

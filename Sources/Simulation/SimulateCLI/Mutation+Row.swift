@@ -185,8 +185,8 @@
                 Row(
                     "a cluster that is restored with its usual flags has the ID of the old one", whole: "backup",
                     seeds: 40)
-            case .cacheIgnoresHistory:
-                Row("a cache goes on with the changes of a rebuilt cluster", whole: "rebuilt-site", seeds: 40)
+            case .streamIgnoresHistory:
+                Row("a watch goes on with the changes of a rebuilt cluster", whole: "rebuilt-site", seeds: 40)
             case .batchIgnoresFences:
                 Row(
                     "a write in a batch of calls is applied without its fencing tokens",

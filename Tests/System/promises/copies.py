@@ -1,7 +1,9 @@
 """Mirrors, relays, restores and migrations whose two sides no longer fit together."""
 
 import shutil
+import signal
 
+from holdfast_client import Client, HistoryGone
 from shell import Shell
 
 from harness import Lab, Member, expect, programs, wait_until
@@ -88,3 +90,26 @@ def test_alarm_after_migration(lab: Lab) -> None:
     sh.fails(f"{line} {lab.member().start().endpoint} --abort", "CORRUPT alarm")
     sh(f"holdfast alarm disarm --endpoints {etcd.endpoint}")
     sh.fails(f"{line} {sh.member.endpoint}", "both clusters accept writes")
+
+
+def test_streams_of_rebuilt_cluster(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    fill = "holdfast topic configure t; holdfast topic publish t first; holdfast put a first"
+    sh(fill)
+    lines = {"watch": "holdfast watch a --rev 1", "subscribe": "holdfast topic subscribe t --from oldest"}
+    readers = [sh.start(name, line) for name, line in lines.items()]
+    with Client(sh.member.endpoint) as client, client.watch("a") as events, client.subscribe("t") as messages:
+        for reader in readers:
+            reader.wait_for_output("first")
+            reader.send_signal(signal.SIGSTOP)
+        rebuild(sh.member)
+        sh(f"{fill}; {fill}")
+        for stream in [events, messages]:
+            try:
+                result = str(stream.next(60))
+            except HistoryGone as error:
+                result = error.message
+            expect("Python notices it", "was rebuilt" in result)
+    for reader in readers:
+        reader.send_signal(signal.SIGCONT)
+        reader.wait_for_output("was rebuilt")

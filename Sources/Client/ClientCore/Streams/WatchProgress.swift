@@ -30,7 +30,7 @@ public struct WatchProgress: StreamProgress {
     /// The next revision to receive; 0 before the watch starts at the current revision.
     public private(set) var next: Int64
     /// A watch without a start revision delivers nothing up to this one, even if its member lags.
-    private let current: Int64
+    private var current: Int64
     /// The header of the last response.
     public private(set) var header: ResponseHeader?
     private var parts: [Event] = []
@@ -44,7 +44,7 @@ public struct WatchProgress: StreamProgress {
     }
 
     /// Gives up the changes up to this revision, because they were compacted.
-    public mutating func skip(through revision: Int64) { next = revision + 1 }
+    public mutating func skip(through revision: Int64) { (next, current) = (revision + 1, min(current, revision)) }
 
     public mutating func begin() -> WatchRequest {
         parts = []

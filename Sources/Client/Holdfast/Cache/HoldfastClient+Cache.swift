@@ -1,7 +1,3 @@
-#if Mutations
-    internal import Mutations
-#endif
-
 extension HoldfastClient {
     /// Keeps a local copy of keys up to date while `body` runs. If no member is reachable, it waits for one before `body` begins, unless it has a file.
     ///
@@ -83,11 +79,11 @@ extension HoldfastClient {
                 isBehind = false
                 try await withWatch(of: range, after: cache.revision) { changes in
                     async let _ = checkAge(of: cache, range, changes)
-                    while try await isSameHistory(as: cache) {
-                        while let batch = try await changes.nextUnlessResumed() {
-                            cache.take(batch)
-                            for change in batch.events { await listener(change) }
-                        }
+                    // The cluster may have been rebuilt before the watch began.
+                    guard try await history() == cache.current.history else { return }
+                    for try await batch in changes {
+                        cache.take(batch)
+                        for change in batch.events { await listener(change) }
                     }
                 }
                 isBehind = true
@@ -98,15 +94,6 @@ extension HoldfastClient {
                 if error.isOutage { try await backoff.pause() }
             }
         }
-    }
-
-    /// A cluster that was rebuilt at the same addresses accepts the watch, and soon has the same revisions.
-    private func isSameHistory(as cache: KeyCache) async throws(HoldfastError) -> Bool {
-        let isSame = try await history() == cache.current.history
-        #if Mutations
-            if !isSame, hasMutation(.cacheIgnoresHistory) { return true }
-        #endif
-        return isSame
     }
 
     /// A silent watch proves nothing: its member may be cut off from the others. A linearizable read does.

@@ -17,23 +17,37 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
         var failures = 0
         /// The deadline until which a member must have accepted the stream; nil once one has.
         var mustBeginBy: HoldfastClock.Instant?
+        var history: StreamHistory?
+        /// Whether the history has to be compared before the next response counts.
+        var hasMoved = false
+        /// Ends the stream until it gets a new position.
+        var gap: HoldfastError?
     }
 
-    private let runtime: ClientRuntime
+    private let client: HoldfastClient
+    private var runtime: ClientRuntime { client.runtime }
     private let method: AnyMethod
     private let fields: [(name: String, value: String)]
     private let state: Mutex<State>
 
-    init(_ method: AnyMethod, _ course: Course, of runtime: ClientRuntime, fields: [(name: String, value: String)] = [])
+    init(_ method: AnyMethod, _ course: Course, of client: HoldfastClient, fields: [(name: String, value: String)] = [])
     {
         self.fields = fields
-        self.runtime = runtime
+        self.client = client
         self.method = method
         state = Mutex(State(course: course))
     }
 
     /// Opens the stream. For commands it ends with ``HoldfastError/Code/unavailable`` if no member accepts it within the request timeout.
-    func begin() async throws(HoldfastError) {
+    ///
+    /// - Parameter checksHistory: whether it ends if the cluster is rebuilt. That costs a call.
+    func begin(checksHistory: Bool = true) async throws(HoldfastError) {
+        if checksHistory {
+            let history = try await client.whenAvailable { () throws(HoldfastError) in
+                try await StreamHistory(of: client)
+            }
+            state.withLock { $0.history = history }
+        }
         let time = try await runtime.awaitRun(within: runtime.configuration.requestTimeout)
         guard !runtime.configuration.waitsForMembers else { return open(within: .seconds(1 << 30)) }
         state.withLock { $0.mustBeginBy = .now + time }
@@ -54,7 +68,12 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
     /// The progress of the stream, from which it resumes.
     var course: Course { state.withLock { $0.course } }
 
-    func changeCourse(_ change: (inout Course) -> Void) { state.withLock { change(&$0.course) } }
+    func changeCourse(_ change: (inout Course) -> Void) {
+        state.withLock {
+            change(&$0.course)
+            $0.gap = nil
+        }
+    }
 
     /// Whether ``next()`` returns at once.
     var hasResponse: Bool { state.withLock { $0.stream?.inbox }?.hasMessage == true }
@@ -63,12 +82,16 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
     func next() async throws(HoldfastError) -> Course.Step {
         while true {
             guard let stream = state.withLock({ $0.stream }) else {
-                throw HoldfastError(.cancelled, .notApplied, "the stream was closed, because its scope has ended")
+                throw state.withLock { $0.gap }
+                    ?? HoldfastError(.cancelled, .notApplied, "the stream was closed, because its scope has ended")
             }
             do throws(HoldfastError) {
                 let next = try await stream.inbox.next()
                 if next.mayResume { runtime.resume(stream.ticket) }
                 let response = try Self.decode(next.message)
+                if let earlier = state.withLock({ $0.hasMoved ? $0.history : nil }) {
+                    try await checkHistory(continues: earlier)
+                }
                 return state.withLock { state in
                     state.failures = 0
                     state.mustBeginBy = nil
@@ -90,10 +113,31 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
         }
     }
 
+    private static var attemptsWithoutHistoryID: Int { 100 }
+
+    private func checkHistory(continues earlier: StreamHistory) async throws(HoldfastError) {
+        var now = try await StreamHistory(of: client) ?? earlier
+        for _ in 0..<Self.attemptsWithoutHistoryID where earlier.hasID && !now.hasID {
+            try await client.pause(for: .milliseconds(100))
+            now = try await StreamHistory(of: client) ?? earlier
+        }
+        state.withLock { ($0.history, $0.hasMoved) = (now, false) }
+        guard !now.continues(earlier) else { return }
+        var error = HoldfastError(
+            method == .watch ? .compacted : .offsetGone, .notApplied,
+            "the cluster was rebuilt, and its data does not continue what this stream has delivered: read it again from the start"
+        )
+        if method == .watch { error.restartAt = now.revision }
+        state.withLock { $0.gap = error }
+        end()
+        throw error
+    }
+
     /// Opens the stream again, after a pause that grows with each failure in a row.
     func beginAgain() async throws(HoldfastError) {
         let failures = state.withLock { state in
             state.failures += 1
+            state.hasMoved = true
             return state.failures
         }
         end()

@@ -40,7 +40,7 @@ extension HoldfastClient {
             positions.append(TopicPosition(start, of: name, status))
             if positions.last?.offset == 0 { oldest[name] = status?.firstOffset }
         }
-        let stream = ResumingStream(.topicsSubscribe, SubscriptionProgress(positions, oldest: oldest), of: runtime)
+        let stream = ResumingStream(.topicsSubscribe, SubscriptionProgress(positions, oldest: oldest), of: self)
         defer { stream.end() }
         try await stream.begin()
         return try await body(Messages(stream: stream))

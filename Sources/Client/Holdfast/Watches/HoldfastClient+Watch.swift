@@ -21,7 +21,8 @@ extension HoldfastClient {
     /// - Parameter fields: metadata of the call.
     func withWatch<Result>(
         of range: KeyRange, after revision: Revision?, withPrevious: Bool = false,
-        fields: [(name: String, value: String)], isolation: isolated (any Actor)? = #isolation,
+        fields: [(name: String, value: String)], checksHistory: Bool = true,
+        isolation: isolated (any Actor)? = #isolation,
         _ body: (WatchEvents) async throws -> Result
     ) async throws -> Result {
         let current = revision == nil ? try await currentRevision(toWatch: range) : 0
@@ -32,7 +33,7 @@ extension HoldfastClient {
         )
         let reader = WatchReader(self, course, fields: fields)
         defer { reader.end() }
-        try await reader.begin()
+        try await reader.begin(checksHistory: checksHistory)
         return try await body(WatchEvents(reader: reader))
     }
 
@@ -63,7 +64,7 @@ extension HoldfastClient {
         of range: KeyRange, after revision: Revision, where matches: (WatchEvent) -> Bool = { _ in true }
     ) async throws -> Bool {
         do {
-            try await withWatch(of: range, after: revision) { changes in
+            try await withWatch(of: range, after: revision, fields: [], checksHistory: false) { changes in
                 for try await batch in changes where batch.events.contains(where: matches) { return }
             }
             return true

@@ -13,14 +13,14 @@ final class WatchReader: Sendable {
     private let staleTokens = Atomic(0)
 
     init(_ client: HoldfastClient, _ course: WatchProgress, fields: [(name: String, value: String)]) {
-        stream = ResumingStream(.watch, course, of: client.runtime, fields: fields)
+        stream = ResumingStream(.watch, course, of: client, fields: fields)
         hasUser = client.configuration.user != nil
         prefix = client.prefix.isEmpty ? nil : KeyPrefix(client.prefix)
     }
 
     /// Starts the watch, and waits until a member has accepted it.
-    func begin() async throws(HoldfastError) {
-        try await stream.begin()
+    func begin(checksHistory: Bool) async throws(HoldfastError) {
+        try await stream.begin(checksHistory: checksHistory)
         while try await step() != .begun {}
     }
 

@@ -11,7 +11,7 @@ from . import _wire
 from ._runtime import Backoff, Connection, Runtime, Signal
 from ._settings import Configuration
 from ._wire import JSON
-from .errors import HoldfastError, InvalidRequest, Outcome, PermissionDenied, Unavailable
+from .errors import HistoryGone, HoldfastError, InvalidRequest, Outcome, PermissionDenied, Unavailable
 
 log = logging.getLogger("holdfast_client")
 
@@ -19,6 +19,8 @@ log = logging.getLogger("holdfast_client")
 SILENCE_SECONDS = 1.0
 _IDLE_CONNECTIONS_MAX = 32
 _LOGINS_MAX = 10
+# A restore or a takeover raises revisions above this, so it repeats none.
+_RAISED_REVISIONS_MIN = 1 << 50
 _LOGIN = "/v3/auth/authenticate"
 
 #: Raises if a wait must not go on. Otherwise it returns the seconds after which it will, unless a lease is renewed.
@@ -384,6 +386,17 @@ class Cluster:
             return state.sequence, f"c/{client}/{state.sequence}/{next(iter(state.open)) - 1}"
 
 
+def _continues(now: JSON, earlier: JSON) -> bool:
+    """Compares two responses of Time. A cluster that was rebuilt uses the same revisions and offsets for other data."""
+    # A move with --keep-revisions changes the cluster ID, and keeps the cluster time of its backup.
+    is_move = (
+        _wire.cluster_id(now) != _wire.cluster_id(earlier)
+        and _wire.revision(now) >= _wire.revision(earlier)
+        and _wire.number(now, "milliseconds") + 60_000 >= _wire.number(earlier, "milliseconds")
+    )
+    return now["history"] == earlier["history"] or is_move or _wire.revision(now) >= _RAISED_REVISIONS_MIN
+
+
 class Stream:
     """The responses of a streaming call. After a failure it resumes at another member, with a new request."""
 
@@ -391,6 +404,8 @@ class Stream:
         self._cluster, self._path, self._request, self._check = cluster, path, request, check
         self.headers: list[str] = []
         self._exchange: Exchange | None = None
+        #: The response of Time that names the history of the position. None if that is not compared.
+        self._history: JSON | None = None
         self._retries, self._process = Retries(cluster, check), cluster.runtime.process()
 
     async def next(self, until: float) -> JSON | None:
@@ -418,8 +433,27 @@ class Stream:
 
     async def begin(self) -> None:
         """Sends the request now. Reading repeats it after a failure, and raises the errors."""
+        self._history = {}
         with contextlib.suppress(HoldfastError, ValueError):
             await self._open(0)
+
+    async def _check_history(self, deadline: float) -> None:
+        if self._history is None:
+            return
+        call = Call("/holdfast/v1/operations/time", {}, check=self._check, deadline=deadline)
+        try:
+            now = await self._cluster.call(call)
+        except Unavailable:
+            raise
+        except HoldfastError:
+            # The stream has its own error, if there is one for it.
+            return
+        if self._history.get("history"):
+            if not now.get("history"):
+                raise Unavailable("the member does not name its history yet")
+            if not _continues(now, self._history):
+                raise HistoryGone("the cluster was rebuilt, and does not continue this stream: read the data again")
+        self._history = now
 
     async def _open(self, until: float) -> Exchange:
         cluster = self._cluster
@@ -428,6 +462,7 @@ class Stream:
         login = await cluster.login(min(deadline, max(until, cluster.runtime.now() + silence)), self._check)
         exchange = await cluster.connect(self._retries.member, login, min(silence, self._check()))
         try:
+            await self._check_history(min(deadline, max(until, cluster.runtime.now() + 2 * silence)))
             await cluster.send(exchange, self._path, self.headers, self._request(), self._retries, deadline)
         except BaseException:
             exchange.connection.close()

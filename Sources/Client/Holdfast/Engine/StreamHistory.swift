@@ -1,0 +1,44 @@
+#if Mutations
+    internal import Mutations
+#endif
+internal import EtcdAPI
+internal import HoldfastAPI
+
+/// The history in which a stream has its position. A cluster that is rebuilt at the same addresses uses the same revisions and offsets
+/// for other data, so a stream that resumed there would skip some.
+struct StreamHistory: Sendable {
+    /// A restore or a takeover raises revisions above this, so it repeats none.
+    private static let raisedRevisionsMin: Int64 = 1 << 50
+
+    private let time: TimeResponse
+
+    /// Nil for etcd, and if the member rejects the call.
+    init?(of client: HoldfastClient) async throws(HoldfastError) {
+        do throws(HoldfastError) {
+            time = try await client.read(.operationsTime, TimeRequest())
+        } catch {
+            guard error.isOutage || error.kind == .cancelled else { return nil }
+            throw error
+        }
+    }
+
+    /// False below feature level 5, and in the first moments of a cluster.
+    var hasID: Bool { time.history != 0 }
+
+    var revision: Revision { Revision(time.header?.revision ?? 0) }
+
+    func continues(_ earlier: StreamHistory) -> Bool {
+        guard earlier.hasID, time.history != earlier.time.history else { return true }
+        #if Mutations
+            if hasMutation(.streamIgnoresHistory) { return true }
+        #endif
+        // A move with --keep-revisions changes the cluster ID, and keeps the cluster time.
+        let isMove =
+            time.header?.clusterID != earlier.time.header?.clusterID && revision >= earlier.revision
+            && time.milliseconds + Self.unloggedMillisecondsMax >= earlier.time.milliseconds
+        return isMove || revision.number >= Self.raisedRevisionsMin
+    }
+
+    /// By how much a member's cluster time may be ahead of that in a backup from the same moment.
+    private static let unloggedMillisecondsMax: UInt64 = 60_000
+}
