@@ -44,7 +44,8 @@ def test_failed_release(lab: Lab) -> None:
     sh.log_in_as_root()
     sh.add_user("ann", "readwrite --lock a")
     job = "env HOLDFAST_USER=root:pw holdfast user passwd ann --new-user-password new"
-    expect("it is reported", "a release has failed" in sh(f"HOLDFAST_USER=ann:pw {LOCK} a -- {job} 2>&1"))
+    # If the holder has not begun to watch its entry by then, it fails.
+    expect("it is reported", "a release has failed" in sh(f"HOLDFAST_USER=ann:pw {LOCK} a -- {job} 2>&1 || true"))
 
 
 def test_nested_locks(lab: Lab) -> None:
@@ -60,4 +61,15 @@ def test_deletion_after_new_password(lab: Lab) -> None:
     leader = sh.start("leader", "holdfast elect e value --ttl 600 --user admin:pw -- sleep 600")
     wait_until("it watches its key", lambda: sh.member.metrics()["etcd_debugging_mvcc_watcher_total"])
     sh("holdfast user passwd admin --new-user-password new; holdfast del e/ --prefix")
+    expect("it stops", leader.exit_code(), 1)
+
+
+def test_broken_watch_after_new_password(lab: Lab) -> None:
+    sh = Shell(lab.member("--bcrypt-cost", "4").start())
+    sh.log_in_as_root()
+    leader = sh.start("leader", "holdfast elect e value --ttl 600 --user admin:pw -- sleep 600")
+    wait_until("it watches its key", lambda: sh.member.metrics()["etcd_debugging_mvcc_watcher_total"])
+    sh("holdfast user passwd admin --new-user-password new")
+    sh.member.kill()
+    sh.member.start()
     expect("it stops", leader.exit_code(), 1)

@@ -75,7 +75,7 @@ struct Login {
             (state, token) = (.unneeded, nil)
             return waiting.map { ($0, nil) }
         case .failure(let error):
-            (state, isPasswordRejected) = (.unknown, error.message == EtcdError.authenticationFailed.message)
+            (state, isPasswordRejected) = (.unknown, error.isWrongPassword)
             return waiting.map {
                 ($0, usesLeaseToken($0.request.method) && $0.staleTokens < Self.renewalsMax ? nil : error)
             }
@@ -107,4 +107,8 @@ struct Login {
     }
 
     mutating func remove(_ ticket: RoutedCallID) { waiting.removeAll { $0.ticket == ticket } }
+}
+
+extension HoldfastError {
+    var isWrongPassword: Bool { message == EtcdError.authenticationFailed.message }
 }

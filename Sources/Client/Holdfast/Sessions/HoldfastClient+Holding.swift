@@ -80,6 +80,11 @@ extension HoldfastClient {
                         "this client's entry of \(what) was deleted: another client may have it")
                 }
                 pause = .zero
+            } catch let error as HoldfastError where error.isWrongPassword {
+                // Its lease may still be renewed.
+                return HoldfastError(
+                    .sessionExpired, .notApplied,
+                    "the password has changed, so this client would not notice the loss of \(what)")
             } catch {
                 if !hasWarned, (error as? HoldfastError)?.code == .permissionDenied {
                     configuration.log(

@@ -69,8 +69,16 @@ extension Session {
 
     private func repeatCleanups(of subject: String) async {
         var backoff = Backoff(from: .milliseconds(200), to: .seconds(1))
+        let deadline = HoldfastClock().now + timeToLive
         while let cleanup = cleanups[subject]?.cleanups.first {
             let error = await failure(of: cleanup)
+            // Renewals outlast a new password, and would keep what is to be released for ever.
+            if error?.isWrongPassword == true, HoldfastClock().now > deadline {
+                clock.stop(
+                    HoldfastError(
+                        .sessionExpired, .notApplied,
+                        "the password has changed, so the session cannot release \(subject)"))
+            }
             let isDone = cleanups.pending.withLock { pending in
                 pending[subject]?.lastError = error
                 if error == nil { pending[subject]?.cleanups.removeFirst() } else { pending[subject]?.failures += 1 }

@@ -344,7 +344,9 @@ class Locks(Keys):
                     if event is None or event.value is not None:
                         continue
                 return hold._lose("its entry was deleted, or its lease has ended")
-            except PermissionDenied:
+            except PermissionDenied as error:
+                if "authentication failed" in error.message:
+                    return hold._lose("the password has changed, so the deletion of its entry would go unnoticed")
                 return log.info(
                     "the user may not read the entry of the %s, so its deletion goes unnoticed", entry.title
                 )
