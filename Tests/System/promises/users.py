@@ -98,3 +98,14 @@ def test_unlock_beyond_rate(lab: Lab) -> None:
     for key in keys:
         sh.member.call("lock/unlock", key=key)
     expect("all are released", sh.member.keys(), [])
+
+
+def test_signed_token_ends_with_its_password(lab: Lab) -> None:
+    run("sh", "-c", "umask 077; openssl rand -hex 32 >key")
+    sh = Shell(lab.member("--bcrypt-cost", "4", "--auth-token", "jwt,sign-method=HS256,priv-key=key").start())
+    sh.log_in_as_root()
+    for change in ["user passwd admin --new-user-password pw", "user delete admin; holdfast user add admin:pw"]:
+        user = Endpoint(sh.member.port)
+        user.log_in("admin", "pw")
+        sh(f"holdfast {change}; holdfast user grant-role admin root")
+        expect(change, "invalid auth token" in rejection(user.call, "auth/user/list"))

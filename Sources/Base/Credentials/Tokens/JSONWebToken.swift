@@ -8,6 +8,8 @@ public struct JSONWebToken: Hashable, Sendable {
     public var revision: UInt64
     /// The expiry time, in seconds since 1970.
     public var expiry: UInt64
+    /// Identifies the password with which the user has logged in. Tokens of etcd and other issuers lack it.
+    public var credential: UInt64?
 
     /// Longer texts are rejected without parsing.
     public static let textBytesMax = 8_192
@@ -57,6 +59,7 @@ public struct JSONWebToken: Hashable, Sendable {
     ) throws(Failure) -> [UInt8] {
         var claims = Array("{\"exp\":\(expiry),\"revision\":\(revision),\"username\":".utf8)
         claims.appendJSONString(username)
+        if let credential { claims += ",\"credential\":\(credential)".utf8 }
         claims.append(UInt8(ascii: "}"))
         var text = Base64.url.encode(Array("{\"alg\":\"\(algorithm.rawValue)\",\"typ\":\"JWT\"}".utf8))
         text.append(UInt8(ascii: "."))
@@ -90,6 +93,7 @@ public struct JSONWebToken: Hashable, Sendable {
             let expiry = claims.integer("exp"), expiry > seconds
         else { return nil }
         self.init(username: username, revision: revision, expiry: expiry)
+        credential = claims.integer("credential")
     }
 }
 

@@ -142,6 +142,8 @@ extension AuthService {
             let nanoseconds = UInt64(clamping: lifetime.components.seconds) * 1_000_000_000
             new = AuthCommand.NewToken(digest: CallToken.digest(of: letters), lifetime: nanoseconds)
         }
+        // If users change before the entry is applied, the password is checked again.
+        let credential = member.node.state.auth[name]?.credential.tag ?? 0
         let command = Command.auth(.authenticate(name, checkedAt: revision, new))
         let completion = { [unowned self] (outcome: Outcome) throws(RequestError) in
             guard case .auth(let result) = try outcome.success() else {
@@ -149,7 +151,7 @@ extension AuthService {
             }
             switch result {
             case .authenticated(let revision, let index):
-                guard let token = tokenText(task, letters, at: revision, index: index) else {
+                guard let token = tokenText(task, letters, at: revision, index: index, credential: credential) else {
                     // As in etcd, whose error has no status code.
                     throw RequestError(.unknown, "auth: token signing attempted with verify-only key")
                 }
@@ -163,11 +165,14 @@ extension AuthService {
     }
 
     /// Nil if this member cannot create tokens.
-    private func tokenText(_ task: PasswordTask, _ letters: [UInt8], at revision: AuthRevision, index: UInt64)
+    private func tokenText(
+        _ task: PasswordTask, _ letters: [UInt8], at revision: AuthRevision, index: UInt64, credential: UInt64
+    )
         -> [UInt8]?
     {
         if case .simple = tokens { return CallToken.text(letters, index: index) }
         guard case .login(let name, _) = task.goal else { return nil }
-        return tokens.signedToken(of: name.text, at: revision.number, now: Clocks.realtime() / 1_000_000_000)
+        return tokens.signedToken(
+            of: name.text, at: revision.number, credential: credential, now: Clocks.realtime() / 1_000_000_000)
     }
 }

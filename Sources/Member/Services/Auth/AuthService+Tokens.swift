@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Coordination
 internal import Credentials
 internal import EtcdAPI
@@ -42,6 +43,11 @@ extension AuthService {
             guard token.expiry > Clocks.realtime() / 1_000_000_000 else { return nil }
             // A call with a token from ahead has waited for a read, so this one is from another history.
             guard AuthRevision(token.revision) <= member.node.state.auth.revision else { return nil }
+            if AuthRevision(token.revision) < member.node.state.auth.revision, let tag = token.credential,
+                let user = member.node.state.auth[UserName(token.username)], user.credential.tag != tag
+            {
+                return nil
+            }
             return Principal(UserName(token.username), at: AuthRevision(token.revision))
         case .simple(let token):
             let member = member
@@ -86,5 +92,13 @@ extension AuthService {
         let auth = member.node.state.auth
         // Turning authentication off raises the revision, turning it on does not.
         return auth.isEnabled ? AuthRevision(revision) > auth.revision : AuthRevision(revision) >= auth.revision
+    }
+}
+
+extension AuthUser.Credential {
+    /// Changes with each new password, and tells nothing about it: the salt is secret. Its 48 bits fit the numbers of every JSON parser.
+    var tag: UInt64 {
+        guard case .password(let hash) = self else { return 0 }
+        return SHA256.of(hash).bytes.prefix(6).reduce(0) { $0 << 8 | UInt64($1) }
     }
 }

@@ -23,9 +23,11 @@ enum TokenIssuer {
 
     /// A token for this user; nil if none can be created, for example with only a public key.
     @_optimize(none)
-    func signedToken(of username: String, at revision: UInt64, now: UInt64) -> [UInt8]? {
+    func signedToken(of username: String, at revision: UInt64, credential: UInt64, now: UInt64) -> [UInt8]? {
         func token(_ seconds: UInt64) -> JSONWebToken {
-            JSONWebToken(username: username, revision: revision, expiry: now + seconds)
+            var token = JSONWebToken(username: username, revision: revision, expiry: now + seconds)
+            token.credential = credential
+            return token
         }
         switch self {
         case .simple: return nil
