@@ -20,6 +20,9 @@ def test_passwords(lab: Lab) -> None:
         expect(f"{path} uses the hash", results, [True, False])
     sh("holdfast user add cy --no-password")
     sh.fails("holdfast user passwd cy --new-user-password new", "without a password")
+    for name, hashed, cause in [("cy", HASH_OF_NEW, "without a"), ("ann", HASH_OF_NEW.replace("$04", "$30"), "cost")]:
+        error = rejection(sh.member.call, "auth/user/changepw", name=name, hashedPassword=encode(hashed))
+        expect("a hash is checked", cause in error)
     sh.fails("holdfast user add bob:", "empty")
     sh.fails("holdfast user passwd ann --new-user-password ''", "empty")
     sh.fails(r"printf '\xe9\n' | holdfast user passwd ann", "UTF-8")

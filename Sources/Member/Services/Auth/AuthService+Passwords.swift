@@ -50,12 +50,7 @@ extension AuthService {
         guard case .login(let name, _) = task.goal else {
             // Only root may use the processor time of this member for hashes.
             try member.requireRoot(call)
-            if case .changePassword(let name) = task.goal, case .noPassword? = member.node.state.auth[name]?.credential
-            {
-                throw RequestError(
-                    .failedPrecondition,
-                    "holdfast: this user was added without a password: delete it, and add it with one")
-            }
+            if case .changePassword(let name) = task.goal { try requirePassword(of: name) }
             return .hash(salt: SystemRandom.bytes(BcryptHash.saltBytes), cost)
         }
         let auth = member.node.state.auth
@@ -65,6 +60,12 @@ extension AuthService {
         case .noPassword: throw RequestError.passwordForNoPasswordUser
         case .password(let hash): return .check(BcryptHash(text: hash), else: cost, at: auth.revision)
         }
+    }
+
+    func requirePassword(of name: UserName) throws(RequestError) {
+        guard case .noPassword? = member.node.state.auth[name]?.credential else { return }
+        throw RequestError(
+            .failedPrecondition, "holdfast: this user was added without a password: delete it, and add it with one")
     }
 
     private func workOnPasswords() {

@@ -7,6 +7,7 @@ internal import MVCC
 internal import Protobuf
 internal import Reactor
 internal import Replica
+internal import ServerConfiguration
 
 /// etcdserverpb.Auth. Changes are commands: permissions are checked when they are applied. Reads are checked against the state that is read.
 final class AuthService: Service {
@@ -33,7 +34,11 @@ final class AuthService: Service {
             Route(.authenticate, authenticate), Route(.userAdd, addUser),
             Route(.userChangePassword) { [self] request, call throws(RequestError) in
                 if let hash = try Self.hash(request.hashedPassword, insteadOf: request.password) {
-                    return try write(.changePassword(UserName(request.name), hash: hash), call)
+                    return member.read(call) { [unowned self] () throws(RequestError) in
+                        try member.requireRoot(call)
+                        try requirePassword(of: UserName(request.name))
+                        try write(.changePassword(UserName(request.name), hash: hash), call)
+                    }
                 }
                 readAndQueue(PasswordTask(.changePassword(UserName(request.name)), password: request.password), call)
             },
@@ -99,8 +104,14 @@ final class AuthService: Service {
     /// Nil if the password counts.
     private static func hash(_ text: String, insteadOf password: String) throws(RequestError) -> [UInt8]? {
         guard password.isEmpty, !text.isEmpty else { return nil }
-        guard let hash = Base64.standard.decode(Array(text.utf8)), BcryptHash(text: hash) != nil else {
+        guard let hash = Base64.standard.decode(Array(text.utf8)), let cost = BcryptHash(text: hash)?.cost else {
             throw RequestError(.invalidArgument, "holdfast: hashedPassword is not a bcrypt hash in base64")
+        }
+        // All logins share one thread.
+        guard cost.exponent <= SettingsLimits.bcryptCost.upperBound else {
+            throw RequestError(
+                .invalidArgument,
+                "holdfast: the bcrypt cost of hashedPassword must be at most \(SettingsLimits.bcryptCost.upperBound)")
         }
         return hash
     }
