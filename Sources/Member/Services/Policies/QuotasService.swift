@@ -134,7 +134,9 @@ final class QuotasService: Service {
         switch command {
         case .deleteRange(let deletion): range = deletion.range
         case .transaction(let transaction) where transaction.success.count == 1 && transaction.failure.isEmpty:
-            guard case .deleteRange(let deletion) = transaction.success[0] else { return false }
+            guard case .deleteRange(let deletion) = transaction.success[0],
+                transaction.succeeds(bySingleKeysIn: member.node.state.view) == true
+            else { return false }
             range = deletion.range
         default: return false
         }
