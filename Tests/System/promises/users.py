@@ -112,3 +112,10 @@ def test_signed_token_ends_with_its_password(lab: Lab) -> None:
         user.log_in("admin", "pw")
         sh(f"holdfast {change}; holdfast user grant-role admin root")
         expect(change, "invalid auth token" in rejection(user.call, "auth/user/list"))
+
+
+def test_audit_ranges_beside_each_other(lab: Lab) -> None:
+    sh = Shell(lab.member("--quota-backend-bytes", "40000000").start())
+    sh("holdfast audit configure typo/; holdfast audit disable typo/; holdfast audit configure a/ --keep 90d")
+    sh("holdfast audit configure a/b/ --size 100000")
+    expect("an inner range keeps records as long", sh("holdfast audit ranges -w json").count("7776000000"), 2)

@@ -52,16 +52,26 @@ struct AuditCommand: ClientCommand {
             [range, namesValues = line.flags[keepsValues.name] != nil] client in
             var range = range
             let known: AuditedRanges = try await client.ask(.auditRanges, PolicyListRequest())
-            if !range.disabled, let old = known.ranges.first(where: { $0.prefix == prefix }) {
+            let outer = known.ranges.filter { !$0.disabled && $0.prefix != prefix && prefix.starts(with: $0.prefix) }
+                .max { $0.prefix.count < $1.prefix.count }
+            let old = known.ranges.first { $0.prefix == prefix }
+            if !range.disabled, old == nil, let outer, range.milliseconds == 0 {
+                range.milliseconds = outer.milliseconds
+            }
+            if !range.disabled, let old {
                 if range.milliseconds == 0 { range.milliseconds = old.milliseconds }
                 if range.bytes == 0 { range.bytes = old.bytes }
                 if !namesValues { range.values = old.values }
             }
             _ = try await client.change(.auditConfigure, range)
-            let outer = known.ranges.filter { !$0.disabled && $0.prefix != prefix && prefix.starts(with: $0.prefix) }
-            guard range.disabled, let next = outer.max(by: { $0.prefix.count < $1.prefix.count }) else {
-                return "writes to \(Escapes.quoted(prefix)) are \(range.disabled ? "no longer " : "")recorded"
+            guard range.disabled else {
+                let change =
+                    old?.disabled == true
+                    ? " again"
+                    : old == nil && outer?.values == true && !range.values ? ", now without their values" : ""
+                return "writes to \(Escapes.quoted(prefix)) are recorded\(change)"
             }
+            guard let next = outer else { return "writes to \(Escapes.quoted(prefix)) are no longer recorded" }
             return
                 "writes to \(Escapes.quoted(prefix)) are now recorded in \(Escapes.quoted(next.prefix))\(next.values ? ", with their values" : "")"
         }

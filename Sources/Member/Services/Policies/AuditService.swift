@@ -70,9 +70,10 @@ final class AuditService: Service {
             throw RequestError(.invalidArgument, "holdfast: records can be kept for at most ten years, and up to 1 TiB")
         }
         // Deleting keys does not shrink the audit log, so it must not be able to fill the store.
-        let others = member.node.state.audit.ranges.map(\.settings).filter { $0.prefix != settings.prefix }
+        let others = member.node.state.audit.ranges.filter { $0.settings.prefix != settings.prefix }
+            .map { $0.settings.isEnabled ? $0.settings.bytes : UInt64($0.bytes) }
         if settings.isEnabled, let quota = member.quota.bytesMax,
-            others.reduce(settings.bytes, { $0 + $1.bytes }) > quota / 2
+            others.reduce(settings.bytes, +) > quota / 2
         {
             throw RequestError(
                 .invalidArgument,
@@ -80,7 +81,7 @@ final class AuditService: Service {
             )
         }
         let share = member.memory.storeBytesMax / 4
-        if settings.isEnabled, others.reduce(settings.bytes, { $0 + $1.bytes }) > share {
+        if settings.isEnabled, others.reduce(settings.bytes, +) > share {
             throw RequestError(
                 .invalidArgument,
                 "holdfast: the sizes of all audited ranges may add up to \(share) bytes, half of what the memory limit leaves to the store"
