@@ -301,6 +301,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case idleRelayMissesRestore = 465
     case backupLogIsNotEncrypted = 466
     case newOwnerGetsNoEvent = 467
+    case reservationShortensClaim = 468
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

@@ -109,3 +109,17 @@ def test_hash_of_a_revision_stays(lab: Lab) -> None:
     before = sh.member.call("maintenance/hashkv", revision=4)["hash"]
     sh("holdfast quota clear registry-history")
     expect("after a compaction of the registries", sh.member.call("maintenance/hashkv", revision=4)["hash"], before)
+
+
+def test_confirmation_lasts(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    claim = "holdfast unique claim users"
+    sh.member.call("lease/grant", ID=7, TTL=600)
+    sh.member.call("lease/grant", ID=8, TTL=600)
+    sh(f"holdfast unique configure users; {claim} old o; {claim} renamed o --lease 8")
+    sh("holdfast unique rename users old renamed o; holdfast lease revoke 8")
+    sh(f"{claim} leased o --lease 7; {claim} timed o --for 9d")
+    sh(f"for name in leased timed probe; do {claim} $name o --for 1ms; done")
+    sh.until(f"{claim} probe other")
+    for name in ["leased", "timed", "renamed"]:
+        sh(f"! {claim} {name} other")

@@ -83,13 +83,21 @@ extension ClaimChanges {
         return hasNameRules
     }
 
+    /// A reservation that is sent again must not undo a confirmation with a lease or a later end.
+    private var reservationsOnlyExtend: Bool {
+        #if Mutations
+            if hasMutation(.reservationShortensClaim) { return false }
+        #endif
+        return hasNameRules
+    }
+
     private mutating func release(_ step: ClaimStep, in namespace: UniqueNamespace) throws(RegistryError) {
         let record = try own(step, in: namespace)
         set(step.name, nil as ClaimRecord?)
         quarantine(step.name, after: record, in: namespace)
     }
 
-    /// - Parameter old: the claim that is renamed. What the step leaves out is taken from it, or from the owner's claim of the new value.
+    /// - Parameter old: the claim that is renamed. What the step leaves out is taken from it. The owner's claim of the new value keeps its metadata.
     private mutating func claim(
         _ step: ClaimStep, _ original: [UInt8], _ terms: ClaimStep.Terms, _ metadata: [UInt8],
         in namespace: UniqueNamespace, renaming old: ClaimRecord? = nil
@@ -112,7 +120,11 @@ extension ClaimChanges {
             record.original = original
             record.lookalikes = step.lookalikes
             if !keepsMetadata { record.metadata = metadata }
-            if !staysConfirmed(current) { try set(terms, in: &record, namespace, keepsOthers: old != nil) }
+            guard !staysConfirmed(current) else { return keep(step.name, record) }
+            if let old { (record.lease, record.expires) = (old.lease, old.expires) }
+            let extends = old == nil && terms.milliseconds != 0 && reservationsOnlyExtend
+            try set(terms, in: &record, namespace, keepsOthers: old != nil || extends)
+            if extends { record.expires = current.expires == 0 ? 0 : max(current.expires, record.expires) }
             return keep(step.name, record)
         }
         try checkLookalikes(step, in: namespace)

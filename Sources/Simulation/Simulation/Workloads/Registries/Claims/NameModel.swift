@@ -200,10 +200,17 @@ package struct NameModel: Sendable {
         var claim = current ?? old ?? Claim(name: [], owner: change.owner, token: token)
         (claim.name, claim.token) = (change.name, current?.token ?? token)
         claim.metadata = change.metadata ?? (level >= 6 ? claim.metadata : [])
-        // A permanent claim stays so. Otherwise a claim states the whole terms, and a rename only those that change.
-        if current == nil || claim.lease != 0 || claim.end != .max || level < 5 {
-            if old == nil || change.lease != 0 { claim.lease = change.lease }
-            if old == nil || change.time != 0 { claim.end = end(in: change.time) }
+        // A permanent claim stays so. Otherwise a rename states the terms that change, a reservation only extends, and another claim states all.
+        guard current == nil || claim.lease != 0 || claim.end != .max || level < 5 else { return store(claim) }
+        if let old {
+            claim.lease = change.lease == 0 ? old.lease : change.lease
+            claim.end = change.time == 0 ? old.end : end(in: change.time)
+        } else if current != nil, change.time != 0, level >= 6 {
+            (claim.lease, claim.end) = (
+                change.lease == 0 ? claim.lease : change.lease, max(claim.end, end(in: change.time))
+            )
+        } else {
+            (claim.lease, claim.end) = (change.lease, end(in: change.time))
         }
         return store(claim)
     }
