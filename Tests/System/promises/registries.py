@@ -16,6 +16,7 @@ def test_lease_of_another_owner(lab: Lab) -> None:
     sh.fails("holdfast lease revoke 7 --user bob:pw", "permission denied")
     sh.fails("holdfast unique list users --owner ''", "the owner is empty")
     sh("holdfast lease revoke 7 --user ann:pw")
+    sh("holdfast unique claim users mia ann --user ann:pw; holdfast unique release users mia ann")
 
 
 def wait_for_share(sh: Shell, name: str, count: int) -> None:

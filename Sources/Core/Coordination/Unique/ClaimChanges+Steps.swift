@@ -210,7 +210,9 @@ extension ClaimChanges {
 
     /// The claim of the step's owner. Throws if the owner does not have it, or if it has ended.
     private mutating func own(_ step: ClaimStep, in namespace: UniqueNamespace) throws(RegistryError) -> ClaimRecord {
-        try checkUser(step.owner, in: namespace)
+        // Otherwise nobody could free the names of a deleted user.
+        let isReleaseByRoot = hasNameRules && step.action == .release && registry.user == .root
+        if !isReleaseByRoot { try checkUser(step.owner, in: namespace) }
         guard let record = record(step.name) else {
             throw RegistryError(
                 step.token == 0 ? .notFound : .expired, "nobody has \(step.name), or it has ended")
