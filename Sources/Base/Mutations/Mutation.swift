@@ -302,6 +302,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case backupLogIsNotEncrypted = 466
     case newOwnerGetsNoEvent = 467
     case reservationShortensClaim = 468
+    case repeatedCommitRunsTransaction = 469
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

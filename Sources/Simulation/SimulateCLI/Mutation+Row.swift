@@ -298,6 +298,8 @@
             case .newPasswordEndsKeepAlive: Row("a new password ends a session", whole: "revocation", seeds: 100)
             case .reservationShortensClaim:
                 Row("a repeated reservation shortens a confirmed claim", whole: "name-rules", seeds: 100)
+            case .repeatedCommitRunsTransaction:
+                Row("a repeated commit executes its transaction again", whole: "registry-calls", seeds: 200)
             case .lastTombstonesStay:
                 Row("the tombstones of the last revision are never freed", whole: "register", seeds: 40)
             case .largeRevisionSkipsChange:

@@ -66,6 +66,8 @@ public enum Feature: CaseIterable, Sendable {
     case leasesOfOwners
     /// A publish deletes thousands of old messages if the retention asks for that.
     case promptRetention
+    /// A commit with a transaction must move the consumer's position.
+    case transactionsOfCommitsRunOnce
     /// HashKV leaves out the registries, whose compactions its response does not show.
     case hashWithoutRegistries
 
@@ -81,7 +83,7 @@ public enum Feature: CaseIterable, Sendable {
             5
         case .delayPerHolder, .partitionSuccessors, .nameRules, .replacementByLoad, .exactQuotas,
             .revisionForCompaction, .raisedAuthRevision, .reclaimKeys, .checkpointsOfCopies, .dataBelowLocks,
-            .leasesOfOwners, .promptRetention, .hashWithoutRegistries:
+            .leasesOfOwners, .promptRetention, .hashWithoutRegistries, .transactionsOfCommitsRunOnce:
             6
         }
     }

@@ -46,7 +46,7 @@ extension CoordinationState {
             }
         }
         // The view is released before anything is written. Otherwise the write would copy what the view refers to.
-        let decision = command.decision(in: registryView(at: place, for: user))
+        let decision = command.decision(in: registryView(at: place, for: user), hasTransaction: transaction != nil)
         switch decision {
         case .rejected(let rejection): return finish(.rejected(rejection), at: place, about: payload)
         case .done([], let result) where transaction == nil:
@@ -72,8 +72,13 @@ extension RegistryView {
 
 extension RegistryCommand {
     /// A registry's decision, including its record in the registry journal.
-    fileprivate func decision(in registry: RegistryView) -> RegistryDecision {
+    fileprivate func decision(in registry: RegistryView, hasTransaction: Bool) -> RegistryDecision {
         let decision = decide(in: registry)
+        if hasTransaction, case .done = decision, case .topic(.commit(let commit)) = self,
+            let error = commit.repetitionError(in: registry)
+        {
+            return .rejected(error)
+        }
         guard isAudited, case .done(var changes, let result) = decision, !changes.isEmpty else { return decision }
         registry.audit(subject, &changes)
         return .done(changes, result)

@@ -5,6 +5,19 @@
 internal import MVCC
 
 extension TopicCommit {
+    /// For a commit with a transaction, which must not take effect twice for the same messages.
+    func repetitionError(in registry: RegistryView) -> RegistryError? {
+        guard change == .advance, registry.featureLevel >= Feature.transactionsOfCommitsRunOnce.level,
+            let known = TopicConsumer(consumer, of: topic, in: registry.store), offset <= known.offset
+        else { return nil }
+        #if Mutations
+            if hasMutation(.repeatedCommitRunsTransaction) { return nil }
+        #endif
+        return RegistryError(
+            .exists, "the consumer has committed offset \(known.offset) already, so the transaction was not executed",
+            current: known.offset)
+    }
+
     func decide(in registry: RegistryView) -> RegistryDecision {
         guard let status = TopicStatus(of: topic, in: registry.store) else { return .rejected(topic.absence) }
         let known = TopicConsumer(consumer, of: topic, in: registry.store)

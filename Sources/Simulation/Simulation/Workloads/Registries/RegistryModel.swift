@@ -89,6 +89,11 @@ struct RegistryModel {
             if outcome.changes.contains(where: { SystemKeyspace.contains($0.current.key) }) {
                 return (.u3, "changes a registry although the comparisons of its transaction fail")
             }
+        case (.registry(.topic(.commit(let commit)), _?), _)
+        where claims.level >= Feature.transactionsOfCommitsRunOnce.level && topics.isRepeated(commit):
+            if outcome.rejection?.code != .exists {
+                return (.b5, "does not reject a repeated commit with a transaction")
+            }
         case (.registry(let command, _), _): return check(command, outcome, in: context)
         case (.raiseFeatureLevel(let level), _):
             claims.level = max(claims.level, level)

@@ -86,6 +86,13 @@ struct TopicModel {
         return result == expected ? compare(topic, view) : "has the result \(result), and the model \(expected)"
     }
 
+    /// Whether it is valid, and leaves the position where it is.
+    func isRepeated(_ commit: TopicCommit) -> Bool {
+        let state = topics[commit.topic]
+        return commit.change == .advance && obstacle(to: .commit(commit), state) == nil
+            && commit.offset <= state?.consumers[commit.consumer]?.offset ?? -1
+    }
+
     private func obstacle(to command: TopicCommand, _ state: State?) -> RegistryError.Code? {
         if case .configure = command { return nil }
         guard let state else { return .notFound }
