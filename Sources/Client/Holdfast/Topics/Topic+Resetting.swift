@@ -24,6 +24,13 @@ extension Topic {
         guard !found.isEmpty else {
             throw HoldfastError(.notFound, .notApplied, "topic \(name) has no consumer or group \(consumer)")
         }
+        let partitions = topic.consumers.filter { Self.division(of: $0.consumer, in: consumer) != nil }
+        if isSingle, let other = partitions.first {
+            client.configuration.log(
+                .warning,
+                "only the consumer is reset, not the group of the same name: name its positions, or delete the consumer first",
+                ["position": other.consumer])
+        }
         var changes: [(consumer: String, from: Int64, to: Int64)] = []
         for position in found {
             let offset: Int64 =

@@ -156,7 +156,7 @@ extension TopicRelay {
             guard try await stored() == known else { throw Self.restart("another process has moved the position") }
             throw HoldfastError(
                 .offsetGone, .notApplied,
-                "the messages of topic \(topic.name) from offset \(position.next) up to \(status.firstOffset) were deleted before relay \(name) had applied them"
+                "the messages of topic \(topic.name) from offset \(position.next) up to \(status.firstOffset) were deleted before relay \(name) had applied them, or the topic was deleted and created again"
             )
         }
         guard position != known else { return position }
