@@ -31,8 +31,11 @@ def test_what_the_program_gets(lab: Lab) -> None:
 def test_minimum_time(lab: Lab) -> None:
     sh = Shell(lab.member("--bcrypt-cost", "4").start())
     sh("echo '#!/missing' >job; chmod +x job")
-    sh.fails(f"{LOCK} a --min-hold 1h -- ./job", "cannot start")
-    expect("another machine runs the job", sh(f"{LOCK} a --wait 0s -- echo ran"), "ran")
+    sh(f"{LOCK} b --permits 2 --min-hold 1h -- true")
+    for lock in ["a", "b --permits 2"]:
+        sh.fails(f"{LOCK} {lock} --min-hold 1h -- ./job", "cannot start")
+        expect("another machine runs the job", sh(f"{LOCK} {lock} --wait 0s -- echo ran"), "ran")
+    sh(f"! {LOCK} b --wait 0s -- true")
     sh.log_in_as_root()
     sh.add_user("ann", "readwrite --lock a")
     sh(f"HOLDFAST_USER=ann:pw {LOCK} a --min-hold 1h -- holdfast lock --clear a")

@@ -206,8 +206,8 @@ struct LockCommand: SupervisingCommand {
         do {
             return try await attempt.run(variables: variables)
         } catch {
-            // Another machine may be able to run it. In other modes this would end the times of other holders too.
-            if minimum > .zero, mode == .exclusive, !attempt.runner.hasStarted {
+            // Another machine may be able to run it. Shared holders have one time together, which stays.
+            if minimum > .zero, !attempt.runner.hasStarted {
                 try? await session.keep(lock, for: .zero)
             }
             throw error

@@ -15,7 +15,12 @@ extension FencedLockCommand {
                 return .rejected(RegistryError(.staleToken, "no place of this lock has token \(token) any more"))
             }
             return .done([.deleteRange(DeleteRangeOperation(KeyRange(key: key)))], .hold(.released))
-        case .keep(let queue, _, milliseconds: 0):
+        case .keep(let queue, let token, milliseconds: 0):
+            var delays = queue.delays(in: registry.store)
+            delays.remove(of: token)
+            if token != 0, !delays.all.isEmpty {
+                return .done([.put(PutOperation(key: queue.delayKey, value: delays.encoded))], .hold(.released))
+            }
             let deletion = MVCC.Operation.deleteRange(DeleteRangeOperation(KeyRange(key: queue.delayKey)))
             return .done(registry[queue.delayKey] == nil ? [] : [deletion], .hold(.released))
         case .keep(let queue, let token, let milliseconds):

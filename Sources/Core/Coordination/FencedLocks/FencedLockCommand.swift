@@ -7,7 +7,7 @@ public enum FencedLockCommand: Hashable, Sendable {
     case acquire(FencedLockRequest)
     /// Removes the entry with this token, whether it holds the lock or waits.
     case release(FencedLockQueue, token: Int64)
-    /// Keeps the place of this holder taken for a time, also if it is released or its lease ends. With 0, ends all such times and all delays of the lock.
+    /// Keeps the place of this holder taken for a time, also if it is released or its lease ends. With 0, ends its time and delay; with the token 0, those of all holders.
     case keep(FencedLockQueue, token: Int64, milliseconds: UInt64)
 
     var queue: FencedLockQueue {

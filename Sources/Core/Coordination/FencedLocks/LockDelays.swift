@@ -91,6 +91,8 @@ public struct LockDelays: Hashable, Sendable {
         self.isPerHolder = isPerHolder
     }
 
+    mutating func remove(of token: Int64) { all.removeAll { $0.token == token } }
+
     mutating func postpone(endsAfter time: UInt64, by nanoseconds: UInt64) {
         for index in all.indices where all[index].end > time {
             all[index].end += min(nanoseconds, .max - all[index].end)

@@ -113,6 +113,7 @@ final class RegistryCallWorkload: ModelWorkload {
         guard worker.happens(oneIn: 3) else { return _ = try await client.change(.locksRelease, place) }
         var kept = KeepLockRequest()
         (kept.name, kept.token, kept.milliseconds) = (name, place.token, worker.pick([0, 700, 700, 5_000]))
+        if kept.milliseconds == 0, worker.happens(oneIn: 2) { kept.token = 0 }
         _ = try await client.change(.locksKeep, kept)
     }
 

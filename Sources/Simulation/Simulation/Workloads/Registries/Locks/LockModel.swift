@@ -36,10 +36,11 @@ struct LockModel {
         }
 
         mutating func delay(
-            _ place: Place, as mode: FencedLockEntry.Mode, until end: UInt64, epoch: UInt64? = nil, at time: UInt64
+            _ place: Place, as mode: FencedLockEntry.Mode, until end: UInt64, epoch: UInt64? = nil,
+            isPerHolder: Bool = true, at time: UInt64
         ) {
             // One delay stands for all shared holders.
-            let token = mode == .shared ? 0 : place.token
+            let token = mode == .shared || !isPerHolder ? 0 : place.token
             func isSame(_ other: Delay) -> Bool { other.token == token && other.mode == mode }
             let last = delays.first { isSame($0) && $0.end > time }
             delays.removeAll(where: isSame)
@@ -113,7 +114,7 @@ struct LockModel {
             return (.l9, "\(isKept ? "keeps" : "does not keep") the place of token \(token)")
         }
         if milliseconds == 0 {
-            queues[queue]?.delays = []
+            queues[queue]?.delays.removeAll { token == 0 || $0.token == token }
         } else if isKept, let place = queues[queue]?.places.first(where: { $0.token == token }) {
             queues[queue]?.delay(place, as: place.mode, until: time + milliseconds * 1_000_000, epoch: epoch, at: time)
         }
@@ -202,6 +203,7 @@ struct LockModel {
                 guard holders.contains(place.token) else { continue }
                 queue.delay(
                     place, as: delaysPerHolder ? place.mode : .exclusive, until: time + place.delay * 1_000_000,
+                    isPerHolder: delaysPerHolder,
                     at: time)
             }
             queue.places.removeAll { leases.contains($0.lease) }
