@@ -11,7 +11,7 @@ internal import EtcdAPI
 /// ```
 public struct Transaction: Sendable {
     var request = TxnRequest()
-    /// The first operation that cannot be sent.
+    /// Those that get items.
     var queues: [WorkQueue] = []
 
     /// Adds conditions. All of them must be true for ``then(_:)`` to be executed.
