@@ -1,6 +1,6 @@
 extension HoldfastClient {
     /// Keeps a key in the store while `body` runs, such as the address of a service. If the key is lost, for example because its session expired,
-    /// it is written again.
+    /// it is written again. While another session has the key, this one waits for it.
     ///
     /// `body` is not cancelled when the session expires: a service continues while other clients cannot find it.
     ///
@@ -14,8 +14,9 @@ extension HoldfastClient {
             group.addTask { try await body() }
             group.addTask {
                 try await withRenewedSessions(timeToLive: timeToLive) { session in
+                    let registration = Registration(of: key, as: value, in: session)
                     while true {
-                        try await put(key, value, lease: session.lease)
+                        _ = try await registration.write()
                         try await waitForEnd(of: key)
                     }
                 }
