@@ -25,6 +25,8 @@ _WATCH_DELAY = 0.05
 class _Entry:
     """A place in the queue of a lock or an election."""
 
+    is_exclusive = True
+
     def __init__(self, client: "Locks", title: str, resource: str) -> None:
         self.client, self.title, self.resource = client, title, resource
         self.token, self.key = 0, b""
@@ -65,6 +67,7 @@ class _LockEntry(_Entry):
     def __init__(self, client: "Locks", name: str, shared: bool, permits: int | None, label: str) -> None:
         super().__init__(client, f"lock {name}", f"held/{_wire.escape(name)}")
         mode = "PERMIT" if permits is not None else "SHARED" if shared else "EXCLUSIVE"
+        self.is_exclusive = mode == "EXCLUSIVE"
         self.name, self.message = name, {"name": name, "mode": mode, "permits": permits or 0, "label": label}
 
     async def acquire(self, session: Session, until: float) -> None:
@@ -231,7 +234,15 @@ class Locks(Keys):
     ) -> AsyncIterator[Hold]:
         # As a decorator it is entered several times.
         entry, until = copy.copy(entry), self._until(wait)
-        held = [hold.fence for hold in self._holds() if hold.valid and hold._cluster is self._cluster]
+        endpoints = set(map(str, self._cluster.configuration.endpoints))
+        is_endless = wait is None and entry.is_exclusive
+        held = [
+            hold.fence
+            for hold in self._holds()
+            if hold.valid and endpoints.intersection(map(str, hold._cluster.configuration.endpoints))
+            # With a second client, a wait with a limit or in another task can end.
+            if hold._cluster is self._cluster or (is_endless and hold._origin and hold._origin.is_this_context())
+        ]
         if any(fence.rpartition("=")[0] == entry.resource for fence in (*held, *self._cluster.configuration.fences)):
             raise InvalidRequest(f"this code holds the {entry.title} already, and could wait for itself")
         # A task that has outlived the block of this lock does not depend on that hold while it has the lock again.
