@@ -50,7 +50,8 @@ struct KeyPrefix {
 
     func add(to start: inout [UInt8], _ end: inout [UInt8]) {
         let isOpen = end == [0]
-        start = isOpen && start == [0] ? bytes : bytes + start
+        // A zero byte stands for the empty key, except as a key or a prefix of its own.
+        start = start == [0] && !end.isEmpty && end != [1] ? bytes : bytes + start
         if !end.isEmpty { end = isOpen ? KeyRange.prefix(Key(bytes)).end : bytes + end }
     }
 

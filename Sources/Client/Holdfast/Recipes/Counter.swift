@@ -28,7 +28,7 @@ public struct Counter: Sendable {
             let (sum, overflow) = try Self.number(known).addingReportingOverflow(amount)
             guard !overflow, amount < 0 ? sum >= limits.lowerBound : sum <= limits.upperBound else { return nil }
             let expected = known.map { Expectation.revision($0.modified) } ?? .missing
-            switch try await client.compareAndSet(key, expected: expected, to: Value("\(sum)")) {
+            switch try await client.compareAndSet(key, expected: expected, to: Value("\(sum)"), lease: known?.lease) {
             case .set: return sum
             case .otherwise(let current): known = current
             }
