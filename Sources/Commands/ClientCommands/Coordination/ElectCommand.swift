@@ -102,7 +102,8 @@ struct ElectCommand: SupervisingCommand {
                 var shownRevision: Int64?
                 for try await leader in leaders {
                     guard !isListener else {
-                        var found = try await firstCandidate(client)
+                        guard let leader else { continue }
+                        var found = try await key(of: leader, client)
                         if context.dialect == .etcdctl { (found.count, found.more) = (0, false) }
                         // This read may already have the next change.
                         defer { shownRevision = found.kvs.first?.modRevision }
@@ -135,11 +136,12 @@ struct ElectCommand: SupervisingCommand {
         return .done
     }
 
-    /// The leader's key, found in the same way as by etcd's clients: the oldest key of the election.
-    private func firstCandidate(_ client: HoldfastClient) async throws(HoldfastError) -> RangeResponse {
+    /// Older keys belong to elections with nested names.
+    private func key(of leader: Leader, _ client: HoldfastClient) async throws(HoldfastError) -> RangeResponse {
         let prefix = election.bytes + [UInt8(ascii: "/")]
         var request = RangeRequest(key: prefix, rangeEnd: prefix.dropLast() + [UInt8(ascii: "/") + 1])
         (request.sortTarget, request.sortOrder, request.limit) = (.create, .ascend, 1)
+        (request.minCreateRevision, request.maxCreateRevision) = (leader.token, leader.token)
         return try await client.ask(.kvRange, request)
     }
 }
