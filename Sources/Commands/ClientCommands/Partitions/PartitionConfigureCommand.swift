@@ -108,9 +108,23 @@ struct PartitionConfigureCommand: ClientCommand {
             guard var settings = try known?.settings ?? count.map({ PartitionSettings(partitions: $0) }) else {
                 throw CommandError("group \(self.group) does not exist. To create it, add --partitions N")
             }
+            let before = settings
             try change(&settings)
             try await group.configure(settings, replacingThoseOf: known)
+            context.noteDropped(from: before.draining, by: settings.draining, "drained")
+            context.noteDropped(from: before.cordoned, by: settings.cordoned, "cordoned")
         }.run(in: context)
+    }
+}
+
+extension CommandContext {
+    /// A flag replaces its whole list, where people may expect it to add to that.
+    func noteDropped(from old: [String], by new: [String], _ state: String) {
+        let dropped = Set(old).subtracting(new).sorted()
+        guard !new.isEmpty, !dropped.isEmpty else { return }
+        note(
+            "the list was replaced, so these are no longer \(state): \(VisibleText.cell(dropped.joined(separator: ", ")))"
+        )
     }
 }
 

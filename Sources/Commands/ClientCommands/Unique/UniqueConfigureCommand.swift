@@ -91,7 +91,9 @@ struct UniqueConfigureCommand: ClientCommand {
                 context.showProgress("comparing \(known.claims) names by the new rules")
             }
             defer { context.showProgress("") }
-            return try await names.define(policy, replacing: known?.version ?? 0, isRehearsal: isRehearsal)
+            let effect = try await names.define(policy, replacing: known?.version ?? 0, isRehearsal: isRehearsal)
+            if !isRehearsal { context.noteDropped(from: known?.policy.reserved ?? [], by: policy.reserved, "reserved") }
+            return effect
         }
         let moved = effect.moved == 1 ? "1 name" : "\(effect.moved) names"
         var lines = Lines(isRehearsal ? "the normalized form of \(moved) would change" : "OK")
