@@ -41,7 +41,8 @@ def test_mirror_without_root(lab: Lab) -> None:
 
 def test_make_mirror(lab: Lab) -> None:
     sh, second = Shell(lab.member().start()), lab.member().start()
-    sh.fails(f"holdfast make-mirror {sh.member.endpoint}", "the same cluster")
+    for flags in ["", "--prefix app/ --no-dest-prefix"]:
+        sh.fails(f"holdfast make-mirror {sh.member.endpoint} {flags}", "the same cluster")
     sh.member.put("app/")
     for event, text in [("stop", "continue with --rev"), ("rebuild", "was rebuilt")]:
         copy = sh.start(event, f"holdfast make-mirror {second.endpoint} --prefix app/ --no-dest-prefix")

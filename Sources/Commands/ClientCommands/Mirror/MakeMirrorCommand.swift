@@ -69,9 +69,10 @@ struct MakeMirrorCommand: ClientCommand {
     private func copy(from context: CommandContext, to other: CommandContext) async throws -> ExitCode {
         try await context.withClient { source in
             try await other.withClient { target in
-                if newPrefix.bytes.starts(with: prefix.bytes), (try? await isOneCluster(source, target)) == true {
+                let overlaps = newPrefix.bytes.starts(with: prefix.bytes) || prefix.bytes.starts(with: newPrefix.bytes)
+                if overlaps, (try? await isOneCluster(source, target)) == true {
                     throw CommandError(
-                        "the destination is the same cluster, so each copy would be copied again: use a --dest-prefix outside --prefix"
+                        "the destination is the same cluster, so copies could replace the source's keys and be copied again: use a --dest-prefix that does not overlap --prefix"
                     )
                 }
                 if context.options.user != nil, (try? await target.users.status().mustLogIn) == false {
