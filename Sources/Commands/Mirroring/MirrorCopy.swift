@@ -406,7 +406,15 @@ final class MirrorCopy {
 
     private func send(_ step: MigrationStep, _ request: MigrationApplyRequest = MigrationApplyRequest()) async throws {
         steps += 1
-        _ = try await target.apply(.step(attempt: attempt, number: steps, step), request)
+        do throws(HoldfastError) {
+            _ = try await target.apply(.step(attempt: attempt, number: steps, step), request)
+        } catch {
+            guard error.message.contains("larger than") || error.message.contains(EtcdError.requestTooLarge.message)
+            else { throw error }
+            throw MirrorError(
+                "the first site has a value that the second does not accept: restart the second site with the first one's --max-request-bytes"
+            )
+        }
     }
 }
 
