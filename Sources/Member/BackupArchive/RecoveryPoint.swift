@@ -104,11 +104,19 @@ public struct RecoveryPoint: Sendable {
     }
 
     /// The latest state of this history that the files give; nil if that needs another key, or the log has a gap.
-    public func latestState(in path: String, identities: [AgeIdentity]) -> CoordinationState? {
+    ///
+    /// - Parameter path: a backup directory, the folder of a member in it, or a file in that.
+    public static func latestState(
+        after state: CoordinationState, of clusterID: UInt64?, around path: String, identities: [AgeIdentity]
+    ) -> CoordinationState? {
+        var ranges: [RestorableRange] = []
+        for directory in ArchiveFolder.directories(around: path) where ranges.isEmpty {
+            ranges = (try? RestorableRange.all(at: directory, identities: identities)) ?? []
+        }
         // The member with the newest backup may have stopped before the others.
         var (latest, read, lastIndex) = (state, Set<ArchiveFolder>(), UInt64(0))
-        for range in ((try? RestorableRange.all(at: path, identities: identities)) ?? []).reversed()
-        where !read.contains(range.folder) {
+        for range in ranges.reversed()
+        where !read.contains(range.folder) && range.clusterID ?? clusterID == clusterID {
             guard range.keyError == nil || !read.isEmpty else { return nil }
             let named = ((try? range.folder.logs()) ?? []).map { $0.closed?.last ?? max($0.first, 1) - 1 }.max() ?? 0
             guard let end = Self.endState(of: range), [0, end.history.id].contains(state.history.id) else { continue }

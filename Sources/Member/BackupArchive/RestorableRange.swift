@@ -15,7 +15,7 @@ public struct RestorableRange: Hashable, Sendable {
     public private(set) var lastUnixMilliseconds: Int64
     /// Whether the log has no gap up to the next backup of the folder.
     public private(set) var reachesNext = false
-    /// Set if the backup, or the rest of its log, needs a key that was not given.
+    /// Set if the backup, or the rest of its log, needs a key that was not given, or the backup cannot be read.
     public private(set) var keyError: ArchiveError?
 
     public var path: String { "\(folder.path)/\(backup.name)" }
@@ -48,7 +48,7 @@ public struct RestorableRange: Hashable, Sendable {
         } catch let error as AgeError {
             if !error.isDamage { keyError = ArchiveError(error) }
         } catch {
-            throw ArchiveError(error)
+            keyError = ArchiveError(error)
         }
         (clusterID, revision) = (reader.header?.clusterID, reader.header?.revision.number)
         var (lastRevision, lastTime, reachesNext) = (revision, lastUnixMilliseconds, false)

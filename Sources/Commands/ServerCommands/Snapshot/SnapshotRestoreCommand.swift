@@ -157,8 +157,12 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
             if let target { try StoredBackup(file, at: target, identities: identities) } else {
                 try StoredBackup(file, reading, identities: identities)
             }
+        let latest = RecoveryPoint.latestState(
+            after: stored.contents.state, of: stored.contents.clusterID, around: file, identities: identities)
+        // A single backup is what people fall back on when the other files are damaged.
         let warnings =
-            try stored.point.map { try compare($0.state, with: $0.latestState(in: file, identities: identities)) } ?? []
+            latest == nil && target == nil && !stored.contents.state.auth.isEnabled
+            ? [] : try compare(stored.contents.state, with: latest)
         let continuation: StoredBackup.Continuation =
             keepsRevisions
             ? .sameRevision : .newHistory(raisedBy: raise, keepsLeases: keepsLeases(of: stored.contents.source))
