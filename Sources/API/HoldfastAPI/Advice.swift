@@ -2,6 +2,8 @@
 package enum Advice {
     /// Begins the problems of certificates. They are not among the errors of `Status`, for which etcd's tools take a member as failed.
     package static let tlsPrefix = "TLS: "
+    /// The same for a member whose recorded address is not its own.
+    package static let peerURLsPrefix = "peer URLs: "
     /// A member that is further behind than this many entries is reported.
     package static let entriesBehindMax: UInt64 = 1_000
     /// A store that has reached this percentage of its quota is reported.

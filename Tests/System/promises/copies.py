@@ -81,6 +81,7 @@ def test_restore_of_earlier_moment(lab: Lab) -> None:
     restore = "holdfast snapshot restore backups --single-member --to-revision"
     sh.until(f"{restore} {revision + 1} --data-dir latest")
     expect("it warns", "fencing tokens twice" in sh(f"{restore} {revision} --data-dir kept --keep-revisions"))
+    sh.fails("holdfast snapshot restore $(ls backups/*/*.backup | head -1) --single-member", "--allow-no-auth")
     expect("it names deleted users", "admin" in sh(f"{restore} {revision} --data-dir earlier | grep 'exist again'"))
 
 
@@ -114,3 +115,9 @@ def test_streams_of_rebuilt_cluster(lab: Lab) -> None:
     for reader in readers:
         reader.send_signal(signal.SIGCONT)
         reader.wait_for_output("was rebuilt")
+
+
+def test_wrong_peer_url(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh(f"holdfast member update {sh.member.name} --peer-urls http://127.0.0.1:9")
+    sh.until("holdfast check | grep 'the cluster has recorded'")

@@ -63,7 +63,7 @@ struct ClusterDiagnosis: Sendable {
         }
         let parts = [
             Self.leadership(visits, reports), Self.silence(visits), Self.alarms(alarms, visits), Self.causes(running),
-            Self.progress(visits, running), Self.fullness(visits), Self.memory(reports), Self.versions(visits),
+            Self.progress(visits, running), Self.fullness(visits), Self.memory(reports), Self.versions(visits, reports),
             Self.problems(visits, running),
         ]
         findings = parts.joined().sorted { $0.severity > $1.severity }
@@ -226,8 +226,12 @@ struct ClusterDiagnosis: Sendable {
         } + [Advice.usage(among: members)].compactMap { $0.map { Finding(severity: .warning, text: $0) } }
     }
 
-    private static func versions(_ visits: [Visit]) -> [Finding] {
-        let versions = Dictionary(grouping: visits.filter { $0.status != nil }) { $0.status?.version ?? "" }
+    private static func versions(_ visits: [Visit], _ reports: [MemberOverview]) -> [Finding] {
+        // The status has the version of etcd's API.
+        let versions = Dictionary(grouping: visits.filter { $0.status != nil }) { visit in
+            reports.isEmpty
+                ? visit.status?.version ?? "" : reports.first { $0.id == visit.member.id.number }?.version ?? ""
+        }.filter { !$0.key.isEmpty }
         guard versions.count > 1 else { return [] }
         let text = versions.sorted { $0.key < $1.key }
             .map { "\($0.value.map(\.name).joined(separator: ", ")) \($0.value.count > 1 ? "run" : "runs") \($0.key)" }
@@ -239,11 +243,13 @@ struct ClusterDiagnosis: Sendable {
     private static func problems(_ visits: [Visit], _ running: [MemberOverview]) -> [Finding] {
         let mirror = running.compactMap(\.report).first { !$0.mirror.isEmpty }
         let ofMirror = mirror.map { report in report.problems.filter { $0.text == Advice.mirror(report) } } ?? []
-        let ofTLS: [Finding] = running.flatMap { member in
-            (member.report?.problems ?? []).filter { $0.text.hasPrefix(Advice.tlsPrefix) }
-                .map { Finding(severity: .warning, text: "\(member.name) reports: \($0.text)") }
+        let ofSetup: [Finding] = running.flatMap { member in
+            (member.report?.problems ?? []).filter {
+                $0.text.hasPrefix(Advice.tlsPrefix) || $0.text.hasPrefix(Advice.peerURLsPrefix)
+            }
+            .map { Finding(severity: .warning, text: "\(member.name) reports: \($0.text)") }
         }
-        return ofMirror.map { Finding(severity: .warning, text: $0.text) } + ofTLS
+        return ofMirror.map { Finding(severity: .warning, text: $0.text) } + ofSetup
             + visits.flatMap { visit in
                 // A healthy mirror serves no clients.
                 (visit.status?.errors ?? []).filter { mirror == nil || !$0.contains("holdfast mirror takeover") }

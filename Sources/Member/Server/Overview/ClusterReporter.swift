@@ -182,6 +182,13 @@ final class ClusterReporter: MemberPart {
             report.problems.append(Finding(.warning, "no clients are served until `holdfast migrate` has finished."))
         }
         report.problems += (member.backupProblems + member.process.certificates.problems).map { Finding(.warning, $0) }
+        if let recorded = node.raft.configuration.addresses.first(where: { $0.member == node.id })?.peerURLs,
+            let stated = member.settings.statedPeerURLs?.map(\.description), Set(recorded).isDisjoint(with: stated)
+        {
+            let text =
+                "the cluster has recorded \(recorded.joined(separator: ",")), but the member's flags have \(stated.joined(separator: ",")). Restart it at the new address, or correct that with `holdfast member update`."
+            report.problems.append(Finding(.warning, Advice.peerURLsPrefix + text))
+        }
         report.backupUnixSeconds = UInt64(clamping: member.backups?.schedule.lastGood ?? 0)
         return report
     }
