@@ -1,5 +1,6 @@
 """Passwords, certificates and limits: none gives more than the operator meant."""
 
+from functools import partial
 from pathlib import Path
 
 from shell import Shell
@@ -21,7 +22,7 @@ def test_passwords(lab: Lab) -> None:
     sh("holdfast user add cy --no-password")
     sh.fails("holdfast user passwd cy --new-user-password new", "without a password")
     for name, hashed, cause in [("cy", HASH_OF_NEW, "without a"), ("ann", HASH_OF_NEW.replace("$04", "$30"), "cost")]:
-        error = rejection(sh.member.call, "auth/user/changepw", name=name, hashedPassword=encode(hashed))
+        error = rejection(partial(sh.member.call, "auth/user/changepw", name=name, hashedPassword=encode(hashed)))
         expect("a hash is checked", cause in error)
     sh.fails("holdfast user add bob:", "empty")
     sh.fails("holdfast user passwd ann --new-user-password ''", "empty")

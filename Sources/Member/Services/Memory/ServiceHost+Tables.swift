@@ -71,7 +71,8 @@ extension ServiceHost {
             guard case .simple = tokenIssuer else {
                 throw RequestError(
                     .failedPrecondition,
-                    "holdfast: JSON web tokens are not stored; to end them, replace the signing key")
+                    "holdfast: JSON web tokens are not stored; to end them, change the password or replace the signing key"
+                )
             }
         }
         if let table = tables[request.table], ![.audit, .registryHistory].contains(table) || user == nil {
