@@ -138,5 +138,5 @@ extension AnyMethod {
         access: .anyUser, effect: .plainWrite, needs: .write)
     public static let operationsTime = Method<TimeRequest, TimeResponse>(
         "/holdfast.v1.Operations/Time", .unary, json: .standard, page: .none,
-        access: .anyUser, effect: .read, needs: .read.subtracting(.noCorruptAlarm))
+        access: .anyUser, effect: .read, needs: .read.subtracting([.noCorruptAlarm, .voter]))
 }
