@@ -131,9 +131,14 @@ def test_import_killed_at_each_step(lab: Lab) -> None:
             return False
         expect(step, member.process.returncode, -signal.SIGKILL)
         member.server = programs.etcd_3_5()
-        expect("etcd does not start", serves(member), False)
+        expected = keys
+        # etcd may go on until the import is committed.
+        if serves(member):
+            member.put("later")
+            expected = member.keys()
+            member.stop()
         member.server = programs.holdfast()
-        expect("the next start has the keys", member.start().keys(), keys)
+        expect("the next start has all that etcd has written", member.start().keys(), expected)
         member.kill()
         return True
 
