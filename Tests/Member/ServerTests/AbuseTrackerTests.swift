@@ -90,4 +90,16 @@ import Testing
         #expect(tracker.evaluate(hostile, now: start) == waiting)
         #expect(tracker.addressCount == AbuseTracker.addressesMax)
     }
+
+    @Test("connections that clients have given up while the member hung do not count")
+    func stall() {
+        var tracker = AbuseTracker()
+        tracker.everySecond(now: start)
+        for second in 10...13 {
+            let now = start + .seconds(second)
+            for _ in 0..<300 { tracker.note(.end(percentUsed: 0, hasRequested: false), of: hostile, now: now) }
+            #expect((tracker.evaluate(hostile, now: now) == .welcome) == (second < 13))
+            tracker.everySecond(now: now)
+        }
+    }
 }

@@ -54,10 +54,26 @@ struct AbuseTracker {
 
     private var entries: [SocketAddress.Host: Entry] = [:]
 
+    private var lastSecond: Instant?
+    private var stallEndedAt: Instant?
+
+    /// Clients give up their connections while this process does not run, and those wait in the listener's backlog.
+    private static let stall: Duration = .seconds(3)
+
+    mutating func everySecond(now: Instant) {
+        if let lastSecond, now > lastSecond + Self.stall { stallEndedAt = now }
+        lastSecond = now
+    }
+
+    private func followsStall(_ now: Instant) -> Bool {
+        lastSecond.map { now > $0 + Self.stall } == true || stallEndedAt.map { now < $0 + Self.stall } == true
+    }
+
     var addressCount: Int { entries.count }
 
     mutating func note(_ kind: Kind, of peer: SocketAddress, now: Instant) {
         guard kind.points > 0 else { return }
+        if case .end = kind, followsStall(now) { return }
         let host = peer.origin
         settle(host, now)
         if entries[host] == nil, entries.count >= Self.addressesMax { forgetLeast() }

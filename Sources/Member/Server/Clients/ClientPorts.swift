@@ -39,6 +39,8 @@ final class ClientPorts: MemberPart {
 
     func close() { for listener in listeners { listener.close() } }
 
+    func everySecond() { abuse.everySecond(now: loop.now) }
+
     func removeSocketFiles() { socketFiles.removeAll() }
 
     private func listen(_ endpoint: Endpoint, _ flag: String, allowsPlain: Bool) throws(StartError) -> Listener {

@@ -105,6 +105,7 @@ final class MemberServer {
 
     func everySecond() {
         checkSessions()
+        ports.everySecond()
         host.everySecond()
         backups?.everySecond()
         reporter.sendReports()
