@@ -67,9 +67,8 @@ extension ProgramRunner {
     /// - Parameters:
     ///   - resource: for messages, such as `lock jobs`.
     ///   - deadline: after it the wait does not begin again.
-    ///   - isFenced: whether a parent process holds something for this one. What that has lost does not come back.
     package func hold(
-        _ resource: String, until deadline: HoldfastClock.Instant?, isFenced: Bool, with client: HoldfastClient,
+        _ resource: String, until deadline: HoldfastClock.Instant?, with client: HoldfastClient,
         _ body: @escaping @Sendable (Attempt) async throws -> Int32
     ) async throws -> Int32 {
         let stopped = settings.command.isEmpty ? "" : "; the program was stopped"
@@ -99,7 +98,7 @@ extension ProgramRunner {
                     let stopped = ending == nil ? stopped : ""
                     throw Loss(description: "lost \(resource)\(stopped): \(error.message)")
                 }
-                let isOwnLoss = error.code == .sessionExpired || (error.kind == .lost && !isFenced)
+                let isOwnLoss = await client.isOwnLoss(error)
                 let isOutage = (isOwnLoss || error.kind == .unavailable) && (last != nil || deadline != nil)
                 guard isOutage || error.isQuota || (hasWaitedBefore && error.isPassing), !error.isLockBusy,
                     deadline.map({ .now < $0 }) ?? true

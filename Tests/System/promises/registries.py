@@ -124,3 +124,12 @@ def test_confirmation_lasts(lab: Lab) -> None:
     sh.until(f"{claim} probe other")
     for name in ["leased", "timed", "renamed"]:
         sh(f"! {claim} {name} other")
+
+
+def test_reset_under_a_lock(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh("holdfast topic configure t; holdfast topic publish t first")
+    sh.start("consumer", "holdfast lock outer --ttl 600 -- holdfast topic consume t c --ttl 600 -- tee -a seen")
+    sh.until("holdfast topic info t | grep 'next offset 2, 0 behind'")
+    sh("holdfast topic reset t c --to oldest")
+    sh.until("[ $(grep -o first seen | wc -l) = 2 ]")

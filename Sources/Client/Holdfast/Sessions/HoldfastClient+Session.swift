@@ -38,6 +38,23 @@ extension HoldfastClient {
         return try result.get()
     }
 
+    /// Whether a new session can get back what was lost. That is not so for what an enclosing scope or a parent process has held.
+    package func isOwnLoss(_ error: HoldfastError) async -> Bool {
+        guard error.kind == .lost, FencingContext.current.isAlive else { return false }
+        return error.code == .sessionExpired ? true : await staleTokenError() == nil
+    }
+
+    /// Asks the cluster whether the tokens of this task are valid. Nil also if there is no answer.
+    func staleTokenError() async -> HoldfastError? {
+        guard !FencingContext.current.isEmpty else { return nil }
+        do throws(HoldfastError) {
+            _ = try await transaction { (_: inout Transaction) in }
+            return nil
+        } catch {
+            return error.kind == .lost ? error : nil
+        }
+    }
+
     /// Runs `body` in a session. Starts again with a new one when that or something it holds is lost, or the cluster is unavailable.
     package func withRenewedSessions<Success>(
         timeToLive: Duration, lockDelay: Duration = .zero, isolation: isolated (any Actor)? = #isolation,
@@ -54,11 +71,7 @@ extension HoldfastClient {
                     }
                 }
             } catch let error as HoldfastError {
-                // What an enclosing scope has lost does not come back with a new session.
-                let outer = FencingContext.current
-                let isOwnLoss =
-                    error.code == .sessionExpired ? outer.isAlive : outer.tokens.isEmpty && outer.conditions.isEmpty
-                guard error.kind == .lost && isOwnLoss || error.isPassing else { throw error }
+                guard await isOwnLoss(error) || error.isPassing else { throw error }
                 configuration.log(.warning, "starting again with a new session", ["reason": error.message])
                 try await backoff.pause(after: error)
             }

@@ -66,7 +66,7 @@ struct SupervisedProgram: Sendable {
         }
     }
 
-    /// Runs `body` for each attempt to get a resource, until the program has run. See ``ProgramRunner/hold(_:until:isFenced:with:_:)``.
+    /// Runs `body` for each attempt to get a resource, until the program has run. See ``ProgramRunner/hold(_:until:with:_:)``.
     func hold(
         _ resource: String, until deadline: HoldfastClock.Instant? = nil, in context: CommandContext,
         _ body: @escaping @Sendable (ProgramRunner.Attempt) async throws -> Int32
@@ -75,7 +75,7 @@ struct SupervisedProgram: Sendable {
         let deadline = context.dialect == .etcdctl ? HoldfastClock().now : deadline
         async let _ = warnIfMissing(in: context)
         return try await run(in: context, reportsLossItself: true) { runner, client in
-            try await runner.hold(resource, until: deadline, isFenced: !context.fences.isEmpty, with: client, body)
+            try await runner.hold(resource, until: deadline, with: client, body)
         }
     }
 
