@@ -76,3 +76,12 @@ def test_broken_watch_after_new_password(lab: Lab) -> None:
     sh.member.kill()
     sh.member.start()
     expect("it stops", leader.exit_code(), 1)
+
+
+def test_delay_after_loss(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    leader = sh.start("leader", "holdfast elect e value --ttl 600 --lock-delay 10m -- sh -c 'echo leads; sleep 600'")
+    leader.wait_for_output("leads")
+    sh("holdfast del e/ --prefix")
+    expect("it stops", leader.exit_code(), 1)
+    expect("the next one has to wait", "keeps e taken" in sh("holdfast lock --who e"))

@@ -27,7 +27,9 @@ extension Session {
         do throws(HoldfastError) {
             _ = try await client.write(.locksRelease, request)
         } catch {
-            if error.kind == .permissionDenied || error.kind == .cancelled { throw error }
+            if error.kind == .permissionDenied || error.kind == .cancelled || error.code == .invalidArgument {
+                throw error
+            }
         }
     }
 

@@ -130,6 +130,21 @@ extension Session {
         throw busy
     }
 
+    /// For work that a loss has cut short while its session lives. If the cluster does not confirm the delay, the end of the lease begins it.
+    private func beginDelay(after lock: HeldLock) async {
+        var request = KeepLockRequest()
+        (request.name, request.token) = (client.prefix + lock.name, lock.token.number)
+        request.milliseconds = lockDelay.wholeMilliseconds
+        do throws(HoldfastError) {
+            try await writeInCleanup(.locksKeep, request)
+        } catch {
+            guard error.code != .staleToken else { return }
+            clock.stop(
+                HoldfastError(
+                    .sessionExpired, .notApplied, "the work under lock \(lock.name) was stopped: \(error.message)"))
+        }
+    }
+
     private func hold<Result>(
         _ place: any LockEntry, _ mode: LockMode, waitAtMost time: Duration? = nil,
         isolation: isolated (any Actor)? = #isolation,
@@ -150,6 +165,8 @@ extension Session {
             if !leavesDelay { await place.leave() }
             return result
         } catch {
+            let isLoss = (error as? HoldfastError)?.code == .sessionExpired || Holding.current?.isLost == true
+            if wasHeld, isLoss, lockDelay > .zero, clock.isAlive { await beginDelay(after: place.lock) }
             // Clients behind this entry should not wait for a client that has left.
             if !leavesDelay { await place.leave() }
             throw error
