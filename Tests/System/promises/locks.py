@@ -55,6 +55,8 @@ def test_nested_locks(lab: Lab) -> None:
     sh = Shell(lab.member().start())
     for outer, inner in [("", "--shared"), ("--permits 1", "--permits 1")]:
         sh.fails(f"{LOCK} a {outer} -- {LOCK} a {inner} -- true", "would wait for itself")
+    waiter = f"env -u HOLDFAST_FENCE {LOCK} a -- true & until holdfast lock --who a | grep waits; do sleep 0.1; done"
+    sh.fails(f"{LOCK} a --permits 3 -- sh -c '{waiter}; {LOCK} a --permits 3 -- true'", "would wait for itself")
     expect("two shared holds", sh(f"{LOCK} a --shared -- {LOCK} a --shared -- echo ran"), "ran")
 
 

@@ -99,7 +99,15 @@ extension Session {
     private func checkWaiting(_ entry: FencedLockEntry, permits: Int, isBounded: Bool) async throws(HoldfastError) {
         do throws(HoldfastError) {
             let (held, token) = (try await FencingContext.current.known(to: client), entry.lock.token)
-            guard held.tokens.count(where: { $0.resource == token.resource }) >= permits else { return }
+            let own = held.tokens.filter { $0.resource == token.resource }
+            if own.count < permits {
+                guard !own.isEmpty else { return }
+                // A waiter of another mode waits for all holders, and no entry overtakes it.
+                var request = DescribeLockRequest()
+                request.name = entry.message.name
+                let ahead = try await client.read(.locksDescribe, request).places.filter { $0.token < token.number }
+                guard ahead.contains(where: { $0.mode != .permit }) else { return }
+            }
             try held.checkWaiting(for: token, isExclusive: true, isBounded: isBounded, "lock \(entry.lock.name)")
         } catch {
             await entry.leave()
