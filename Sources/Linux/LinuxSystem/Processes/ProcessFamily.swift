@@ -46,7 +46,10 @@ public struct ProcessFamily: Sendable {
         let ancestors = found.mapValues { process in
             Array(sequence(first: process.parent) { found[$0]?.parent }.prefix(found.count + 1))
         }
-        let left = found.filter { !supervisors.isDisjoint(with: ancestors[$0.key] ?? []) }
+        let descendants = found.filter { !supervisors.isDisjoint(with: ancestors[$0.key] ?? []) }
+        // The orphans of a supervisor's programs are still in their groups.
+        let groups = Set(descendants.values.map(\.group)).subtracting(supervisors.compactMap { found[$0]?.group })
+        let left = found.filter { descendants[$0.key] != nil || groups.contains($0.value.group) }
         let shared = Set(left.values.map(\.group) + [getpgrp()])
         // A signal to a group also reaches the processes that have just been started.
         var sent = Set([group].compactMap { $0 }).subtracting(shared)
