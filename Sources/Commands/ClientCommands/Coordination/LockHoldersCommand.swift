@@ -21,7 +21,7 @@ struct LockHoldersCommand: ClientCommand {
         let entries = listing.locks.flatMap { lock in lock.entries.map { (isEtcd: lock.etcd, entry: $0) } }
         let rows = entries.map { isEtcd, entry in
             [
-                entry.held ? "holds" : "waits",
+                isEtcd && entry.lease == 0 ? "no lease" : entry.held ? "holds" : "waits",
                 entry.sinceUnixSeconds == 0 ? "unknown" : TopCommand.age(of: entry.sinceUnixSeconds, at: now),
                 "\(entry.token)", isEtcd ? "etcd" : entry.mode, "\(LeaseID(entry.lease))",
                 String(decoding: VisibleText.key(entry.label), as: UTF8.self),
