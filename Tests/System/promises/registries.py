@@ -120,6 +120,7 @@ def test_confirmation_lasts(lab: Lab) -> None:
     sh(f"holdfast unique configure users; {claim} old o; {claim} renamed o --lease 8")
     sh("holdfast unique rename users old renamed o; holdfast lease revoke 8")
     sh(f"{claim} leased o --lease 7; {claim} timed o --for 9d")
+    sh.fails("holdfast unique rename users leased timed o", "another lease")
     sh(f"for name in leased timed probe; do {claim} $name o --for 1ms; done")
     sh.until(f"{claim} probe other")
     for name in ["leased", "timed", "renamed"]:

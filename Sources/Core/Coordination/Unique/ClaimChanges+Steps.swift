@@ -121,7 +121,7 @@ extension ClaimChanges {
             record.lookalikes = step.lookalikes
             if !keepsMetadata { record.metadata = metadata }
             guard !staysConfirmed(current) else { return keep(step.name, record) }
-            if let old { (record.lease, record.expires) = (old.lease, old.expires) }
+            if let old { try merge(termsOf: old, into: &record, step.name) }
             let extends = old == nil && terms.milliseconds != 0 && reservationsOnlyExtend
             try set(terms, in: &record, namespace, keepsOthers: old != nil || extends)
             if extends { record.expires = current.expires == 0 ? 0 : max(current.expires, record.expires) }
@@ -145,6 +145,18 @@ extension ClaimChanges {
         try set(terms, in: &record, namespace, keepsOthers: old != nil)
         if !hasNameRules { replaceBlocks(of: step, by: nil) }
         return keep(step.name, record)
+    }
+
+    /// Two claims of an owner become one, which must not end before either of them.
+    private func merge(termsOf old: ClaimRecord, into record: inout ClaimRecord, _ name: ClaimName)
+        throws(RegistryError)
+    {
+        guard old.lease == record.lease || (old.lease == .none && old.expires == 0) else {
+            throw RegistryError(
+                .exists, "the owner has \(name) already, with another lease: release one of the two names")
+        }
+        record.lease = old.lease
+        record.expires = old.expires == 0 || record.expires == 0 ? 0 : max(old.expires, record.expires)
     }
 
     /// Another spelling may look like other values. The earlier one goes into quarantine.

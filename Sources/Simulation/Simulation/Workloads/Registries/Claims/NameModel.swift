@@ -203,8 +203,9 @@ package struct NameModel: Sendable {
         // A permanent claim stays so. Otherwise a rename states the terms that change, a reservation only extends, and another claim states all.
         guard current == nil || claim.lease != 0 || claim.end != .max || level < 5 else { return store(claim) }
         if let old {
+            guard old.lease == claim.lease || (old.lease == 0 && old.end == .max) else { throw .exists }
             claim.lease = change.lease == 0 ? old.lease : change.lease
-            claim.end = change.time == 0 ? old.end : end(in: change.time)
+            claim.end = change.time == 0 ? max(old.end, claim.end) : end(in: change.time)
         } else if current != nil, change.time != 0, level >= 6 {
             (claim.lease, claim.end) = (
                 change.lease == 0 ? claim.lease : change.lease, max(claim.end, end(in: change.time))
