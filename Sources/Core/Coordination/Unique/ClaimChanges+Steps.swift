@@ -222,9 +222,7 @@ extension ClaimChanges {
 
     /// The claim of the step's owner. Throws if the owner does not have it, or if it has ended.
     private mutating func own(_ step: ClaimStep, in namespace: UniqueNamespace) throws(RegistryError) -> ClaimRecord {
-        // Otherwise nobody could free the names of a deleted user.
-        let isReleaseByRoot = hasNameRules && step.action == .release && registry.user == .root
-        if !isReleaseByRoot { try checkUser(step.owner, in: namespace) }
+        try checkUser(step.owner, in: namespace)
         guard let record = record(step.name) else {
             throw RegistryError(
                 step.token == 0 ? .notFound : .expired, "nobody has \(step.name), or it has ended")
@@ -260,6 +258,8 @@ extension ClaimChanges {
 
     private func checkUser(_ owner: [UInt8], in namespace: UniqueNamespace) throws(RegistryError) {
         guard namespace.ownersAreUsers, !registry.user.isEmpty, registry.user.utf8 != owner else { return }
+        // Otherwise nobody could import names, transfer them, or free those of a deleted user.
+        if hasNameRules, registry.user == .root { return }
         throw RegistryError(.notOwner, "users of this namespace claim in their own names only")
     }
 

@@ -227,7 +227,7 @@ package struct NameModel: Sendable {
     }
 
     private func own(_ change: Change) throws(Rejection) -> Claim {
-        if change.action != .release || user != Array("root".utf8) || level < 6 { try checkUser(change.owner) }
+        try checkUser(change.owner)
         guard let claim = claim(of: change.name) else { throw .notFound }
         guard claim.owner == change.owner else { throw .notOwner }
         guard change.token == 0 || change.token == claim.token else { throw .staleToken }
@@ -235,7 +235,9 @@ package struct NameModel: Sendable {
     }
 
     private func checkUser(_ owner: Text) throws(Rejection) {
-        if rules.ownersAreUsers, !user.isEmpty, user != owner { throw .notOwner }
+        if rules.ownersAreUsers, !user.isEmpty, user != owner, user != Array("root".utf8) || level < 6 {
+            throw .notOwner
+        }
     }
 
     private func checkRoom(for owner: Text) throws(Rejection) {
