@@ -134,3 +134,11 @@ def test_reset_under_a_lock(lab: Lab) -> None:
     sh.until("holdfast topic info t | grep 'next offset 2, 0 behind'")
     sh("holdfast topic reset t c --to oldest")
     sh.until("[ $(grep -o first seen | wc -l) = 2 ]")
+
+
+def test_import_over_reservation(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh("holdfast unique configure a; holdfast unique claim a ann o --for 30d --metadata kept")
+    sh("holdfast unique configure b; holdfast unique claim b ann o --for 1h")
+    sh("holdfast unique export a >file; holdfast unique import b file")
+    expect("the row is applied", "kept" in sh("holdfast unique export b"))

@@ -66,13 +66,17 @@ struct NameImport {
 
     private mutating func claim(_ entries: [Entry]) async throws {
         var (free, forms) = ([(entry: Entry, forms: [[UInt8]])](), Set<[UInt8]>())
+        var repeated: [(entry: Entry, confirms: Bool)] = []
         for (entry, check) in zip(entries, try await names.check(entries.map(\.name))) {
             let own = check.forms.map { Array($0.utf8) }
             var obstacle: String { check.obstacle(for: entry.name, in: names.namespace) ?? "" }
             switch check.state {
             case .taken(let claim) where check.lookalike == nil && claim.owner.utf8.elementsEqual(entry.owner.utf8):
-                let isPermanent = entry.expires == nil && entry.lease == nil
-                if check.isTemporary, isPermanent { try await confirm(entry) } else { known += 1 }
+                if check.isTemporary || (!entry.metadata.isEmpty && entry.metadata != claim.metadata.bytes) {
+                    repeated.append((entry, check.isTemporary && entry.expires == nil && entry.lease == nil))
+                } else {
+                    known += 1
+                }
                 if let form = own.first, lines[form] == nil { lines[form] = entry.line }
             case .taken(let claim):
                 problems.append((entry, obstacle + (lines[Array(claim.normalized.utf8)].map { " (line \($0))" } ?? "")))
@@ -91,6 +95,7 @@ struct NameImport {
                 forms.formUnion(own)
             }
         }
+        try await claimAgain(repeated)
         for ((entry, forms), rejection) in zip(free, try await make(free.map(\.entry))) {
             if let rejection {
                 problems.append((entry, rejection))
@@ -102,15 +107,16 @@ struct NameImport {
         }
     }
 
-    /// Makes a reservation permanent. If it has just ended, the name is checked again.
-    private mutating func confirm(_ entry: Entry) async throws {
-        hasWritten = !isDryRun
-        do throws(HoldfastError) {
-            if !isDryRun { try await names.confirm(entry.name, of: entry.owner) }
-            claimed += 1
-        } catch {
-            guard [.expired, .notFound].contains(error.code) else { throw error }
-            postponed.append(entry)
+    /// Gives names that their owners have already the terms and the metadata of their rows.
+    private mutating func claimAgain(_ rows: [(entry: Entry, confirms: Bool)]) async throws {
+        for (row, rejection) in zip(rows, try await make(rows.map(\.entry))) {
+            if let rejection {
+                problems.append((row.entry, rejection))
+            } else if row.confirms {
+                claimed += 1
+            } else {
+                known += 1
+            }
         }
     }
 
