@@ -113,6 +113,8 @@ struct PartitionConfigureCommand: ClientCommand {
             try await group.configure(settings, replacingThoseOf: known)
             context.noteDropped(from: before.draining, by: settings.draining, "drained")
             context.noteDropped(from: before.cordoned, by: settings.cordoned, "cordoned")
+            let pinned = [before, settings].map { $0.pins.flatMap(\.partitions).map { "\($0)" } }
+            context.noteDropped(from: pinned[0], by: pinned[1], "pinned")
         }.run(in: context)
     }
 }
