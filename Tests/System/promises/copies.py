@@ -65,6 +65,7 @@ def test_relay(lab: Lab) -> None:
     relay = sh.start("relay", line)
     sh(f"{line} --wait-for 3")
     relay.stop()
+    sh.fails(f"HOLDFAST_FENCE=held/a=1 {line} --reset next", "STALE_TOKEN")
     for flag in ["--wait-for 2", "--reset oldest"]:
         sh.fails(f"{line} --into other {flag}", "another name")
     rebuild(sh.member)

@@ -17,7 +17,7 @@ struct RelayPosition: Equatable, Sendable {
     private(set) var next: Int64
     /// All messages from this offset up to ``next`` have taken effect.
     private(set) var since: Int64
-    /// The offsets from this one up to ``since`` were missing in the source.
+    /// The first offset that was missing in the source. Any from there up to ``since`` may not have taken effect.
     private(set) var gapStart: Int64?
     /// The end of the source topic at the last reset. A gap before it is from a restore that was known then.
     private var knownEnd: Int64
@@ -27,7 +27,8 @@ struct RelayPosition: Equatable, Sendable {
         (next, knownEnd) = (offset, status.nextOffset)
         since = old.flatMap { $0.next == offset ? $0.since : nil } ?? offset
         gapStart = old.flatMap {
-            $0.next == offset ? $0.gapStart : $0.next < offset && offset == status.firstOffset ? $0.next : nil
+            $0.next == offset
+                ? $0.gapStart : $0.next < offset ? $0.gapStart ?? (offset == status.firstOffset ? $0.next : nil) : nil
         }
     }
 
@@ -79,7 +80,7 @@ struct RelayPosition: Equatable, Sendable {
         #endif
         if message.offset != next {
             guard message.offset <= knownEnd else { return false }
-            (gapStart, since) = (next, message.offset)
+            (gapStart, since) = (gapStart ?? next, message.offset)
         }
         next = message.offset + 1
         if history == 0 { history = current }

@@ -24,6 +24,10 @@ extension Topic {
         guard !found.isEmpty else {
             throw HoldfastError(.notFound, .notApplied, "topic \(name) has no consumer or group \(consumer)")
         }
+        if consumer.hasPrefix("relay/"), !forgets {
+            client.configuration.log(
+                .warning, "this moves no relay, whose position is in its destination: use `holdfast relay --reset`")
+        }
         let partitions = topic.consumers.filter { Self.division(of: $0.consumer, in: consumer) != nil }
         if isSingle, let other = partitions.first {
             client.configuration.log(
@@ -99,8 +103,10 @@ extension Topic {
     private func isRunning(_ position: ConsumerPosition) async throws(HoldfastError) -> Bool? {
         let (consumer, client) = (position.consumer, client.withoutPrefix)
         guard position.token > 0 else { return false }
+        var request = DescribeLockRequest()
+        request.name = lockName(of: consumer)
         do throws(HoldfastError) {
-            guard try await client.lockStatus(lockName(of: consumer)).holders.isEmpty else { return true }
+            guard try await client.read(.locksDescribe, request).places.isEmpty else { return true }
             let group = String(consumer.prefix { $0 != "/" })
             guard Self.division(of: consumer, in: group) != nil,
                 let number = Int(consumer.dropFirst(group.count + 1).prefix(while: \.isNumber))

@@ -31,7 +31,7 @@ public struct TopicRelay: Sendable {
                     guard offset >= position.since else {
                         throw HoldfastError(
                             .offsetGone, .notApplied,
-                            "relay \(name) may have skipped offset \(offset): it began or was reset at \(position.since)"
+                            "relay \(name) may have skipped offset \(offset): it began, was reset or passed a gap at \(position.since)"
                         )
                     }
                     if offset < position.next { return }
@@ -47,7 +47,9 @@ public struct TopicRelay: Sendable {
     /// - Returns: the offset of the next message.
     @discardableResult
     public func reset(to start: Topic.Start? = nil) async throws -> Int64 {
-        try await namingCluster {
+        // The caller's tokens are of one of the two clusters.
+        if await destination.staleTokenError() != nil, let error = await topic.client.staleTokenError() { throw error }
+        return try await namingCluster {
             let (status, history) = try await sourceState()
             return try await destination.transaction { scope in
                 let old = try parse(try await scope.get(key))
@@ -87,7 +89,7 @@ public struct TopicRelay: Sendable {
         else { return }
         throw HoldfastError(
             .failedPrecondition, .notApplied,
-            "the source of relay \(name) has messages again that it lacked earlier: reset it to offset \(max(gap, status.firstOffset)), or to a later one to skip them"
+            "the source of relay \(name) has messages from offset \(max(gap, status.firstOffset)) on that it may have lacked earlier: compare the two sides, and reset it to the first offset that the destination lacks; \(old.next) skips them"
         )
     }
 

@@ -22,7 +22,9 @@ struct RelayCommand: ClientCommand {
         "reset",
         FlagValueType(placeholder: "continue|oldest|next|N", allowed: "continue, oldest, next or an offset") { text in
             text == "continue" ? .reset(nil) : Topic.Start(argument: text).map(Goal.reset)
-        }, "copy nothing; set the position of a relay that has stopped. continue skips only what the source has lost")
+        },
+        "copy nothing; set the position of a relay that has stopped. continue goes on after a restore or deleted messages"
+    )
 
     static let entry = CommandEntry(
         "relay", ["TOPIC"], "copy a topic to another cluster, each message exactly once, until Ctrl-C",
@@ -76,7 +78,9 @@ struct RelayCommand: ClientCommand {
                 case .copy: try await context.interruption.cancelling { try await copy(relay, context) }
                 case .wait(let offset): try await relay.wait(for: offset)
                 case .reset(let start):
+                    let isNew = try await relay.position() == nil
                     let offset = try await relay.reset(to: start)
+                    if isNew { context.note("relay \(name) is new here; an existing one needs its --name or --into") }
                     try context.show(
                         Lines("relay \(name): next offset \(offset)"),
                         json: .members(["relay": .text(name), "offset": .number(offset)]),
@@ -103,6 +107,7 @@ struct RelayCommand: ClientCommand {
                 case .exists: "See --name and --into, and `holdfast topic reset --forget`."
                 case .invalidArgument where error.message.contains("the message at offset"):
                     "Raise --max-request-bytes in the destination, or skip the message: run this command once with --reset and the next offset."
+                case .invalidArgument: "See --name and --into."
                 default: "The messages up to its position are copied; the next run continues there."
                 }
             throw CommandError("\(error.codeAndMessage)\n\(advice)")
