@@ -5,8 +5,20 @@ public struct Barrier: Sendable {
 
     /// Closes the barrier.
     ///
-    /// - Parameter lease: opens the barrier when this lease ends, so that no client waits for one that has failed.
-    public func close(lease: LeaseID? = nil) async throws(HoldfastError) { try await client.put(key, "", lease: lease) }
+    /// - Parameter lease: opens the barrier when this lease ends, so that no client waits for one that has failed. A barrier has one lease:
+    ///   this replaces an earlier one, but a barrier that was closed without a lease stays so. To wait for several clients, use a shared lock.
+    public func close(lease: LeaseID? = nil) async throws(HoldfastError) {
+        do throws(HoldfastError) {
+            _ = try await client.transaction {
+                $0.when(.exists(key), .comparison(Transaction.Comparison(key, .equal, .lease(nil))))
+                $0.otherwise { $0.put(key, "", lease: lease) }
+            }
+        } catch {
+            // A user who may only write cannot compare.
+            guard error.code == .permissionDenied else { throw error }
+            try await client.put(key, "", lease: lease)
+        }
+    }
 
     public func open() async throws(HoldfastError) { try await client.delete(.key(key)) }
 
