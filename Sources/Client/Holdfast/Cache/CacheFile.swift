@@ -16,9 +16,12 @@ struct CacheFile: Sendable {
     private let file: ReplacedFile
     /// Identifies the format and the range.
     private let head: [UInt8]
+    /// The `count` of the response: the length of the client's prefix, which the keys lack, plus 1. Files of 0.2.0 have 0.
+    private let prefixMark: Int64
     private let configuration: HoldfastClient.Configuration
 
-    init(_ path: String, of range: KeyRange, _ configuration: HoldfastClient.Configuration) {
+    init(_ path: String, of range: KeyRange, prefix: String, _ configuration: HoldfastClient.Configuration) {
+        prefixMark = Int64(prefix.utf8.count + 1)
         var head = Self.magic
         head.appendLengthPrefixed(range.start)
         head.appendLengthPrefixed(range.end)
@@ -39,6 +42,7 @@ struct CacheFile: Sendable {
         guard Self.checksum(Array(body)) == Array(bytes.suffix(8)),
             let response = try? RangeResponse(decoding: Array(body.dropFirst(head.count + 8)), limits: .response)
         else { return ignore("it is damaged") }
+        guard [0, prefixMark].contains(response.count) else { return ignore("it is of a client with another prefix") }
         return KeyCache.Contents(
             keys: Dictionary(response.kvs.map { (Key($0.key), KeyValue($0)) }) { _, last in last },
             revision: Revision(response.header?.revision ?? 0),
@@ -54,7 +58,7 @@ struct CacheFile: Sendable {
         guard !contents.isFromFile else { return }
         var (response, header) = (RangeResponse(), ResponseHeader())
         header.revision = contents.revision.number
-        response.header = header
+        (response.header, response.count) = (header, prefixMark)
         response.kvs = contents.keys.values.map(\.message)
         var bytes = head
         bytes.appendBigEndian(contents.checkedAt)

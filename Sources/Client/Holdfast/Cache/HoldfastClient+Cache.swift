@@ -14,7 +14,7 @@ extension HoldfastClient {
         onChange listener: @escaping @Sendable (WatchEvent) async -> Void = { _ in },
         _ body: @escaping @Sendable (KeyCache) async throws -> Success
     ) async throws -> Success {
-        let file = path.map { CacheFile($0, of: absolute(range), configuration) }
+        let file = path.map { CacheFile($0, of: absolute(range), prefix: prefix, configuration) }
         let cache = try await openCache(of: range, file)
         defer { file?.saveOrLog(cache.current) }
         return try await withThrowingTaskGroup(of: Success?.self) { group in

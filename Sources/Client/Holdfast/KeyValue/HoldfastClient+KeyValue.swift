@@ -14,7 +14,7 @@ extension HoldfastClient {
     /// Reads keys in ascending order.
     ///
     /// - Parameters:
-    ///   - limit: the maximum number of keys. To read more, start after the last key, at the same revision.
+    ///   - limit: 0 is no limit, as in etcd; otherwise the maximum number of keys. To read more, start after the last key, at the same revision.
     ///   - revision: reads an earlier state of the store. Fails with ``HoldfastError/Code/compacted`` if it is no longer available.
     ///   - withValues: whether to return values. Without them ``KeyValue/value`` is empty, and etcd 3.7 also omits ``KeyValue/lease``.
     public func list(
