@@ -120,3 +120,14 @@ def test_audit_ranges_beside_each_other(lab: Lab) -> None:
     sh("holdfast audit configure typo/; holdfast audit disable typo/; holdfast audit configure a/ --keep 90d")
     sh("holdfast audit configure a/b/ --size 100000")
     expect("an inner range keeps records as long", sh("holdfast audit ranges -w json").count("7776000000"), 2)
+
+
+def test_lease_of_another_tenant(lab: Lab) -> None:
+    sh = Shell(lab.member("--bcrypt-cost", "4").start())
+    sh.log_in_as_root()
+    sh.add_user("ann", "readwrite --lock a")
+    sh.add_user("bob", "readwrite --lock b")
+    sh.member.call("lease/grant", ID=7, TTL=600)
+    sh.member.call("/holdfast/v1/locks/acquire", name="a", lease=7)
+    sh("holdfast lease keep-alive --once 7 --user ann:pw")
+    sh.fails("holdfast lease keep-alive --once 7 --user bob:pw", "permission denied")

@@ -69,8 +69,22 @@ extension AuthStore {
     public func renewalError(_ lease: LeaseID, _ attached: LeasedKeys, _ principal: Principal?) -> AuthError? {
         guard adminError(principal) != nil else { return nil }
         if let rejection = anyUserError(principal) { return rejection }
-        let keys = Self.ownKeys(of: lease, attached)
-        return keys.isEmpty ? nil : writeError(keys, principal)
+        let keys = attached.keys(of: lease).filter { !ClaimName.isFollower($0) }
+        guard !keys.isEmpty else { return nil }
+        // The holders of locks need no new login after each change of a user.
+        let current =
+            keys.allSatisfy(SystemKeyspace.contains) ? principal.map { Principal($0.user, at: revision) } : principal
+        return evaluate(current) { user in
+            keys.allSatisfy { user.permits(.writes(KeyRange(key: $0))) || mayUseRegistry(of: $0, user) }
+        }
+    }
+
+    /// A permission for the first key of a lock or group is enough to get an entry there.
+    private func mayUseRegistry(of key: [UInt8], _ user: RolesOfUser) -> Bool {
+        SystemKeyspace.contains(key)
+            && key.indices.dropFirst(SystemKeyspace.prefix.count).contains { end in
+                [0, UInt8(ascii: "/")].contains(key[end]) && user.permits(.writes(KeyRange(key: Array(key[...end]))))
+            }
     }
 
     /// The error if the principal may not list all leases: the keys of each of them must be readable.
@@ -84,8 +98,7 @@ extension AuthStore {
         return nil
     }
 
-    /// The keys that clients attached to a lease, without those of registries: permission for a registry need not
-    /// cover the keys that it creates, and the holder of a lock must be able to renew its lease.
+    /// The keys that clients attached to a lease, without those of registries.
     private static func ownKeys(of lease: LeaseID, _ attached: LeasedKeys) -> [[UInt8]] {
         attached.keys(of: lease).filter { !SystemKeyspace.contains($0) }
     }
