@@ -42,6 +42,9 @@ struct AuditCommand: ClientCommand {
         guard verb == "configure" || verb == "disable" else {
             return verb == "ranges" ? AuditRangesCommand() : try AuditCommand(prefix ?? [], line)
         }
+        guard try !line.has(isExact) else {
+            throw line.problem("--exact only selects records: a range is always a prefix")
+        }
         guard let prefix else { throw line.problem("missing PREFIX; \"\" is all keys") }
         var range = AuditedRange()
         (range.prefix, range.disabled, range.values) = (prefix, verb == "disable", try line.has(keepsValues))
@@ -71,7 +74,12 @@ struct AuditCommand: ClientCommand {
                     : old == nil && outer?.values == true && !range.values ? ", now without their values" : ""
                 return "writes to \(Escapes.quoted(prefix)) are recorded\(change)"
             }
-            guard let next = outer else { return "writes to \(Escapes.quoted(prefix)) are no longer recorded" }
+            let inner = known.ranges.filter { !$0.disabled && $0.prefix != prefix && $0.prefix.starts(with: prefix) }
+            let exceptions =
+                inner.isEmpty ? "" : ", except in " + inner.map { Escapes.quoted($0.prefix) }.joined(separator: ", ")
+            guard let next = outer else {
+                return "writes to \(Escapes.quoted(prefix)) are no longer recorded\(exceptions)"
+            }
             return
                 "writes to \(Escapes.quoted(prefix)) are now recorded in \(Escapes.quoted(next.prefix))\(next.values ? ", with their values" : "")"
         }
@@ -117,7 +125,8 @@ struct AuditCommand: ClientCommand {
 
     fileprivate static func loss(_ unixMilliseconds: UInt64) -> String {
         let time = Timestamp(millisecondsSince1970: Int64(clamping: unixMilliseconds)).text
-        return "warning: records up to \(time) were deleted before their age; if the range is full, raise its --size"
+        return
+            "warning: records up to \(time) were deleted before their age; unless an operator has cleared them, the range is full: raise its --size"
     }
 
     private static func time(_ entry: AuditEntry) -> String {

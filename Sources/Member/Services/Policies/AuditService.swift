@@ -69,6 +69,11 @@ final class AuditService: Service {
         guard settings.milliseconds <= AuditSettings.millisecondsMax, settings.bytes <= AuditSettings.bytesMax else {
             throw RequestError(.invalidArgument, "holdfast: records can be kept for at most ten years, and up to 1 TiB")
         }
+        // A limit may have been lowered since, and the way back below it must stay open.
+        let old = member.node.state.audit.ranges.first { $0.settings.prefix == settings.prefix }
+        if let old, settings.bytes <= (old.settings.isEnabled ? old.settings.bytes : UInt64(old.bytes)) {
+            return settings
+        }
         // Deleting keys does not shrink the audit log, so it must not be able to fill the store.
         let others = member.node.state.audit.ranges.filter { $0.settings.prefix != settings.prefix }
             .map { $0.settings.isEnabled ? $0.settings.bytes : UInt64($0.bytes) }
