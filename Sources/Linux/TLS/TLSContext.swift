@@ -10,11 +10,14 @@ public final class TLSContext {
     /// When a certificate that was not valid yet is loaded again, in nanoseconds since 1970.
     private var retryAt = UInt64.max
     package private(set) var loaded: Loaded
+    /// Why the present files are not in use; nil if they are.
+    package private(set) var reloadFailure: String?
 
     /// The certificates that are in use. Their files may have changed since, or have been pipes.
     package struct Loaded {
         package var own: CredentialText?
         package var trusted: CredentialText?
+        fileprivate var key: CredentialText?
     }
 
     /// - Throws: ``TLSError`` with the file that is missing or invalid; also if the system has no OpenSSL 3.
@@ -32,10 +35,27 @@ public final class TLSContext {
     /// ones stay in use.
     @_optimize(none)
     public func refresh() throws(TLSError) -> Bool {
-        let found = try Self.stamps(of: options.files)
+        // A missing file is reported by the attempt to load it.
+        let found = options.files.compactMap { try? FileStamp(of: $0) }
         guard found != stamps || Clocks.realtime() >= retryAt else { return false }
         // Stored before loading, so that invalid files are reported only once.
-        (stamps, retryAt) = (found, .max)
+        (stamps, retryAt, reloadFailure) = (found, .max, nil)
+        do throws(TLSError) {
+            try reload()
+            return true
+        } catch {
+            reloadFailure = "\(error)"
+            // A revocation must not wait for the other files.
+            if options.revocationsFile != nil, let made = try? Self.make(options, keeping: loaded) {
+                copenssl_context_free(raw)
+                (raw, loaded) = made
+            }
+            throw error
+        }
+    }
+
+    @_optimize(none)
+    private func reload() throws(TLSError) {
         let made = try Self.make(options)
         if let old = validity, old.begins <= 0, old.ends > 0, let new = Self.validity(of: made.0),
             new.begins > 0 || new.ends < 0
@@ -48,7 +68,6 @@ public final class TLSContext {
         }
         copenssl_context_free(raw)
         (raw, loaded) = made
-        return true
     }
 
     /// The file with this side's certificate; empty without one.
@@ -92,7 +111,9 @@ public final class TLSContext {
     }
 
     @_optimize(none)
-    private static func make(_ options: TLSOptions) throws(TLSError) -> (OpaquePointer, Loaded) {
+    private static func make(_ options: TLSOptions, keeping kept: Loaded? = nil) throws(TLSError) -> (
+        OpaquePointer, Loaded
+    ) {
         var (lowest, highest) = (options.versions.lowerBound.rawValue, options.versions.upperBound.rawValue)
         if !options.cipherSuites.isEmpty, try openSSLNames(of: options.cipherSuites).isEmpty {
             lowest = TLSOptions.Version.tls13.rawValue
@@ -103,7 +124,7 @@ public final class TLSContext {
         }
         if !options.offersHTTP2 { copenssl_context_offer_nothing(raw) }
         do throws(TLSError) {
-            return (raw, try fill(raw, options))
+            return (raw, try fill(raw, options, keeping: kept))
         } catch {
             copenssl_context_free(raw)
             throw error
@@ -111,10 +132,16 @@ public final class TLSContext {
     }
 
     @_optimize(none)
-    private static func fill(_ raw: OpaquePointer, _ options: TLSOptions) throws(TLSError) -> Loaded {
+    private static func fill(_ raw: OpaquePointer, _ options: TLSOptions, keeping kept: Loaded?) throws(TLSError)
+        -> Loaded
+    {
         var loaded = Loaded()
         if let certificate = options.selfSigned?.certificateFile ?? options.certificateFile {
-            loaded.own = try identify(raw, certificate, options.selfSigned?.keyFile ?? options.keyFile ?? certificate)
+            let keyFile = options.selfSigned?.keyFile ?? options.keyFile ?? certificate
+            let chain = if let own = kept?.own { own } else { try CredentialText(certificate, .certificates) }
+            let secret = if let key = kept?.key { key } else { try CredentialText(keyFile, .key) }
+            try identify(raw, chain, secret)
+            (loaded.own, loaded.key) = (chain, secret)
         } else if options.role == .server {
             throw TLSError("a TLS server requires a certificate")
         }
@@ -127,7 +154,8 @@ public final class TLSContext {
             }
         guard mustVerify else { return loaded }
         if let file = options.trustedCAFile {
-            let authorities = try CredentialText(file, .certificates)
+            let authorities =
+                if let trusted = kept?.trusted { trusted } else { try CredentialText(file, .certificates) }
             loaded.trusted = authorities
             guard copenssl_context_trust(raw, authorities.bytes, authorities.bytes.count) == 1 else {
                 throw TLSError("\(file): \(TLSError.last())")
@@ -141,12 +169,12 @@ public final class TLSContext {
     }
 
     @_optimize(none)
-    private static func identify(_ raw: OpaquePointer, _ certificate: String, _ key: String) throws(TLSError)
-        -> CredentialText
+    private static func identify(_ raw: OpaquePointer, _ chain: CredentialText, _ secret: CredentialText)
+        throws(TLSError)
     {
-        let (chain, secret) = (try CredentialText(certificate, .certificates), try CredentialText(key, .key))
+        let (certificate, key) = (chain.path, secret.path)
         switch copenssl_context_identify(raw, chain.bytes, chain.bytes.count, secret.bytes, secret.bytes.count) {
-        case 1: return chain
+        case 1: return
         case Int32(COPENSSL_OTHER_KEY):
             throw TLSError(
                 "the key \(key) does not belong to the first certificate of \(certificate): the file must begin with the member's own certificate, before those of its CAs"

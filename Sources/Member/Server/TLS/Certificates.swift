@@ -67,7 +67,12 @@ final class Certificates {
     private static var now: Int64 { Int64(Clocks.realtime() / 1_000_000_000) }
 
     /// For `check` and the web page.
-    var problems: [String] { expiries.compactMap { $0.problem(at: Self.now) }.map { Advice.tlsPrefix + $0 } }
+    var problems: [String] {
+        let failures = [clients, peers].compactMap { $0?.reloadFailure }.map {
+            "the previous files are still in use: \($0)"
+        }
+        return (expiries.compactMap { $0.problem(at: Self.now) } + failures).map { Advice.tlsPrefix + $0 }
+    }
 
     @_optimize(none)
     func write(_ text: inout MetricsText) {
