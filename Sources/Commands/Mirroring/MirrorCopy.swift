@@ -102,9 +102,8 @@ final class MirrorCopy {
         if claimed.header?.clusterID == sourceID { try await checkSitesDiffer() }
         caughtUpAt = claimedAt.advanced(by: .zero - .milliseconds(claimed.lagMilliseconds))
         goal.time = clock.now
-        goal.revision = try await position().revision
         try await checkHistory()
-        try await checkContinues(at: goal.revision)
+        goal.revision = try await checkPosition().revision
         try await report()
         rulesReader.begin()
         try await checkSource()
@@ -114,6 +113,7 @@ final class MirrorCopy {
     private func checkSource() async throws {
         try await rulesReader.update()
         try await checkHistory()
+        if history == 0 { try await checkPosition() }
         let rules = rulesReader.rules
         guard rulesVersion != rules?.version ?? 0 else { return }
         if let rules, claimed.allows(.fullMirrors) {
@@ -192,8 +192,13 @@ final class MirrorCopy {
         throw MirrorError("--from and --to are the same cluster")
     }
 
-    private func checkContinues(at revision: MVCC.Revision) async throws {
-        guard revision < complete else { return }
+    /// All that shows a rebuilt site which names no history.
+    @discardableResult
+    private func checkPosition() async throws -> (cluster: UInt64, revision: MVCC.Revision) {
+        let now = try await position()
+        guard now.cluster == sourceID else { throw MirrorError("another cluster now responds at --from") }
+        guard now.revision < complete else { return now }
+        try await checkHistory()
         if !sourceTellsTime {
             // etcd names no history, so later runs will find that this one differs, also once the revisions have caught up.
             history = .max
@@ -303,12 +308,15 @@ final class MirrorCopy {
     private func follow(_ watches: [WatchEvents]) async throws {
         async let _ = Self.requestProgress(of: watches)
         var readers = watches.map {
-            (events: $0.makeAsyncIterator(), through: complete, waiting: ArraySlice<WatchEvent>())
+            (events: $0, through: complete, waiting: ArraySlice<WatchEvent>())
         }
         var (sentAt, reportedAt) = (clock.now, clock.now)
         try await continueScan(known: complete)
         while let index = readers.indices.min(by: { readers[$0].through < readers[$1].through }) {
-            guard let next = try await readers[index].events.next() else { return }
+            guard let next = try await readers[index].events.nextUnlessResumed() else {
+                try await checkSource()
+                continue
+            }
             readers[index].waiting = next.events[...]
             readers[index].through = max(readers[index].through, MVCC.Revision(next.revision.number))
             let known = readers.map(\.through).min() ?? complete
@@ -349,10 +357,8 @@ final class MirrorCopy {
     }
 
     private func advanceGoal() async throws {
-        let (time, now) = (clock.now, try await position())
-        guard now.cluster == sourceID else { throw MirrorError("another cluster now responds at --from") }
+        let (time, now) = (clock.now, try await checkPosition())
         try await checkSource()
-        try await checkContinues(at: now.revision)
         if complete >= goal.revision { (caughtUpAt, goal) = (goal.time, (now.revision, time)) }
         if complete >= now.revision { caughtUpAt = time }
         try await report(sourceRevision: now.revision)

@@ -21,9 +21,8 @@ def test_mirror_of_rebuilt_etcd(lab: Lab) -> None:
     first.put("old")
     mirror = sh.start("mirror", line)
     mirror.wait_for_output("and following")
-    mirror.stop()
     rebuild(first)
-    sh.fails(line, "it has lost data")
+    mirror.wait_for_output("it has lost data")
     for _ in range(3):
         first.put("new")
     sh.fails(line, "was rebuilt")
