@@ -233,7 +233,30 @@ final class MirrorCopy {
         return false
     }
 
+    /// A new copy deletes the old one, so the keys are first read without being copied.
+    private func checkNewCopyFits() async throws {
+        var trial = KeyScan(of: ranges, at: try await position().revision, pageBytes: options.stepBytes * 4)
+        var (bytes, largest) = (0, options.stepBytes)
+        while !trial.isDone {
+            for version in try await trial.nextPage(of: source) {
+                let size = version.keyValue.key.count + version.keyValue.value.count
+                bytes += size
+                guard size > largest else { continue }
+                largest = size
+                // With the number of the last step, it is checked but changes nothing.
+                steps -= 1
+                try await send(.fill([version]))
+            }
+            observer.showProgress("measured \(trial.count) keys")
+        }
+        let quota = try await target.status().storeBytesMax
+        guard quota > 0, bytes > quota else { return }
+        throw MirrorError(
+            "the keys of the first site exceed --quota-backend-bytes of the second; raise it. The old copy stays")
+    }
+
     private func beginScan() async throws {
+        if complete > .zero { try await checkNewCopyFits() }
         let revision = try await position().revision
         try await checkSource()
         try await send(.restart(compacted: revision))

@@ -121,3 +121,17 @@ def test_wrong_peer_url(lab: Lab) -> None:
     sh = Shell(lab.member().start())
     sh(f"holdfast member update {sh.member.name} --peer-urls http://127.0.0.1:9")
     sh.until("holdfast check | grep 'the cluster has recorded'")
+
+
+def test_mirror_keeps_its_copy(lab: Lab) -> None:
+    sh, second = Shell(lab.member("--max-request-bytes", "8000000").start()), lab.member().start()
+    line = f"holdfast mirror start --from {sh.member.endpoint} --to {second.endpoint}"
+    sh.member.put("old", "kept")
+    mirror = sh.start("mirror", line)
+    mirror.wait_for_output("and following")
+    mirror.stop()
+    sh.member.put("large", "v" * 4_000_000)
+    sh(f"holdfast compaction {sh.member.put('new')}")
+    sh.fails(line, "--max-request-bytes")
+    sh(f"holdfast mirror takeover --force --to {second.endpoint}")
+    expect("the old copy has stayed", second.get("old"), "kept")
