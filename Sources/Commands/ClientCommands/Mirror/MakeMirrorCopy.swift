@@ -62,6 +62,10 @@ final class MakeMirrorCopy: Sendable {
                 )
             } else if let done {
                 note("All changes up to revision \(done) were copied: continue with --rev \(done.number + 1).")
+            } else if count > 0 {
+                note(
+                    "Only some keys were copied. Delete them in the destination before you start again: a new run misses their deletions."
+                )
             }
             throw error
         }
