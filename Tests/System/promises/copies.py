@@ -135,3 +135,10 @@ def test_mirror_keeps_its_copy(lab: Lab) -> None:
     sh.fails(line, "--max-request-bytes")
     sh(f"holdfast mirror takeover --force --to {second.endpoint}")
     expect("the old copy has stayed", second.get("old"), "kept")
+
+
+def test_deleted_backup(lab: Lab) -> None:
+    sh = Shell(lab.member("--backup-directory", lab.folder / "backups").start())
+    sh.member.process.wait_for_output("backup verified")
+    sh("rm backups/*/*.backup")
+    sh.until("holdfast check | grep 'no longer in --backup-directory'")

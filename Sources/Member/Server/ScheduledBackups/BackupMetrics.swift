@@ -7,6 +7,8 @@ struct BackupMetrics {
     /// Why the last backup, or the last run of `--backup-command`, failed; nil if it succeeded.
     var failure: String?
     var commandFailure: String?
+    /// Whether the last backup has disappeared.
+    var isBackupMissing = false
 }
 
 extension ScheduledBackups {
@@ -17,6 +19,9 @@ extension ScheduledBackups {
             let reason =
                 metrics.failure.map { "The last attempt failed: \($0)" } ?? "Check --backup-directory and the log."
             problems.append("the last verified backup is too old. \(reason)")
+        }
+        if metrics.isBackupMissing {
+            problems.append("the last backup is no longer in --backup-directory; a new one follows.")
         }
         if let failure = metrics.commandFailure {
             problems.append("--backup-command did not store the last backup or its log: \(failure)")

@@ -111,6 +111,7 @@ final class ScheduledBackups {
         openSeconds? += 1
         if let openSeconds, openSeconds >= settings.logSeconds ?? 0 { closeLog() }
         uploads.secondPassed()
+        defer { if Self.unixSeconds.isMultiple(of: 5) { checkLastBackupExists() } }
         if let delay = command?.delay(of: uploads.runningSeconds) { metrics.commandFailure = delay }
         defer { if phase == .idle || settings.logSeconds != nil { storePending() } }
         guard phase == .idle, node.raft.leader != nil, !node.state.isApplying, !node.isInstallingSnapshot,
@@ -254,6 +255,20 @@ final class ScheduledBackups {
 
     // MARK: Backups
 
+    /// A replaced disk or a clean-up job leaves a log from which nothing can be restored. A command may move the files away.
+    private func checkLastBackupExists() {
+        guard phase == .idle, !schedule.hasGap, settings.command == nil, let time = schedule.lastGood else { return }
+        phase = .scanning
+        submit(to: backupThread) { [folder] in
+            (try? folder.backups())?.contains { $0.unixSeconds >= time } == true
+        } then: { [unowned self] exists in
+            phase = .idle
+            guard !exists else { return }
+            metrics.isBackupMissing = true
+            noteGap("the last backup is no longer in \(folder.path)")
+        }
+    }
+
     @_optimize(none)
     private func save(_ state: CoordinationState) {
         let (now, began) = (Self.unixSeconds, Clocks.monotonic())
@@ -290,7 +305,7 @@ final class ScheduledBackups {
 
     @_optimize(none)
     private func saved(_ backup: ArchiveFolder.Backup, after nanoseconds: UInt64) {
-        metrics.failure = nil
+        (metrics.failure, metrics.isBackupMissing) = (nil, false)
         member.log.info(
             "backup verified",
             ["file": .text("\(folder.path)/\(backup.name)"), "ms": .unsigned(nanoseconds / 1_000_000)])
