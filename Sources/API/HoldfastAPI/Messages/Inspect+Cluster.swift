@@ -143,6 +143,8 @@ public struct MemberReport: DescribedMessage {
     public var usage = ""
     /// For a mirror: how far it is behind. Otherwise empty.
     public var mirror = ""
+    /// Its own, by its log. A peer that has missed their change finds it with them.
+    public var peerURLs: [String] = []
 
     public init() {}
 
@@ -158,7 +160,7 @@ public struct MemberReport: DescribedMessage {
         .uint64(15, "store_memory_percent", \.storeMemoryPercent),
         .bool(16, "out_of_memory", \.outOfMemory), .uint64s(17, "unheard", \.unheard),
         .bool(18, "lists_unheard", \.listsUnheard), .string(19, "slowness", \.slowness), .string(20, "usage", \.usage),
-        .string(21, "mirror", \.mirror),
+        .string(21, "mirror", \.mirror), .strings(22, "peer_urls", \.peerURLs),
     ]
 }
 

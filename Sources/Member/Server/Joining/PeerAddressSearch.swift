@@ -14,10 +14,17 @@ final class PeerAddressSearch: MemberPart {
     private var lookup: PeerAddressLookup?
     private var nextLookup = Instant(nanoseconds: 0)
 
+    /// The last peer that has reached this member, which has no link back. All addresses in the log may be outdated.
+    private var caller: Configuration.Address?
+
     init(_ member: MemberServer) { self.member = member }
 
     /// Minimum time between two lookups. If a peer is just down, they are repeated all the time.
     private static let pause: Duration = .seconds(2)
+
+    func note(_ peerURLs: [String], of peer: MemberID) {
+        caller = Configuration.Address(member: peer, peerURLs: Array(peerURLs.prefix(Configuration.addressesMax)))
+    }
 
     /// A peer could not be reached: the others may know its new address.
     @_optimize(none)
@@ -25,7 +32,8 @@ final class PeerAddressSearch: MemberPart {
         let known = member.knownConfiguration
         guard lookup == nil, loop.now >= nextLookup else { return }
         nextLookup = loop.now + Self.pause
-        let others = known.addresses.filter { links.isLinked(to: $0.member) }.compactMap { member.places(of: $0).first }
+        let reachable = (caller.take().map { [$0] } ?? []) + known.addresses.filter { links.isLinked(to: $0.member) }
+        let others = reachable.compactMap { member.places(of: $0).first }
         guard !others.isEmpty else { return }
         lookup = PeerAddressLookup(
             of: Array(others.prefix(PeerAddressLookup.membersMax)), in: member.clusterID, on: loop

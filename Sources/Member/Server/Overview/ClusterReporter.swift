@@ -57,6 +57,7 @@ final class ClusterReporter: MemberPart {
         guard let report = try? MemberReport(decoding: bytes) else { return true }
         let node = host.node
         observer.take(report, from: member, at: loop.now)
+        if !links.isLinked(to: member) { self.member.addressSearch.note(report.peerURLs, of: member) }
         committedAtReport[member] = node.raft.commitIndex.position
         return true
     }
@@ -182,7 +183,8 @@ final class ClusterReporter: MemberPart {
             report.problems.append(Finding(.warning, "no clients are served until `holdfast migrate` has finished."))
         }
         report.problems += (member.backupProblems + member.process.certificates.problems).map { Finding(.warning, $0) }
-        if let recorded = node.raft.configuration.addresses.first(where: { $0.member == node.id })?.peerURLs,
+        report.peerURLs = node.raft.configuration.addresses.first { $0.member == id }?.peerURLs ?? []
+        if case let recorded = report.peerURLs, !recorded.isEmpty,
             let stated = member.settings.statedPeerURLs?.map(\.description), Set(recorded).isDisjoint(with: stated)
         {
             let text =
