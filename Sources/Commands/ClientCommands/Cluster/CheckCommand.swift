@@ -62,9 +62,10 @@ struct CheckCommand: ClientCommand {
         _ diagnosis: ClusterDiagnosis, _ summary: String, leaderReason: String = "", _ context: CommandContext
     ) throws(OutputClosed) -> ExitCode {
         let (findings, severity) = (diagnosis.findings, diagnosis.severity)
+        let lines = findings.map { "\($0.severity == .none ? "note" : $0.severity.name): \($0.text)" }
         try context.show(
             Lines(
-                (findings.isEmpty ? ["ok: \(summary)"] : findings.map { "\($0.severity.name): \($0.text)" })
+                (severity == .none ? ["ok: \(summary)"] : []) + lines
                     + (leaderReason.isEmpty ? [] : ["note: \(leaderReason)"])),
             json: .members([
                 "severity": .text(severity.name), "leader_reason": .text(leaderReason),

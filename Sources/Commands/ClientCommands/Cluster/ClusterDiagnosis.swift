@@ -172,6 +172,8 @@ struct ClusterDiagnosis: Sendable {
             let text =
                 switch alarm.kind {
                 case .noSpace: Advice.noSpace(of: name)
+                case .corrupt where alarm.member.number != 0 && !visits.contains { $0.member.id == alarm.member }:
+                    "CORRUPT alarm of \(name), which was removed. Run: holdfast alarm disarm"
                 case .corrupt: Advice.corrupt(alarm.member.number == 0 ? nil : name)
                 case .other(let number):
                     "unknown alarm \(number) of \(name): use the holdfast program of the release that the members run"
@@ -236,7 +238,10 @@ struct ClusterDiagnosis: Sendable {
         let text = versions.sorted { $0.key < $1.key }
             .map { "\($0.value.map(\.name).joined(separator: ", ")) \($0.value.count > 1 ? "run" : "runs") \($0.key)" }
         return [
-            Finding(severity: .warning, text: "the members run different releases: \(text.joined(separator: "; "))")
+            // An upgrade waits for the exit code 0 after each member.
+            Finding(
+                severity: reports.isEmpty ? .warning : .none,
+                text: "the members run different releases: \(text.joined(separator: "; "))")
         ]
     }
 

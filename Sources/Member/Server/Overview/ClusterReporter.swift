@@ -26,6 +26,9 @@ final class ClusterReporter: MemberPart {
     private let began: Instant
     private var unheardSince: [MemberID: Instant] = [:]
 
+    /// A peer that has just started has sent no report yet.
+    private var linkedAt: [MemberID: Instant] = [:]
+
     init(_ member: MemberServer) { (self.member, began) = (member, member.loop.now) }
 
     func stop() { thread?.stop() }
@@ -74,6 +77,7 @@ final class ClusterReporter: MemberPart {
     func noteLink(to member: MemberID, isUp: Bool) {
         noteEvent("\(settings.name) \(isUp ? "connected to" : "lost the connection to") \(shownName(of: member))")
         if !isUp { observer.forget(member) }
+        linkedAt[member] = isUp ? loop.now : nil
     }
 
     @_optimize(none)
@@ -158,6 +162,7 @@ final class ClusterReporter: MemberPart {
         report.listsUnheard = loop.now >= began + ClusterObserver.reportLifetime
         report.unheard = node.raft.configuration.members.filter {
             report.listsUnheard && $0 != id && sendsReports($0, node) && !observer.hasHeard($0)
+                && linkedAt[$0].map { loop.now >= $0 + ClusterObserver.reportLifetime } != false
         }.map(\.rawValue)
         report.slowness = node.slowness?.text ?? ""
         if host.condition.isJoining {
