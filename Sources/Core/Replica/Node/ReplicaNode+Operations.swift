@@ -198,6 +198,8 @@ extension ReplicaNode {
         }
         if let target, !raft.configuration.contains(target) { return .rejected(.unknownMember(target)) }
         if let target, !raft.configuration.voters.contains(target) { return .rejected(.notVoter(target)) }
+        // Writes wait during a transfer, and this one would only time out.
+        if let target, target != id, !peers.isConnected(to: target) { return .rejected(.transferFailed) }
         transferLeadership(to: target, because: .requested, &effects)
         return raft.transferTarget == nil ? .rejected(.transferFailed) : .begun
     }
