@@ -249,6 +249,8 @@ def test_holder_outlasts_its_password(lab: Lab) -> None:
     holder = lab.start("holder", lab.holdfast, *at, "ann:secret", "lock", "job", "--ttl", "9s", "--", "sh", "-c",
                        "echo started; exec sleep 600")
     holder.wait_for_output("started")
+    # A holder that cannot begin to watch its entry stops.
+    wait_until("it watches", lambda: any(one.metrics()["etcd_debugging_mvcc_watcher_total"] for one in cluster))
 
     def root(words: str) -> None:
         run(lab.holdfast, *at, "root:secret", *words.split())

@@ -260,6 +260,9 @@ class Model:
         self.acknowledged[len(self.acknowledged) + 1] = 0
         return {"client": len(self.acknowledged)}
 
+    def operations_time(self, _: JSON) -> JSON:
+        return {"history": "1"}
+
     def operations_outcome(self, request: JSON) -> JSON:
         client, sequence, _ = map(int, request["id"].split("/")[1:])
         self.results.setdefault((client, sequence), failure(9, "holdfast: OPID_ABANDONED: -"))

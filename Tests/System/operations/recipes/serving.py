@@ -222,6 +222,10 @@ def check_expiry(days: int, lab: Lab, message: Message) -> None:
     run("openssl", "x509", "-req", "-CA", authority.file, "-CAkey", authority.key, "-days", days, "-set_serial", 1,
         "-out", "ending.crt", stdin=request)
     Path("ending.crt").replace(own.file)
+    if days == 0:
+        # A running member keeps its valid certificate.
+        stop(member)
+        member.launch("--cert-file", own.file, "--key-file", own.key)
     message.wait_for(member.process.output)
     wait_until_served(member, authority.issue("own").file)
     expect_works(member.cluster, f"--cacert {authority.file}")
