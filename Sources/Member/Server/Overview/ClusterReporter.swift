@@ -190,7 +190,8 @@ final class ClusterReporter: MemberPart {
         report.problems += (member.backupProblems + member.process.certificates.problems).map { Finding(.warning, $0) }
         report.peerURLs = node.raft.configuration.addresses.first { $0.member == id }?.peerURLs ?? []
         if case let recorded = report.peerURLs, !recorded.isEmpty,
-            let stated = member.settings.statedPeerURLs?.map(\.description), Set(recorded).isDisjoint(with: stated)
+            let own = member.settings.statedPeerURLs, case let stated = own.map(\.description),
+            !recorded.contains(where: { url in own.contains { $0.mayEqual(url) } })
         {
             let text =
                 "the cluster has recorded \(recorded.joined(separator: ",")), but the member's flags have \(stated.joined(separator: ",")). Restart it at the new address, or correct that with `holdfast member update`."
@@ -223,6 +224,17 @@ extension LeaderMove.Reason {
         case .slowNetwork: "the old leader's round trips to the others are slow"
         case .missingLinks: "the new leader reaches more voters"
         case .priority: "the new leader has a higher --leader-priority"
+        }
+    }
+}
+
+extension Endpoint {
+    /// A host name may resolve to any address.
+    fileprivate func mayEqual(_ url: String) -> Bool {
+        guard let other = try? Endpoint.read(url[...], hosts: .anyName, allowsAnyPort: true) else { return true }
+        return switch (host, other.host) {
+        case (.name, .name), (.ipv4, .ipv4), (.ipv6, .ipv6): self == other
+        default: port == other.port && isSecure == other.isSecure
         }
     }
 }
