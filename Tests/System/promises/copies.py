@@ -117,12 +117,6 @@ def test_streams_of_rebuilt_cluster(lab: Lab) -> None:
         reader.wait_for_output("was rebuilt")
 
 
-def test_wrong_peer_url(lab: Lab) -> None:
-    sh = Shell(lab.member().start())
-    sh(f"holdfast member update {sh.member.name} --peer-urls http://127.0.0.1:9")
-    sh.until("holdfast check | grep 'the cluster has recorded'")
-
-
 def test_mirror_keeps_its_copy(lab: Lab) -> None:
     sh, second = Shell(lab.member("--max-request-bytes", "8000000").start()), lab.member().start()
     line = f"holdfast mirror start --from {sh.member.endpoint} --to {second.endpoint}"

@@ -1,0 +1,34 @@
+"""Members that move, while others are down."""
+
+from shell import Shell
+
+from harness import Lab
+
+
+def test_wrong_peer_url(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh(f"holdfast member update {sh.member.name} --peer-urls http://127.0.0.1:9")
+    sh.until("holdfast check | grep 'the cluster has recorded'")
+
+
+def test_update_needs_a_quorum_of_the_others(lab: Lab) -> None:
+    cluster = lab.cluster().start()
+    sh, member = Shell(cluster[0]), cluster[0]
+    cluster[2].stop()
+    update = f"holdfast member update {member.name} --peer-urls http://127.0.0.1:{member.peer_port}"
+    sh.until(f"{update} 2>&1 | grep 'no quorum without'")
+
+
+def test_missed_move(lab: Lab) -> None:
+    cluster = lab.cluster().start()
+    first, moved, absent = cluster
+    identity = moved.call("maintenance/status")["header"]["member_id"]
+    absent.stop()
+    Shell(first)("holdfast put a b")
+    moved.peer_port = lab.member().peer_port
+    first.call("cluster/member/update", ID=identity, peerURLs=[f"http://127.0.0.1:{moved.peer_port}"])
+    moved.stop()
+    moved.start()
+    first.stop()
+    absent.launch()
+    Shell(absent).until("holdfast put a c")
