@@ -81,7 +81,9 @@ struct UpgradeCommand: ClientCommand {
             $0.memberName.isEmpty ? String($0.id, radix: 16) : $0.memberName
         }
         let advice =
-            if response.featureLevel >= newest {
+            if response.featureLevel >= newest, !older.isEmpty {
+                "not started with a release that has it: \(older.joined(separator: ", "))"
+            } else if response.featureLevel >= newest {
                 "no upgrade is in progress"
             } else if older.isEmpty {
                 "all members are upgraded; `holdfast upgrade finish` raises it to \(newest)"
