@@ -11,6 +11,7 @@ extension ProgramRunner {
         package let session: Session
         package let runner: ProgramRunner
         private let isHeld = Atomic(false)
+        private let isNested = HoldfastClient.hasTokens
         /// If the program has ended by itself: its exit code, and until when the session was certain to last.
         fileprivate let ending = Mutex<(code: Int32, expiry: HoldfastClock.Instant?)?>(nil)
 
@@ -38,7 +39,9 @@ extension ProgramRunner {
                 group.addTask { [self] in try await runOnce(variables: variables) }
                 group.addTask { [self] in
                     try await health.follow(by: runner, variables: variables) { failure in
-                        if let failure { throw HealthCheck.Failure(description: failure) }
+                        guard let failure else { return }
+                        self.session.keepLockDelay()
+                        throw HealthCheck.Failure(description: failure)
                     }
                     throw CancellationError()
                 }
@@ -49,6 +52,8 @@ extension ProgramRunner {
 
         func runOnce(variables: [String: String]) async throws -> Int32 {
             let code = try await runner.runOnce(in: session, variables: variables)
+            // The enclosing command may have sent the signal because of an outage.
+            if isNested, runner.stopSignal != nil { session.keepLockDelay() }
             let (now, remaining) = (HoldfastClock().now, Task.isCancelled ? .zero : session.remaining)
             ending.withLock { $0 = (code, remaining > .zero ? now + remaining : nil) }
             return code

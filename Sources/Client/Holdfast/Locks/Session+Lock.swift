@@ -1,6 +1,7 @@
 internal import EtcdAPI
 internal import HoldfastAPI
 internal import LinuxSystem
+internal import Synchronization
 
 extension Session {
     /// Waits for a lock, holds it while `body` runs, and releases it.
@@ -64,7 +65,8 @@ extension Session {
         var request = KeepLockRequest()
         (request.name, request.token) = (client.prefix + lock.name, lock.token.number)
         request.milliseconds = time.wholeMilliseconds
-        _ = try await client.write(.locksKeep, request, isFinal: time == .zero)
+        _ = try await client.write(
+            .locksKeep, request, grants: time == .zero ? FencingContext() : .current, isFinal: true)
     }
 
     private func enter(
@@ -138,8 +140,14 @@ extension Session {
         throw busy
     }
 
+    /// For work that was stopped for a reason that only its caller knows.
+    package func keepLockDelay() { clock.keepsLockDelay.store(true, ordering: .releasing) }
+
     /// For work that a loss has cut short while its session lives. If the cluster does not confirm the delay, the end of the lease begins it.
-    private func beginDelay(after lock: HeldLock) async {
+    private func beginDelay(after lock: HeldLock, isLoss: Bool) async {
+        guard lockDelay > .zero, clock.isAlive, isLoss || clock.keepsLockDelay.load(ordering: .acquiring) else {
+            return
+        }
         var request = KeepLockRequest()
         (request.name, request.token) = (client.prefix + lock.name, lock.token.number)
         request.milliseconds = lockDelay.wholeMilliseconds
@@ -170,11 +178,12 @@ extension Session {
                 { try await FencingContext.$current.withValue(grants) { try await body(place.lock) } },
                 until: { await place.loss() }
             ).get()
+            await beginDelay(after: place.lock, isLoss: false)
             if !leavesDelay { await place.leave() }
             return result
         } catch {
             let isLoss = (error as? HoldfastError)?.code == .sessionExpired || Holding.current?.isLost == true
-            if wasHeld, isLoss, lockDelay > .zero, clock.isAlive { await beginDelay(after: place.lock) }
+            if wasHeld { await beginDelay(after: place.lock, isLoss: isLoss) }
             // Clients behind this entry should not wait for a client that has left.
             if !leavesDelay { await place.leave() }
             throw error

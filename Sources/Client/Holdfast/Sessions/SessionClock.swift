@@ -46,6 +46,9 @@ final class SessionClock: Sendable {
         }
     }
 
+    /// Whether the session's locks keep their delay although they are released.
+    let keepsLockDelay = Atomic(false)
+
     /// Ends the session. A reason means that it was lost; nil means that its owner ended it.
     func stop(_ reason: HoldfastError? = nil) {
         end.store(0, ordering: .releasing)
