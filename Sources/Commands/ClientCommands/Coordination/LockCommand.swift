@@ -74,7 +74,7 @@ struct LockCommand: SupervisingCommand {
                 let isUnseen = delays.denialOfElection != nil && !delays.isLockHeld
                 let unseen = isUnseen ? [client.lockName(ofElection: Key(command.name))] : []
                 let locks = delays.found.map(\.lock)
-                for lock in locks.isEmpty ? unseen + [command.name] : locks {
+                for lock in locks.isEmpty ? [command.name] + unseen : locks {
                     var request = KeepLockRequest()
                     request.name = lock
                     _ = try await client.change(.locksKeep, request)
@@ -180,11 +180,23 @@ struct LockCommand: SupervisingCommand {
                 "warning: a client of etcd holds a lock \(name) too, or leads an election of that name. The two do not exclude each other: use --etcd to wait for it."
             )
         }
-        if minimum > .zero {
-            // Otherwise the period would pass without a run.
-            try Supervisor(session, grace: nil).checkStart()
+        guard minimum > .zero else { return try await runProgram(lock, key: key, attempt, context) }
+        // Otherwise the period would pass without a run.
+        try Supervisor(session, grace: nil).checkStart()
+        do {
             try await session.keep(lock, for: minimum)
+            return try await runProgram(lock, key: key, attempt, context)
+        } catch {
+            // Another machine may be able to run it. Shared holders have one time together, which stays.
+            if !attempt.runner.hasStarted { try? await session.keep(lock, for: .zero) }
+            throw error
         }
+    }
+
+    private func runProgram(
+        _ lock: HeldLock, key: Key?, _ attempt: ProgramRunner.Attempt, _ context: CommandContext
+    ) async throws -> Int32 {
+        let session = attempt.session
         if program.command.isEmpty {
             if let key, printsKey(context) {
                 try await context.showKey(key, session)
@@ -203,15 +215,7 @@ struct LockCommand: SupervisingCommand {
             CommandContext.fenceVariable: context.fenceText(adding: lock.token),
         ]
         if let key { variables.merge(["ETCD_LOCK_KEY": "\(key)", "ETCD_LOCK_REV": "\(lock.token.number)"]) { $1 } }
-        do {
-            return try await attempt.run(variables: variables)
-        } catch {
-            // Another machine may be able to run it. Shared holders have one time together, which stays.
-            if minimum > .zero, !attempt.runner.hasStarted {
-                try? await session.keep(lock, for: .zero)
-            }
-            throw error
-        }
+        return try await attempt.run(variables: variables)
     }
 }
 
