@@ -66,6 +66,8 @@ public enum Feature: CaseIterable, Sendable {
     case leasesOfOwners
     /// A publish deletes thousands of old messages if the retention asks for that.
     case promptRetention
+    /// A semaphore waits for holders of other modes.
+    case semaphoresWait
     /// A commit with a transaction must move the consumer's position.
     case transactionsOfCommitsRunOnce
     /// HashKV leaves out the registries, whose compactions its response does not show.
@@ -83,7 +85,7 @@ public enum Feature: CaseIterable, Sendable {
             5
         case .delayPerHolder, .partitionSuccessors, .nameRules, .replacementByLoad, .exactQuotas,
             .revisionForCompaction, .raisedAuthRevision, .reclaimKeys, .checkpointsOfCopies, .dataBelowLocks,
-            .leasesOfOwners, .promptRetention, .hashWithoutRegistries, .transactionsOfCommitsRunOnce:
+            .leasesOfOwners, .promptRetention, .hashWithoutRegistries, .transactionsOfCommitsRunOnce, .semaphoresWait:
             6
         }
     }

@@ -68,7 +68,10 @@ extension FencedLockRequest {
             token: registry.revision.number, mode: mode, delayMilliseconds: delayMilliseconds, label: label)
         // An exclusive entry is compatible with no other, so the others need not be read.
         let places = mode == .exclusive ? [] : queue.places(in: store)
-        if case .permit = mode, let other = places.first, other.mode != mode {
+        let first = places.first {
+            if case .permit = $0.mode { true } else { registry.featureLevel < Feature.semaphoresWait.level }
+        }
+        if case .permit = mode, let other = first, other.mode != mode {
             return .rejected(
                 RegistryError(
                     .exists, "the lock is in use with another number of permits, or without any", current: other.token))

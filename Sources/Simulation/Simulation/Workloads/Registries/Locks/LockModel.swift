@@ -61,7 +61,7 @@ struct LockModel {
         }
     }
 
-    /// Below feature level 6 a delay blocks all entries.
+    /// Below feature level 6 a delay blocks all entries, and a semaphore does not wait for other modes.
     var delaysPerHolder = false
     /// The time of day at cluster time 0.
     var epoch: UInt64?
@@ -128,7 +128,8 @@ struct LockModel {
         if let own = queue.places.first(where: { $0.lease == request.lease }) {
             return own.mode == request.mode ? nil : .exists
         }
-        if case .permit = request.mode, let first = queue.places.first, first.mode != request.mode { return .exists }
+        let compared = queue.places.filter { !delaysPerHolder || ($0.mode != .exclusive && $0.mode != .shared) }
+        if case .permit = request.mode, let first = compared.first, first.mode != request.mode { return .exists }
         queue.shortenMinimumTimes(epoch: epoch, at: time)
         queue.places.append(Place(token: .max, mode: request.mode, lease: request.lease, delay: 0))
         return request.mayWait || queue.holders(at: time).contains(.max) ? nil : .taken
