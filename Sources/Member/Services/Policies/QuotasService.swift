@@ -196,8 +196,8 @@ final class QuotasService: Service {
         func firstExceeded() -> Quota? { limited.first { usage[$0.subject]?.watchersAtMost ?? .max >= $0.watchers } }
         // Watchers that have ended are found by counting all, which a tenant at its limit must not cause for every request.
         let isUncounted = limited.contains { usage[$0.subject]?.watchersAtMost == nil }
-        if firstExceeded() != nil, isUncounted || watchersCountedAt.map({ member.loop.now >= $0 + Self.pause }) ?? true
-        {
+        let pause = min(.milliseconds(member.watchers.watcherCount / 1_000), Self.pause)
+        if firstExceeded() != nil, isUncounted || watchersCountedAt.map({ member.loop.now >= $0 + pause }) ?? true {
             countWatchers()
         }
         if let exceeded = firstExceeded() {
