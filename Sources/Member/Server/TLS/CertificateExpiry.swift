@@ -33,14 +33,15 @@ struct CertificateExpiry {
 
     var begins: Int64 { kind == .own ? certificates.first?.begins ?? 0 : 0 }
 
-    /// The first end that matters, in seconds since 1970. Of CAs with one name the newest counts. Bundles often have CAs that expired long ago
+    /// The first end that matters, in seconds since 1970. Of CAs with one key the newest counts. Bundles often have CAs that expired long ago
     /// and are not in use, so those count only if they have signed the member's certificate, or no other is left.
     @_optimize(none)
     func ends(at now: Int64) -> Int64 {
         guard kind == .trusted else { return certificates.map(\.ends).min() ?? 0 }
-        let ends = Dictionary(certificates.map { ($0.subject, $0.ends) }, uniquingKeysWith: max)
-        return ends.filter { $0.value > now - Self.warningSeconds || ownIssuers.contains($0.key) }.values.min()
-            ?? ends.values.max() ?? 0
+        let byName = Dictionary(certificates.map { ($0.subject, $0.ends) }, uniquingKeysWith: max)
+        let byKey = Dictionary(certificates.map { ($0.keyHash, $0.ends) }, uniquingKeysWith: max)
+        let ends = byKey.values.filter { $0 > now - Self.warningSeconds } + ownIssuers.compactMap { byName[$0] }
+        return ends.min() ?? byName.values.max() ?? 0
     }
 
     func state(at now: Int64) -> State {
