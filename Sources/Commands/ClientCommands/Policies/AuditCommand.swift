@@ -72,7 +72,9 @@ struct AuditCommand: ClientCommand {
                     old?.disabled == true
                     ? " again"
                     : old == nil && outer?.values == true && !range.values ? ", now without their values" : ""
-                return "writes to \(Escapes.quoted(prefix)) are recorded\(change)"
+                let age = DurationText.write(.milliseconds(range.milliseconds))
+                let loss = range.milliseconds < old?.milliseconds ?? 0 ? "; records older than \(age) are deleted" : ""
+                return "writes to \(Escapes.quoted(prefix)) are recorded\(change)\(loss)"
             }
             let inner = known.ranges.filter { !$0.disabled && $0.prefix != prefix && $0.prefix.starts(with: prefix) }
             let exceptions =
@@ -119,6 +121,8 @@ struct AuditCommand: ClientCommand {
         if last.lostThroughUnixMilliseconds > 0 { context.note(Self.loss(last.lostThroughUnixMilliseconds)) }
         if entries.isEmpty || request.exact, !last.audited {
             context.note("writes to these keys are not recorded: see `holdfast help audit`")
+        } else if !last.audited, !request.name.isEmpty {
+            context.note("not all writes to these keys are recorded now: see `holdfast audit ranges`")
         }
         return .done
     }
