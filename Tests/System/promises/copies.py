@@ -70,6 +70,8 @@ def test_relay(lab: Lab) -> None:
     rebuild(sh.member)
     sh(fill)
     sh.fails(f"{line} --reset continue", "nothing to continue")
+    sh(f"{line} --reset next")
+    sh.fails(f"{line} --wait-for 1", "may have skipped")
 
 
 def test_restore_of_earlier_moment(lab: Lab) -> None:

@@ -57,6 +57,9 @@ struct RelayPosition: Equatable, Sendable {
 
     private static func escaped(_ name: String) -> String { FencingToken.escaped(Array(name.utf8)) }
 
+    /// The offsets before the position may be those of other messages.
+    mutating func forgetApplied() { since = next }
+
     func isOf(topic name: String) -> Bool { topic == Self.escaped(name) }
 
     /// Two relays with different effects would each get a part of the messages. Returns false if it belongs to another one.

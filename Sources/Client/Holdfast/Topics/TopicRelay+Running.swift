@@ -125,7 +125,7 @@ extension TopicRelay {
     private static func restart(_ reason: String) -> HoldfastError { HoldfastError(.conflict, .notApplied, reason) }
 
     /// Whether only the gap that a restore leaves lies between an offset and the oldest message.
-    private func isInGap(_ offset: Int64, _ status: TopicStatus) async throws -> Bool {
+    func isInGap(_ offset: Int64, _ status: TopicStatus) async throws -> Bool {
         guard status.messages > 0 else { return false }
         do {
             return try await topic.withMessages(from: .offset(offset)) {

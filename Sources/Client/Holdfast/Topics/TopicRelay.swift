@@ -53,7 +53,14 @@ public struct TopicRelay: Sendable {
             let (status, history) = try await sourceState()
             return try await destination.transaction { scope in
                 let old = try parse(try await scope.get(key))
-                if start == nil, let old, old.differs(from: history) { try await checkContinues(old, status) }
+                if start == nil, let old, old.differs(from: history) {
+                    try await checkContinues(old, status)
+                    // This reset accepts the restore. The relay then reports deleted messages, which need another one.
+                    if old.next < status.firstOffset, status.messages > 0, try await !isInGap(old.next, status) {
+                        scope.put(key, RelayPosition(at: old.next, of: status, history: history, after: old).value)
+                        return old.next
+                    }
+                }
                 let offset: Int64 =
                     switch start {
                     case nil: max(old?.next ?? 0, status.firstOffset)
@@ -68,7 +75,9 @@ public struct TopicRelay: Sendable {
                         "topic \(topic.name) has no offset \(offset): the oldest is \(status.firstOffset), and the next \(status.nextOffset)"
                     )
                 }
-                scope.put(key, RelayPosition(at: offset, of: status, history: history, after: old).value)
+                var position = RelayPosition(at: offset, of: status, history: history, after: old)
+                if start != nil, old?.differs(from: history) == true { position.forgetApplied() }
+                scope.put(key, position.value)
                 return offset
             }
         }
