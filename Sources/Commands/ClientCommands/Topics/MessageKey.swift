@@ -30,6 +30,12 @@ enum MessageKey: Hashable, Sendable, CustomStringConvertible {
         }
     }
 
+    /// False if the key may be there, but behind something that is no JSON.
+    func isReadable(in message: [UInt8]) -> Bool {
+        guard case .member(let path) = self else { return !message.starts(with: [0xEF, 0xBB, 0xBF]) }
+        return message.withUnsafeBytes { try? Self.member(path, in: $0) } != nil
+    }
+
     /// The number 7 and the string "7" are one key.
     private static func member(_ path: [String], in text: UnsafeRawBufferPointer) throws -> [UInt8] {
         var reader = JSONReader(text)

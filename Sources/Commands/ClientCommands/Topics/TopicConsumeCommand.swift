@@ -2,6 +2,7 @@ internal import ChildPrograms
 internal import Holdfast
 internal import JSON
 internal import LinuxSystem
+internal import Synchronization
 
 /// `topic consume`: gives messages to a program, and commits them when it has succeeded.
 struct TopicConsumeCommand: SupervisingCommand {
@@ -76,7 +77,17 @@ struct TopicConsumeCommand: SupervisingCommand {
                 }
             }
             var keyOfMessage: (@Sendable (Message) -> Value)?
-            if let key { keyOfMessage = { Value(key.bytes(in: $0.value.bytes)) } }
+            if let key {
+                let hasWarned = Atomic(false)
+                keyOfMessage = { message in
+                    if !key.isReadable(in: message.value.bytes), !hasWarned.exchange(true, ordering: .relaxed) {
+                        runner.note(
+                            "warning: cannot read the key of the message at offset \(message.offset): it is no strict JSON object, or has a byte order mark. Such messages do not keep the order of their key"
+                        )
+                    }
+                    return Value(key.bytes(in: message.value.bytes))
+                }
+            }
             try await topic.withShares(
                 inGroup: consumer, partitions: partitions, timeToLive: program.timeToLive, key: keyOfMessage,
                 division: "-of-\(partitions)" + (key.map { "-by-\($0)" } ?? "")
