@@ -234,7 +234,9 @@ final class MirrorCopy {
     }
 
     /// A new copy deletes the old one, so the keys are first read without being copied.
-    private func checkNewCopyFits() async throws {
+    private func measureNewCopy() async throws -> MigrationApplyRequest {
+        var request = MigrationApplyRequest()
+        guard complete > .zero else { return request }
         var trial = KeyScan(of: ranges, at: try await position().revision, pageBytes: options.stepBytes * 4)
         var (bytes, largest) = (0, options.stepBytes)
         while !trial.isDone {
@@ -249,17 +251,15 @@ final class MirrorCopy {
             }
             observer.showProgress("measured \(trial.count) keys")
         }
-        let quota = try await target.status().storeBytesMax
-        guard quota > 0, bytes > quota else { return }
-        throw MirrorError(
-            "the keys of the first site exceed --quota-backend-bytes of the second; raise it. The old copy stays")
+        (request.copyBytes, request.copyKeys) = (UInt64(bytes), UInt64(trial.count))
+        return request
     }
 
     private func beginScan() async throws {
-        if complete > .zero { try await checkNewCopyFits() }
+        let size = try await measureNewCopy()
         let revision = try await position().revision
         try await checkSource()
-        try await send(.restart(compacted: revision))
+        try await send(.restart(compacted: revision), size)
         (scan, complete) = (KeyScan(of: ranges, at: revision, pageBytes: options.stepBytes * 4), revision)
     }
 

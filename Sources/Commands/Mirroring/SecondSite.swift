@@ -21,6 +21,11 @@ package struct SecondSite: Sendable {
                 try await copy.run(after: lostAt)
             } catch let error as HoldfastError {
                 if error.code == .staleToken {
+                    let status: MigrationResponse? = try? await client.ask(.migrationStatus, MigrationStatusRequest())
+                    if let status, status.state != .finished, status.state != .copying {
+                        throw MirrorError(
+                            "the second site no longer has its copy: it was dropped, or the site was rebuilt")
+                    }
                     throw MirrorError("the second site has taken over, or another `holdfast mirror` has claimed it")
                 }
                 if error.code == .unsupported { throw MirrorError("--to is etcd, or an older release of Holdfast") }

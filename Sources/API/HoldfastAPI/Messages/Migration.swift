@@ -20,6 +20,9 @@ public struct MigrationApplyRequest: DescribedMessage {
     public var sourceHistory: UInt64 = 0
     /// For a mirror's report: the copy has every write that was acknowledged before this time of day.
     public var completeUnixMilliseconds: UInt64 = 0
+    /// For a mirror that begins a new copy: the size of its keys and values, and their number. The old copy stays unless they fit.
+    public var copyBytes: UInt64 = 0
+    public var copyKeys: UInt64 = 0
 
     public init() {}
 
@@ -28,6 +31,7 @@ public struct MigrationApplyRequest: DescribedMessage {
         .bytes(1, "command", \.command), .uint64(2, "source_milliseconds", \.sourceMilliseconds),
         .uint64(3, "source_history", \.sourceHistory),
         .uint64(4, "complete_unix_milliseconds", \.completeUnixMilliseconds),
+        .uint64(5, "copy_bytes", \.copyBytes), .uint64(6, "copy_keys", \.copyKeys),
     ]
 }
 

@@ -54,6 +54,7 @@ final class MigrationService: Service {
             )
         }
         try checkRoom(for: command, bytes: request.command.count)
+        if request.copyBytes > 0 { try checkRoom(forNewCopy: request) }
         let encoded = try member.authorised(.migration(addingDetails(of: request, to: command)), call).encode()
         advanceClusterTime(toMilliseconds: request.sourceMilliseconds)
         member.submit(
@@ -63,6 +64,19 @@ final class MigrationService: Service {
                 respond(status, at: outcome.revision, call)
             })
     }
+
+    private func checkRoom(forNewCopy request: MigrationApplyRequest) throws(RequestError) {
+        let (bytes, keys) = (Int(min(request.copyBytes, 1 << 50)), Int(min(request.copyKeys, 1 << 40)))
+        // A member must have room for two states.
+        let fits = 2 * (bytes + Self.keyOverheadBytes * keys) <= member.memory.storeBytesMax
+        guard !fits || !member.quota.hasRoom(for: bytes, in: StoreView()) else { return }
+        throw RequestError(
+            .resourceExhausted,
+            "holdfast: the keys exceed \(fits ? "--quota-backend-bytes" : "the member's memory limit"); raise it at the second site. The old copy stays"
+        )
+    }
+
+    private static let keyOverheadBytes = 64
 
     private func checkRoom(for command: MigrationCommand, bytes: Int) throws(RequestError) {
         guard case .step(_, _, let step) = command, let copy else { return }
