@@ -95,6 +95,23 @@ extension ArchiveFolder {
         return true
     }
 
+    /// Whether the last file has a damaged chunk before its end. Only the name of a closed file shows that entries follow.
+    func hidesEntries() -> Bool {
+        guard let log = try? logs().last, log.closed == nil, let file = try? open(log.name) else { return false }
+        var offset = LogChunk.fileStart.count
+        if file.size > offset, (try? file.read(offset, at: 0)) != LogChunk.fileStart { return true }
+        while file.size - offset > LogChunk.headerBytes {
+            guard let header = try? file.read(LogChunk.headerBytes, at: offset),
+                let length = LogChunk.length(header: header)
+            else { return true }
+            // A crash can leave zeros, or a part of the last chunk.
+            guard length > LogChunk.headerBytes, length < file.size - offset else { return false }
+            guard let bytes = try? file.read(length, at: offset), LogChunk(decoding: bytes) != nil else { return true }
+            offset += length
+        }
+        return false
+    }
+
     /// The log files that no restore from this backup or a later one needs.
     func logs(before backup: Backup) throws(ArchiveError) -> [LogFile] {
         let all = try logs()

@@ -121,7 +121,7 @@ public struct RecoveryPoint: Sendable {
             let named = ((try? range.folder.logs()) ?? []).map { $0.closed?.last ?? max($0.first, 1) - 1 }.max() ?? 0
             guard let end = Self.endState(of: range), [0, end.history.id].contains(state.history.id) else { continue }
             read.insert(range.folder)
-            lastIndex = max(lastIndex, named)
+            lastIndex = max(lastIndex, named, range.folder.hidesEntries() ? end.appliedIndex + 1 : 0)
             if end.appliedIndex >= latest.appliedIndex { latest = end }
         }
         return latest.appliedIndex < lastIndex ? nil : latest
