@@ -13,6 +13,11 @@ final class MakeMirrorCopy: Sendable {
     private let newPrefix: Key
     private let operationsMax: Int
     private let copied = Atomic(0)
+    /// The destination's revision at the last write.
+    private let written = Atomic<Int64>(0)
+    private let targetHistory = Atomic<UInt64>(0)
+    /// A restore raises the revision by more than this.
+    private static let revisionStepMax: Int64 = 1 << 20
 
     init(source: HoldfastClient, target: HoldfastClient, prefix: Key, newPrefix: Key, operationsMax: Int) {
         (self.source, self.target) = (source, target)
@@ -128,7 +133,7 @@ final class MakeMirrorCopy: Sendable {
     private func write(_ operations: [Operation]) async throws {
         for first in stride(from: 0, to: operations.count, by: operationsMax) {
             let part = operations[first..<min(first + operationsMax, operations.count)]
-            _ = try await target.transaction {
+            let outcome = try await target.transaction {
                 $0.then {
                     for operation in part {
                         switch operation {
@@ -142,8 +147,20 @@ final class MakeMirrorCopy: Sendable {
                     }
                 }
             }
+            if case .succeeded(let revision, _) = outcome { try await checkDestination(at: revision.number) }
             copied.wrappingAdd(part.count, ordering: .relaxed)
         }
+    }
+
+    private func checkDestination(at revision: Int64) async throws {
+        let last = written.exchange(revision, ordering: .relaxed)
+        guard revision < last || last == 0 || revision - last > Self.revisionStepMax else { return }
+        let now = try await target.history(at: Revision(revision)) ?? 0
+        let known = targetHistory.exchange(now, ordering: .relaxed)
+        guard revision < last || (known != 0 && known != now) else { return }
+        throw CommandError(
+            "the destination was restored or rebuilt, and lacks changes: delete the copied keys there, and start again without --rev"
+        )
     }
 
     private func renamed(_ key: Key) -> Key { Key(newPrefix.bytes + key.bytes.dropFirst(prefix.bytes.count)) }
