@@ -142,3 +142,6 @@ def test_import_over_reservation(lab: Lab) -> None:
     sh("holdfast unique configure b; holdfast unique claim b ann o --for 1h")
     sh("holdfast unique export a >file; holdfast unique import b file")
     expect("the row is applied", "kept" in sh("holdfast unique export b"))
+    sh("holdfast unique claim b ann o --metadata newer")
+    expect("a difference is reported", "other metadata" in sh("! holdfast unique import b file"))
+    expect("and stays", "newer" in sh("holdfast unique export b"))

@@ -72,7 +72,14 @@ struct NameImport {
             var obstacle: String { check.obstacle(for: entry.name, in: names.namespace) ?? "" }
             switch check.state {
             case .taken(let claim) where check.lookalike == nil && claim.owner.utf8.elementsEqual(entry.owner.utf8):
-                if check.isTemporary || (!entry.metadata.isEmpty && entry.metadata != claim.metadata.bytes) {
+                let hasOtherMetadata = !entry.metadata.isEmpty && entry.metadata != claim.metadata.bytes
+                if hasOtherMetadata, !claim.metadata.bytes.isEmpty {
+                    problems.append((entry, "its owner has it already, with other metadata"))
+                } else if check.isTemporary, entry.lease != nil, entry.lease != claim.lease {
+                    problems.append((entry, "its owner has it already, but not with this lease"))
+                } else if check.isTemporary || hasOtherMetadata {
+                    var entry = entry
+                    entry.name = claim.value
                     repeated.append((entry, check.isTemporary && entry.expires == nil && entry.lease == nil))
                 } else {
                     known += 1
@@ -107,7 +114,7 @@ struct NameImport {
         }
     }
 
-    /// Gives names that their owners have already the terms and the metadata of their rows.
+    /// Names that their owners have already get a later end, or metadata that they lack.
     private mutating func claimAgain(_ rows: [(entry: Entry, confirms: Bool)]) async throws {
         for (row, rejection) in zip(rows, try await make(rows.map(\.entry))) {
             if let rejection {

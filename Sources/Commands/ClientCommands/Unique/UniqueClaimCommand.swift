@@ -3,7 +3,8 @@ internal import JSON
 
 /// `unique claim`: claims a unique value for an owner.
 struct UniqueClaimCommand: ClientCommand {
-    private static let time = Flag("for", .duration, "release the name after this time, unless --confirm keeps it")
+    private static let time = Flag(
+        "for", .duration, "release the name after this time; a later --confirm without it keeps the name")
     private static let mustConfirm = Flag("confirm", "keep a name that was claimed with --for; fails if it has expired")
     private static let metadata = Flag(
         "metadata", .text("TEXT"), "text to store with the name; \"\" erases it (default: it stays)")

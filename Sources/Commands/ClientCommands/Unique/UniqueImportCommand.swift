@@ -27,7 +27,7 @@ struct UniqueImportCommand: ClientCommand {
             FILE has a name and an owner in each row, and up to 1 GiB; - reads standard input. Fields are separated by commas, semicolons, tabs or |. With a header that has
             titles such as name and owner, or username and id, it may have further columns. If it is not certain which column is which, the file is rejected.
             A file of `holdfast unique export` also creates the namespace, if that does not exist. Of two names that collide, the first in the file is claimed.
-            Rows that cannot be claimed are printed with their line, and the exit code is 1. Names that their owners have already stay as they are, so the command can be run again.
+            Rows that cannot be claimed are printed with their line, and the exit code is 1. Names that their owners have already lose nothing, so the command can be run again.
             """,
         flags: [columns, separator, encoding, lacksQuotes, isDryRun, isVerbatim],
         examples: [
