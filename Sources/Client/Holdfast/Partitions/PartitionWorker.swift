@@ -106,7 +106,10 @@ struct PartitionWorker {
         }
     }
 
-    var hasPartitions: Bool { !tasks.isEmpty }
+    /// Including those that are moving to it.
+    var hasPartitions: Bool {
+        !tasks.isEmpty || table.map { table in (0..<table.count).contains { table.routes[$0].next == member } } == true
+    }
 
     /// Tells a group that splits partitions that this member supports that. Other groups are not told, because an older cluster rejects it.
     private mutating func declareRanges(

@@ -137,7 +137,7 @@ extension FlagValueType where Value == [PartitionSettings.Pin] {
         var pins: [PartitionSettings.Pin] = []
         for part in text.split(separator: ",") {
             let sides = part.split(separator: "=", maxSplits: 1)
-            let numbers = sides.first?.split(separator: "-").map { Int($0) } ?? []
+            let numbers = sides.first?.split(separator: "-", omittingEmptySubsequences: false).map { Int($0) } ?? []
             guard sides.count == 2, (1...2).contains(numbers.count), let first = numbers[0],
                 let last = numbers[numbers.count - 1], first <= last
             else { return nil }
