@@ -431,6 +431,10 @@ class Sessions:
                 # The cancellation may have interrupted a write.
                 loss.outcome = Outcome.UNKNOWN
                 raise loss from None
+        except SystemExit as error:
+            if not error.code and not hold._is_inherited:
+                hold.check()
+            raise
         except GeneratorExit as error:
             # The loss has cancelled the task that reads a generator with this block, and that task now closes it.
             if not (hold._origin.is_this_context() and interrupter.end(error)):
