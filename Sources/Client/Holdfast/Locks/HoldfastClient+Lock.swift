@@ -22,6 +22,8 @@ extension HoldfastClient {
     }
 
     /// The same with a timeout, after which it fails with ``HoldfastError/Code/lockTimeout`` and names the holders.
+    ///
+    /// The timeout begins once the request is in the lock's queue. Until then the request timeout of the client applies.
     @discardableResult
     public func withLock<Success>(
         _ name: String, _ mode: LockMode = .exclusive, timeout: Duration, label: String = "",

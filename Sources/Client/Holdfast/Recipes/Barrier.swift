@@ -32,10 +32,11 @@ extension HoldfastClient {
 
     /// Waits until a key does not exist.
     func waitForEnd(of key: Key) async throws {
-        var read = try await get(key)
+        func current() async throws(HoldfastError) -> Read<KeyValue?> { try await get(key) }
+        var read = try await whenAvailable(current)
         guard let created = read.content?.created else { return }
         while try await !waitForChange(of: .key(key), after: read.revision, where: \.isDeletion) {
-            read = try await get(key)
+            read = try await whenAvailable(current)
             guard read.content?.created == created else { return }
         }
     }
