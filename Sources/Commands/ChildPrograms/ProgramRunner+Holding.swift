@@ -11,7 +11,6 @@ extension ProgramRunner {
         package let session: Session
         package let runner: ProgramRunner
         private let isHeld = Atomic(false)
-        private let isNested = HoldfastClient.hasTokens
         /// If the program has ended by itself: its exit code, and until when the session was certain to last.
         fileprivate let ending = Mutex<(code: Int32, expiry: HoldfastClock.Instant?)?>(nil)
 
@@ -51,9 +50,11 @@ extension ProgramRunner {
         }
 
         func runOnce(variables: [String: String]) async throws -> Int32 {
+            let isNested = runner.settings.lockDelay > .zero && runner.launcher.isNested
             let code = try await runner.runOnce(in: session, variables: variables)
-            // The enclosing command may have sent the signal because of an outage.
-            if isNested, runner.stopSignal != nil { session.keepLockDelay() }
+            // An enclosing command may have sent the signal because of an outage, and an inner one may have failed because of it.
+            let hasInnerFailed = code == 1 && runner.settings.command.first?.split(separator: "/").last == "holdfast"
+            if hasInnerFailed || (isNested && runner.stopSignal != nil) { session.keepLockDelay() }
             let (now, remaining) = (HoldfastClock().now, Task.isCancelled ? .zero : session.remaining)
             ending.withLock { $0 = (code, remaining > .zero ? now + remaining : nil) }
             return code

@@ -28,6 +28,12 @@ package protocol ProgramLauncher: Sendable {
 
     /// Stops this process as Ctrl-Z does, and returns when it continues.
     func suspendThisProcess()
+    /// Whether this process runs under another of these commands.
+    var isNested: Bool { get }
+}
+
+extension ProgramLauncher {
+    package var isNested: Bool { false }
 }
 
 package struct ProgramStart: Sendable {

@@ -89,8 +89,10 @@ def test_delay_after_loss(lab: Lab) -> None:
     expect("it stops", leader.exit_code(), 1)
     expect("the next one has to wait", "keeps e taken" in sh("holdfast lock --who e"))
     sh.fails(f"{LOCK} sick --lock-delay 10m --health false --health-interval 100ms -- sleep 600", "gave up")
-    outer = sh.start("outer", f"{LOCK} outer -- {LOCK} inner --lock-delay 10m -- sh -c 'echo holds; sleep 600'")
+    service = "holdfast service register web a:1 --ttl 600 --"
+    sh(f"! {LOCK} outer --lock-delay 10m -- {service} false")
+    outer = sh.start("outer", f"{service} {LOCK} inner --lock-delay 10m -- sh -c 'echo holds; sleep 600'")
     outer.wait_for_output("holds")
     outer.stop()
-    for name in ["sick", "inner"]:
+    for name in ["sick", "inner", "outer"]:
         sh.fails(f"{LOCK} {name} --wait 0s -- true", "held by another", 75)

@@ -44,12 +44,9 @@ extension HoldfastClient {
         return error.code == .sessionExpired ? true : await staleTokenError() == nil
     }
 
-    /// Whether an enclosing scope or a parent process holds something for this task.
-    package static var hasTokens: Bool { !FencingContext.current.isEmpty }
-
     /// Asks the cluster whether the tokens of this task are valid. Nil also if there is no answer.
     func staleTokenError() async -> HoldfastError? {
-        guard Self.hasTokens else { return nil }
+        guard !FencingContext.current.isEmpty else { return nil }
         do throws(HoldfastError) {
             _ = try await transaction { (_: inout Transaction) in }
             return nil

@@ -17,6 +17,8 @@ final class ProcessLauncher: ProgramLauncher {
 
     init(_ context: CommandContext) { self.context = context }
 
+    var isNested: Bool { ProcessGuard.isAboveThisProcess(in: "holdfast") }
+
     func start(_ program: ProgramStart) throws -> any SupervisedProcess {
         let number = started.add(1, ordering: .relaxed).newValue
         // The fork may fail at the limit on tasks, and is then tried again with the next program.
