@@ -58,6 +58,7 @@ package struct LifeCycle: Sendable {
     private var hasStarted = false
     /// Whether the one run of the program has ended, or is certain to.
     private var isOver = false
+    private var lastStopAt = Duration.zero
     private var firstArrivals: [Signal: Duration] = [:]
     /// A program that has got the signal may decide to go on.
     package private(set) var stop: (signal: Signal, at: Duration, wasPassed: Bool)?
@@ -69,7 +70,7 @@ package struct LifeCycle: Sendable {
 
     /// Whether the program has had no stop signal, or has run on for longer than a stop takes.
     package func checksHealth(at time: Duration) -> Bool {
-        !isOver && stop.map { $0.wasPassed && time - $0.at >= grace } ?? true
+        !isOver && stop.map { $0.wasPassed && time - lastStopAt >= grace } ?? true
     }
 
     /// Whether a service's address may be listed. SIGQUIT stops nginx, but a JVM prints its threads and goes on.
@@ -111,7 +112,7 @@ package struct LifeCycle: Sendable {
         firstArrivals[signal] = first
         let isPassed = kind == .once && programs > 0
         let earlier = isPassed && stop?.signal == .quit ? nil : stop
-        stop = earlier ?? (signal, time, isPassed)
+        (stop, lastStopAt) = (earlier ?? (signal, time, isPassed), time)
         if isPassed {
             let toAll = Effect.pass(signal, to: hasReachedProgram ? .allOutsideOwnGroup : .all)
             let effects = signal == .quit ? toProgram : [toAll]
