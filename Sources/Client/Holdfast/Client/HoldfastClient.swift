@@ -128,7 +128,7 @@ extension HoldfastClient {
     ) async throws(HoldfastError) -> Response {
         let grants = grants.isEmpty ? grants : try await grants.known(to: self)
         let message = addingPrefix(to: message)
-        // A guard differs with each holder, and the repeated write would count as another one. Its ID already keeps it from happening twice.
+        // A guard differs with each holder, and the repeated write would count as another one.
         let guarded = id == nil ? grants.transaction(guarding: message) : nil
         var request = CallRequest(
             method: guarded == nil ? method : .kvTxn, message: guarded?.encoded() ?? message.encoded(),
@@ -139,8 +139,8 @@ extension HoldfastClient {
         request.fields = fields
         request.grants = grants
         var response =
-            if id == nil, let fenced = addingItemTokens(to: request) {
-                try await send(fenced, orWithoutItemTokens: request, isFinal: isFinal)
+            if guarded == nil, let fenced = addingItemTokens(to: request) {
+                try await send(fenced, orWithoutItemTokens: request, id: id, isFinal: isFinal)
             } else {
                 try await send(request, id: id, isFinal: isFinal)
             }

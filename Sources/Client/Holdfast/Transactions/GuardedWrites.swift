@@ -15,12 +15,15 @@ extension FencingContext {
     }
 }
 
-/// No transaction can contain a write to a topic or a name, so these carry the tokens of the items instead.
+/// No transaction can guard a write to a topic or a name, or one with a request ID, so these carry the tokens of the items instead.
 extension HoldfastClient {
+    private static let methodsWithItemTokens: [AnyMethod] = [
+        .kvPut, .kvDeleteRange, .kvTxn, .topicsPublish, .topicsCommit, .topicsConfigure, .topicsDelete, .uniqueChange,
+    ]
+
     /// Nil if the request needs none.
     func addingItemTokens(to request: CallRequest) -> CallRequest? {
-        guard request.method == .topicsPublish || request.method == .topicsCommit || request.method == .uniqueChange
-        else { return nil }
+        guard Self.methodsWithItemTokens.contains(request.method) else { return nil }
         let items = request.grants.openItems
         var request = request
         for item in items { request.grants = request.grants.adding(item.token) }
@@ -28,16 +31,17 @@ extension HoldfastClient {
     }
 
     /// Clusters below feature level 5 do not know these tokens.
-    func send(_ fenced: CallRequest, orWithoutItemTokens plain: CallRequest, isFinal: Bool) async throws(HoldfastError)
+    func send(_ fenced: CallRequest, orWithoutItemTokens plain: CallRequest, id: RequestID?, isFinal: Bool)
+        async throws(HoldfastError)
         -> CallResponse
     {
         do throws(HoldfastError) {
-            return try await send(fenced, isFinal: isFinal)
+            return try await send(fenced, id: id, isFinal: isFinal)
         } catch {
             guard error.outcome == .notApplied, error.lacksFeatureLevel || error.code == .invalidArgument else {
                 throw error
             }
-            return try await send(plain, isFinal: isFinal)
+            return try await send(plain, id: id, isFinal: isFinal)
         }
     }
 }
