@@ -95,13 +95,15 @@ extension WorkQueue {
     private func remove(_ place: FailedPlace, puttingBack value: Value?) async throws(HoldfastError) -> Bool {
         let keys = ItemKeys(place.id, in: self)
         let record = place.isInPlace ? keys.failedInPlace : keys.failed
+        // A producer that writes the keys itself may have used the ID again.
+        let isReused = value == nil || place.isInPlace ? false : try await client.count(.key(keys.item)).content > 0
         return try await client.transaction {
             $0.when(.exists(record))
             $0.then {
                 $0.delete(.key(record))
                 $0.delete(.key(place.isInPlace ? keys.taken : keys.attempts))
                 if place.isInPlace, value == nil { $0.delete(.key(keys.item)) }
-                if !place.isInPlace, let value { $0.put(keys.item, value) }
+                if !place.isInPlace, let value { $0.put(isReused ? newKey() : keys.item, value) }
             }
         }.isSuccess
     }

@@ -30,7 +30,7 @@ public struct WorkQueue: Sendable {
         try await client.put(newKey(), value)
     }
 
-    fileprivate func newKey() -> Key { Key(items.bytes + Self.newID()) }
+    func newKey() -> Key { Key(items.bytes + Self.newID()) }
 
     /// Adds the item only once, however often it is sent with this ID.
     public func put(_ value: Value, id: RequestID) async throws(HoldfastError) {
