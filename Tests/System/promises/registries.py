@@ -145,3 +145,10 @@ def test_import_over_reservation(lab: Lab) -> None:
     sh("holdfast unique claim b ann o --metadata newer")
     expect("a difference is reported", "other metadata" in sh("! holdfast unique import b file"))
     expect("and stays", "newer" in sh("holdfast unique export b"))
+
+
+def test_publish_of_empty_input(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh("holdfast topic configure t")
+    sh.fails("false | holdfast topic publish t", "standard input is empty")
+    expect("an empty argument is a message", sh("holdfast topic publish t ''"), "1")

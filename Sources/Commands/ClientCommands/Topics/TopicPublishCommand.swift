@@ -42,7 +42,9 @@ struct TopicPublishCommand: ClientCommand {
         try await context.withClient { client in
             try await HoldfastClient.$waitsForRate.withValue(isLines) {
                 guard isLines else {
-                    return try await publish([message ?? Value(context.console.readInput())], &done, client)
+                    let value = if let message { message } else { Value(try context.console.readInput()) }
+                    if message != nil || !value.bytes.isEmpty { try await publish([value], &done, client) }
+                    return
                 }
                 // A request ID stands for one request.
                 var input = InputLines(context.console, waitsForEnd: requestID != nil)
