@@ -61,6 +61,7 @@ extension TopicRelay {
         let target = target ?? topic.name
         try await retrying {
             let (status, history) = try await sourceState()
+            if var position = try await stored(), !position.claim(for: target) { throw takenError }
             if try await destination.topic(target).createIfMissing(keeping: status.retention),
                 let position = try await stored(), position.next > position.since
             {

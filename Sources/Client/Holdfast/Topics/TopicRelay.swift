@@ -30,7 +30,7 @@ public struct TopicRelay: Sendable {
                     guard try await !position.differs(from: sourceHistory()) else { throw restoredError(position) }
                     guard offset >= position.since else {
                         throw HoldfastError(
-                            .offsetGone, .notApplied,
+                            .offsetGone, .unknown,
                             "relay \(name) may have skipped offset \(offset): it began, was reset or passed a gap at \(position.since)"
                         )
                     }
