@@ -68,7 +68,7 @@ extension PartitionGroup {
             guard var target = placement.targets[index], members[target].number != partition.meant else { continue }
             if members[target].isAway, skipsAwayMembers {
                 guard partition.meant == .zero || leaving.contains(partition.meant),
-                    let other = amongRunning[index] ?? (partition.meant == .zero ? target : nil)
+                    let other = amongRunning[index]
                 else { continue }
                 target = other
             }
