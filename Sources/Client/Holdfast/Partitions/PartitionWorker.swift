@@ -106,9 +106,11 @@ struct PartitionWorker {
         }
     }
 
-    /// Including those that are moving to it.
-    var hasPartitions: Bool {
-        !tasks.isEmpty || table.map { table in (0..<table.count).contains { table.routes[$0].next == member } } == true
+    /// Including those that are moving to it, of which its own watch tells nothing.
+    func hasPartitions() async -> Bool {
+        guard tasks.isEmpty else { return true }
+        let table = try? await HoldfastClient.finishingRequests { () throws(HoldfastError) in try await group.table() }
+        return table.map { table in (0..<table.count).contains { table.routes[$0].next == member } } == true
     }
 
     /// Tells a group that splits partitions that this member supports that. Other groups are not told, because an older cluster rejects it.

@@ -59,7 +59,7 @@ extension Session {
         do {
             try await shift.run()
         } catch {
-            if rejoinTime > .zero, shift.hasPartitions, Task.isCancelled, clock.isAlive {
+            if rejoinTime > .zero, Task.isCancelled, clock.isAlive, await shift.hasPartitions() {
                 await keepPartitions(of: member, joining(group, owner), for: rejoinTime)
             }
             await leave(group, member)
