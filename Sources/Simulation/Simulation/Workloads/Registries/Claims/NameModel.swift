@@ -219,6 +219,7 @@ package struct NameModel: Sendable {
     private mutating func transfer(_ claim: Claim, to receiver: Text, token: Int64) throws(Rejection) -> Claim {
         guard receiver != claim.owner else { return claim }
         try checkUser(receiver)
+        if rules.ownersAreUsers, !user.isEmpty, claim.lease != 0 { throw .notOwner }
         try checkRoom(for: receiver)
         var claim = claim
         (claim.owner, claim.token) = (receiver, token)
