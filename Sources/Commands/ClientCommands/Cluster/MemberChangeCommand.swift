@@ -74,10 +74,11 @@ struct MemberChangeCommand: ResponseCommand {
             report.problems.contains { $0.text.hasPrefix(Advice.peerURLsPrefix) }
         }
         guard let own = overview.members.first(where: { $0.id == moved })?.report, !isMoving(own) else { return }
-        let others = voters.count { $0 != moved && !own.unheard.contains($0) }
+        let unsure = own.unheard + overview.members.filter { $0.report.map(isMoving) == true }.map(\.id)
+        let others = voters.count { $0 != moved && !unsure.contains($0) }
         guard 2 * others <= voters.count else { return }
         throw CommandError(
-            "the other voters have no quorum without this member, so a wrong URL could not be corrected: start or remove those that are down. Nothing was changed."
+            "the other voters have no quorum without this member, so a wrong URL could not be corrected: start or remove those that are down, and restart those that have a new URL. Nothing was changed."
         )
     }
 
