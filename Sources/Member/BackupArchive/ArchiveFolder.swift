@@ -75,14 +75,14 @@ public struct ArchiveFolder: Hashable, Sendable {
         }
     }
 
-    /// Where files of the same cluster may be, the widest first. Only the names that members give lead to the directory above.
+    /// Where files of the same cluster may be, the widest first. Only the current directory and the names that members give lead to the directory above.
     static func directories(around path: String) -> [String] {
         var parts = path.split(separator: "/").map(String.init)
         if parts.last.flatMap({ ArchiveName($0, kind: "backup") }) != nil { parts.removeLast() }
         let folder = (path.hasPrefix("/") ? "/" : "./") + parts.joined(separator: "/")
         let words = parts.last?.split(separator: "-") ?? []
         let isOfMember = words.count == 2 && words[1].count > 8 && UInt64(words[1], radix: 16) != nil
-        return isOfMember ? ["\(folder)/..", folder] : [folder]
+        return isOfMember || parts.allSatisfy { $0 == "." } ? ["\(folder)/..", folder] : [folder]
     }
 
     /// Oldest first.

@@ -119,7 +119,11 @@ public struct RecoveryPoint: Sendable {
         where !read.contains(range.folder) && range.clusterID ?? clusterID == clusterID {
             guard range.keyError == nil || !read.isEmpty else { return nil }
             let named = ((try? range.folder.logs()) ?? []).map { $0.closed?.last ?? max($0.first, 1) - 1 }.max() ?? 0
-            guard let end = Self.endState(of: range), [0, end.history.id].contains(state.history.id) else { continue }
+            guard let end = Self.endState(of: range) else {
+                lastIndex = max(lastIndex, (try? range.folder.end()) ?? named)
+                continue
+            }
+            guard [0, end.history.id].contains(state.history.id) else { continue }
             read.insert(range.folder)
             lastIndex = max(lastIndex, named, range.folder.hidesEntries() ? end.appliedIndex + 1 : 0)
             if end.appliedIndex >= latest.appliedIndex { latest = end }
