@@ -39,16 +39,13 @@ public struct RecoveryPoint: Sendable {
         -> RecoveryPoint
     {
         let all = try RestorableRange.all(at: path, identities: identities)
-        guard Set(all.compactMap(\.clusterID)).count <= 1 else {
-            throw ArchiveError("\(path) has backups of several clusters: name the folder of one member instead")
-        }
         let covering = all.filter { $0.begins(before: target) && $0.reaches(target, among: all) }
         // A time belongs to the history that ran then, but each history has its own revision with this number.
-        if case .time = target {
-            try requireOneHistory(in: covering, of: all)
-        } else {
-            try requireOneHistory(in: all, of: all)
+        let candidates = if case .time = target { covering } else { all }
+        guard Set(candidates.compactMap(\.clusterID)).count <= 1 else {
+            throw ArchiveError("\(path) has backups of several clusters: name the folder of one member instead")
         }
+        try requireOneHistory(in: candidates, of: all)
         var failure: ArchiveError?
         // A backup at the revision itself may have later changes that take no revision, such as those of users.
         let late = covering.filter { $0.revision.map(Target.revision) == target }
