@@ -41,6 +41,7 @@ public struct LogAppender {
             // A file of this name has no entry that this member has not applied again since.
             if last == nil { try? directory.remove(name) }
             let file = try directory.open(name, last == nil ? .createNew : .readWrite)
+            guard try file.size() == offset else { throw ArchiveError("another program has changed \(file.path)") }
             try file.write(bytes, at: offset)
             try file.flushData()
             if last == nil { try directory.flush() }

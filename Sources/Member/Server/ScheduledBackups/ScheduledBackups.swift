@@ -242,7 +242,7 @@ final class ScheduledBackups {
     }
 
     /// A mirror and the target of a migration make no backups, and nothing would ever delete their log.
-    private func pause() { (chunk, schedule.hasGap) = (nil, true) }
+    private func pause() { (chunk, schedule.hasGap, schedule.lastAttempt) = (nil, true, nil) }
 
     private func noteGap(_ reason: String) {
         guard chunk != nil else { return }
