@@ -16,8 +16,6 @@ final class MakeMirrorCopy: Sendable {
     /// The destination's revision at the last write.
     private let written = Atomic<Int64>(0)
     private let targetHistory = Atomic<UInt64>(0)
-    /// A restore raises the revision by more than this.
-    private static let revisionStepMax: Int64 = 1 << 20
 
     init(source: HoldfastClient, target: HoldfastClient, prefix: Key, newPrefix: Key, operationsMax: Int) {
         (self.source, self.target) = (source, target)
@@ -154,7 +152,7 @@ final class MakeMirrorCopy: Sendable {
 
     private func checkDestination(at revision: Int64) async throws {
         let last = written.exchange(revision, ordering: .relaxed)
-        guard revision < last || last == 0 || revision - last > Self.revisionStepMax else { return }
+        guard revision != last + 1 || last == 0 else { return }
         let now = try await target.history(at: Revision(revision)) ?? 0
         let known = targetHistory.exchange(now, ordering: .relaxed)
         guard revision < last || (known != 0 && known != now) else { return }
