@@ -8,7 +8,7 @@ from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, field
 
 from . import _wire
-from ._runtime import Backoff, Connection, Runtime, Signal
+from ._runtime import Backoff, Cancelled, Connection, Runtime, Signal
 from ._settings import Configuration
 from ._wire import JSON
 from .errors import HistoryGone, HoldfastError, InvalidRequest, Outcome, PermissionDenied, Unavailable
@@ -102,11 +102,15 @@ class Retries:
     def round(self) -> int:
         return self._failures // self._cluster.size
 
-    async def next(self, deadline: float) -> None:
+    def leave(self) -> None:
         cluster, failed = self._cluster, self.member
         self.member, self._failures = (failed + 1) % cluster.size, self._failures + 1
         if cluster.state.member == failed:
             cluster.state.member = self.member
+
+    async def next(self, deadline: float) -> None:
+        cluster = self._cluster
+        self.leave()
         if self._failures % cluster.size == 0:
             await self._backoff.pause(min(deadline - cluster.runtime.now(), self._check()))
 
@@ -162,6 +166,11 @@ class Cluster:
         except HoldfastError as error:
             error.outcome = Outcome.UNKNOWN if call.may_be_applied else Outcome.NOT_APPLIED
             error.is_of_request = True
+            raise
+        except Cancelled:
+            # A caller with a short timeout would otherwise never leave a member that hangs.
+            if self.runtime.now() - state.heard.get(retries.member, -math.inf) > SILENCE_SECONDS:
+                retries.leave()
             raise
         finally:
             with state.lock:
@@ -406,6 +415,7 @@ class Stream:
         self._exchange: Exchange | None = None
         #: The response of Time that names the history of the position. None if that is not compared.
         self._history: JSON | None = None
+        self._heard = cluster.runtime.now()
         self._retries, self._process = Retries(cluster, check), cluster.runtime.process()
 
     async def next(self, until: float) -> JSON | None:
@@ -419,8 +429,20 @@ class Stream:
                 return await self._receive(self._exchange or await self._open(until), until)
             except (HoldfastError, ValueError) as error:
                 await self.resume(error if isinstance(error, HoldfastError) else Unavailable(str(error)))
+            except Cancelled:
+                self._leave_if_silent()
+                raise
             if cluster.runtime.now() >= until:
                 return None
+
+    def _leave_if_silent(self) -> None:
+        """A reader that is cancelled again and again never completes a probe."""
+        cluster = self._cluster
+        heard = max(self._heard, cluster.state.heard.get(self._retries.member, -math.inf))
+        if cluster.size > 1 and cluster.runtime.now() - heard > 3 * SILENCE_SECONDS:
+            self.close()
+            self._retries.leave()
+            self._heard = cluster.runtime.now()
 
     async def resume(self, error: HoldfastError) -> None:
         """Raises the error unless another attempt can succeed."""
@@ -477,6 +499,7 @@ class Stream:
                 raise Unavailable("the stream has ended") if response.status == 200 else _wire.error(response.message())
             if not await self._cluster.listen(exchange, until, self._check, probes=True):
                 return None
+        self._heard = self._cluster.runtime.now()
         if "error" in line:
             raise _wire.error(line["error"])
         result: JSON = line.get("result", {})
