@@ -138,3 +138,16 @@ def test_deleted_backup(lab: Lab) -> None:
     sh.member.process.wait_for_output("backup verified")
     sh("rm backups/*/*.backup")
     sh.until("holdfast check | grep 'no longer in --backup-directory'")
+
+
+def test_make_mirror_into_rebuilt_cluster(lab: Lab) -> None:
+    sh, second = Shell(lab.member().start()), lab.member().start()
+    copy = sh.start("copy", f"holdfast make-mirror {second.endpoint}")
+    for key in ["first", "second"]:
+        sh.member.put(key)
+        wait_until("it arrives", lambda key=key: second.get(key))
+    rebuild(second)
+    for _ in range(9):
+        second.put("own")
+    sh.member.put("third")
+    copy.wait_for_output("the destination was restored or rebuilt")

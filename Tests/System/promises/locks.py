@@ -1,5 +1,8 @@
 """Locks and their programs, with unusual neighbours and mistakes on the command line."""
 
+import sys
+
+from holdfast_client import Client, LockLost
 from shell import Shell
 
 from harness import Lab, encode, expect, wait_until
@@ -96,3 +99,13 @@ def test_delay_after_loss(lab: Lab) -> None:
     outer.stop()
     for name in ["sick", "inner", "outer"]:
         sh.fails(f"{LOCK} {name} --wait 0s -- true", "held by another", 75)
+
+
+def test_exit_after_loss(lab: Lab) -> None:
+    with Client(lab.member().start().endpoint) as client:
+        try:
+            with client.lock("a", ttl=600, max_hold=0.1) as lock:
+                lock.lost.wait()
+                sys.exit(0)
+        except (LockLost, SystemExit) as error:
+            expect("it is no success", type(error), LockLost)

@@ -152,3 +152,18 @@ def test_publish_of_empty_input(lab: Lab) -> None:
     sh("holdfast topic configure t")
     sh.fails("false | holdfast topic publish t", "standard input is empty")
     expect("an empty argument is a message", sh("holdfast topic publish t ''"), "1")
+
+
+def test_stopped_worker_gets_nothing_more(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh("holdfast partition configure g --partitions 4")
+    workers = []
+    for name, rejoin, count in [("a", "0s", 4), ("b", "10m", 2)]:
+        job = "sh -c 'echo runs; sleep 600'"
+        workers.append(sh.start(name, f"holdfast partition join g {name} --ttl 600 --rejoin {rejoin} -- {job}"))
+        wait_for_share(sh, name, count)
+        workers[-1].wait_for_output("runs")
+    for worker in reversed(workers):
+        worker.stop()
+    wait_for_share(sh, "a", 0)
+    wait_for_share(sh, "b", 2)
