@@ -159,7 +159,7 @@ extension Engine {
             // The write was not executed, so retry it with a new ID.
             numbering.forget(id)
             let retry = PendingCall(call.ticket, call.request, inbox: call.inbox, call.deliver)
-            retry.observation = call.observation
+            (retry.observation, retry.evictions) = (call.observation, call.evictions + 1)
             return begin(retry, until: call.deadline)
         }
         error.request = call.id.map { RequestID(text: $0.text) }
@@ -179,6 +179,9 @@ extension Engine {
             }
         }
         if let last = call.end { reasons.append("last response: \(call.cause ?? last.status.message)") }
+        if call.evictions > 1 {
+            reasons.append("OPID_FORGOTTEN \(call.evictions) times: the table of client IDs is full")
+        }
         let isReached = call.end != nil || (router.isReached && loop.readClock() >= call.deadline)
         let text = isReached ? "no member completed the request in time" : "no member can be reached"
         var error = HoldfastError(
@@ -248,7 +251,10 @@ extension Engine {
                 method: .operationsOpen, message: OpenRequest().encoded(), timeout: configuration.requestTimeout,
                 isRepeatable: true,
                 grants: FencingContext())
-            _ = beginOwn(request) { [unowned self] in opened($0) }
+            let open = { [unowned self] in _ = beginOwn(request) { [unowned self] in opened($0) } }
+            guard call.evictions > 1 else { return open() }
+            // Clients that ask again at once evict each other before any write arrives.
+            _ = schedule(after: Duration.milliseconds(2 << min(call.evictions, 7)).randomPart(atLeast: 0.1)) { open() }
         case .waits: return
         }
     }

@@ -54,6 +54,9 @@ final class PendingCall {
 
     var hasID: Bool { id != nil || request.namedID != nil }
 
+    /// How often the cluster has deleted the client ID before this write arrived.
+    var evictions = 0
+
     var idText: String? { id?.text ?? request.namedID }
 
     var fences: [String] { request.isFenced ? request.grants.tokens.map { "\($0)" } : [] }
