@@ -238,7 +238,8 @@ import Testing
         }
         #expect(outcome(four, at: followers[0]) == .notVoter(four))
         #expect(outcome(MemberID(99), at: leader) == .unknownMember(MemberID(99)))
-        cluster.crash(followers[1], .keepsAll)
+        // Its connection stays open.
+        cluster.cut.insert(.init(from: leader, to: followers[1]))
         let slow = cluster.operate(.transferLeadership(to: followers[1]), at: followers[0])
         cluster.run(milliseconds: 5)
         #expect(outcome(followers[0], at: leader) == .transferInProgress)
@@ -246,6 +247,10 @@ import Testing
             Issue.record("\(String(describing: cluster.replies[slow]))")
             return
         }
+        cluster.crash(followers[1], .keepsAll)
+        let dead = cluster.operate(.transferLeadership(to: followers[1]), at: leader)
+        cluster.run(milliseconds: 5)
+        #expect(cluster.replies[dead] != nil && outcome(followers[1], at: leader) == .transferFailed)
         cluster.write(1, at: followers[0])
     }
 

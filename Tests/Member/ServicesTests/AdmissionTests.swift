@@ -50,6 +50,9 @@ import Testing
         try member.apply(.auth(.enable))
         let token = try member.logIn("ann")
         let root = try member.logIn("root")
+        // The lease also holds the lock `held`.
+        let lock = #"{"name":"app","perm":{"permType":"WRITE","key":"AGhvbGRmYXN0L2xvY2svaGVsZAA="}}"#
+        try #require(SampleRequests.send(.roleGrantPermission, lock, to: member) { $0.token = root }.status == .ok)
         let call = try SampleRequests.begin(.leaseKeepAlive, at: member) { $0.token = token }
         member.host.services.lease.proposeRenewals()
         let waiting = member.host.inputs.takeRequests()

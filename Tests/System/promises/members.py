@@ -14,6 +14,7 @@ def test_wrong_peer_url(lab: Lab) -> None:
 def test_update_needs_a_quorum_of_the_others(lab: Lab) -> None:
     cluster = lab.cluster().start()
     sh, member = Shell(cluster[0]), cluster[0]
+    sh.until("holdfast put all started")
     cluster[2].stop()
     update = f"holdfast member update {member.name} --peer-urls http://127.0.0.1:{member.peer_port}"
     sh.until(f"{update} 2>&1 | grep 'no quorum without'")
@@ -23,6 +24,7 @@ def test_missed_move(lab: Lab) -> None:
     cluster = lab.cluster().start()
     first, moved, absent = cluster
     identity = moved.call("maintenance/status")["header"]["member_id"]
+    Shell(first).until("holdfast put all started")
     absent.stop()
     Shell(first)("holdfast put a b")
     moved.peer_port = lab.member().peer_port
