@@ -238,8 +238,8 @@ import Testing
         }
         #expect(outcome(four, at: followers[0]) == .notVoter(four))
         #expect(outcome(MemberID(99), at: leader) == .unknownMember(MemberID(99)))
-        // Its connection stays open.
-        cluster.cut.insert(.init(from: leader, to: followers[1]))
+        // Messages to it are lost, and the leader sees no end of the connection.
+        cluster.linked.remove(.init(from: leader, to: followers[1]))
         let slow = cluster.operate(.transferLeadership(to: followers[1]), at: followers[0])
         cluster.run(milliseconds: 5)
         #expect(outcome(followers[0], at: leader) == .transferInProgress)
