@@ -63,8 +63,10 @@ struct PartitionChecker {
     ) -> RegistryModel.Finding? {
         let living = Set(group.members.map(\.number))
         let away = last.away
+        // A member that is away gets no further partition.
+        let hasRunningMember = !group.members.allSatisfy(\.isAway)
         for (index, (old, new)) in zip(last.partitions, group.partitions).enumerated() {
-            if new.owner == .zero, !living.isEmpty, group.assignsAll {
+            if new.owner == .zero, hasRunningMember, group.assignsAll {
                 return (.a4, "leaves partition \(index) without an owner")
             }
             guard new.owner != old.owner || new.epoch != old.epoch else { continue }
