@@ -63,10 +63,8 @@ struct PartitionChecker {
     ) -> RegistryModel.Finding? {
         let living = Set(group.members.map(\.number))
         let away = last.away
-        // A member that is away gets no further partition.
-        let hasRunningMember = !group.members.allSatisfy(\.isAway)
         for (index, (old, new)) in zip(last.partitions, group.partitions).enumerated() {
-            if new.owner == .zero, hasRunningMember, group.assignsAll {
+            if new.owner == .zero, group.assignsAll {
                 return (.a4, "leaves partition \(index) without an owner")
             }
             guard new.owner != old.owner || new.epoch != old.epoch else { continue }
@@ -176,7 +174,9 @@ extension PartitionGroup {
     fileprivate var assignsAll: Bool {
         settings.assignor != .manual && settings.approval != .everything && !settings.splits
             && partitions.count == settings.partitions
-            && members.contains { !settings.cordoned.contains($0.name) && !settings.draining.contains($0.name) }
+            && members.contains {
+                !$0.isAway && !settings.cordoned.contains($0.name) && !settings.draining.contains($0.name)
+            }
     }
 
     fileprivate var away: Set<Revision> { Set(members.filter(\.isAway).map(\.number)) }
