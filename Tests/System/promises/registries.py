@@ -167,3 +167,14 @@ def test_stopped_worker_gets_nothing_more(lab: Lab) -> None:
         worker.stop()
     wait_for_share(sh, "a", 0)
     wait_for_share(sh, "b", 2)
+
+
+def test_queue_item_with_used_id(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    work = "timeout 100 holdfast queue work q --ttl 600 --attempts 1 --limit 1 --"
+    sh(f"holdfast put q/id first; {work} holdfast put q/id second")
+    expect("a put during the work is a new item", sh(f"{work} cat"), "second")
+    sh(f"holdfast put q/id failed; {work} false || true; holdfast put q/id third")
+    expect("so is one after a failure", sh(f"{work} cat"), "third")
+    sh("holdfast queue retry q")
+    expect("the failed item has stayed", sh(f"{work} cat"), "failed")

@@ -19,14 +19,17 @@ public final class QueueItem: Sendable {
     private let keys: ItemKeys
     /// The value of the key that marks the item as taken. It differs for each attempt.
     private let mark: Value
+    /// A producer that writes the key itself may write it again. That is a new item, which this attempt must not remove.
+    private let isUnchanged: Transaction.Condition
     let client: HoldfastClient
     private let completed = Atomic(false)
     /// Calls of ``complete(with:)`` that have not ended.
     private let completing = Atomic(0)
 
-    private init(_ id: [UInt8], of queue: WorkQueue, _ value: Value, attempt: Int, mark: Value, takenAt: Revision) {
+    private init(_ id: [UInt8], of queue: WorkQueue, _ item: KeyValue, attempt: Int, mark: Value, takenAt: Revision) {
         (self.id, keys, client) = (String(decoding: id, as: UTF8.self), ItemKeys(id, in: queue), queue.client)
-        (self.value, self.attempt, self.mark) = (value, attempt, mark)
+        (value, self.attempt, self.mark) = (item.value, attempt, mark)
+        isUnchanged = .revision(keys.item, equals: item.modified)
         token = FencingToken("item", queue.client.absolute(keys.item).bytes, takenAt.number)
     }
 
@@ -58,13 +61,35 @@ public final class QueueItem: Sendable {
                 await session.cleanUp(subject, release)
                 return nil
             }
+            guard count.version == 1 || count.created >= item.modified else {
+                try await resetAttempts(of: candidates[index], in: queue, mark, takenAt: count.modified)
+                return nil
+            }
             return QueueItem(
-                ids[index], of: queue, item.value, attempt: Int(count.version), mark: mark,
+                ids[index], of: queue, item, attempt: Int(count.version), mark: mark,
                 takenAt: queue.client.revision(response.header))
         } catch {
             await session.cleanUp(subject, release)
             throw error
         }
+    }
+
+    /// Releases an item that has the ID, and so the attempts, of an earlier one. If that one has failed, it gets a new ID.
+    private static func resetAttempts(of keys: ItemKeys, in queue: WorkQueue, _ mark: Value, takenAt: Revision)
+        async throws(HoldfastError)
+    {
+        let failed = try await queue.client.get(keys.failed).content
+        let reason = try? await queue.client.get(keys.attempts, at: Revision(takenAt.number - 1)).content?.value
+        let moved = ItemKeys(WorkQueue.newID(), in: queue)
+        let isDone = try await change(
+            keys, mark, queue.client, if: failed.map { .revision($0.key, equals: $0.modified) }
+        ) {
+            for key in [keys.taken, keys.attempts, keys.failed] { $0.delete(.key(key)) }
+            guard let failed else { return }
+            $0.put(moved.failed, failed.value)
+            $0.put(moved.attempts, reason ?? "")
+        }
+        if !isDone { _ = try await change(keys, mark, queue.client) { $0.delete(.key(keys.taken)) } }
     }
 
     /// A transaction that tries the next item in its second branch.
@@ -109,10 +134,14 @@ public final class QueueItem: Sendable {
     {
         completing.add(1, ordering: .releasing)
         defer { completing.subtract(1, ordering: .releasing) }
-        let isDone = try await Self.change(keys, mark, client, isFinal: isFinal) {
-            build(&$0)
-            for key in [keys.item, keys.taken, keys.attempts] { $0.delete(.key(key)) }
+        var operations = Transaction.Operations()
+        build(&operations)
+        for key in [keys.taken, keys.attempts] { operations.delete(.key(key)) }
+        var isDone = try await Self.change(keys, mark, client, if: isUnchanged, isFinal: isFinal) {
+            $0 = operations
+            $0.delete(.key(keys.item))
         }
+        if !isDone { isDone = try await Self.change(keys, mark, client, isFinal: isFinal) { $0 = operations } }
         guard isDone else {
             throw HoldfastError(.staleToken, .notApplied, "item \(id) is lost: another worker may have it")
         }
@@ -166,10 +195,14 @@ public final class QueueItem: Sendable {
 
     /// An item that is not moved stays taken, without a lease.
     private func record(_ reason: Value, isMoved: Bool) async throws(HoldfastError) {
-        _ = try await Self.change(keys, mark, client) {
+        let isDone = try await Self.change(keys, mark, client, if: isUnchanged) {
             $0.put(isMoved ? keys.failed : keys.taken, isMoved ? value : ItemKeys.failedMark)
             $0.put(isMoved ? keys.attempts : keys.failedInPlace, reason)
             for key in isMoved ? [keys.item, keys.taken] : [keys.attempts] { $0.delete(.key(key)) }
+        }
+        guard !isDone else { return }
+        _ = try await Self.change(keys, mark, client) {
+            for key in [keys.taken, keys.attempts] { $0.delete(.key(key)) }
         }
     }
 
@@ -215,13 +248,15 @@ public final class QueueItem: Sendable {
         "an item of queue \(items.first.map { client.absolute($0.queue) } ?? "")"
     }
 
-    /// Makes the operations if this attempt still has the item, and returns whether it had.
+    /// Makes the operations if this attempt still has the item and the condition holds. Returns whether it made them.
     private static func change(
-        _ keys: ItemKeys, _ mark: Value, _ client: HoldfastClient, isFinal: Bool = false,
+        _ keys: ItemKeys, _ mark: Value, _ client: HoldfastClient, if condition: Transaction.Condition? = nil,
+        isFinal: Bool = false,
         _ build: (inout Transaction.Operations) -> Void
     ) async throws(HoldfastError) -> Bool {
         var transaction = Transaction()
         transaction.when(.value(keys.taken, equals: mark))
+        if let condition { transaction.when(condition) }
         #if Mutations
             if hasMutation(.completesItemOfOtherWorker) {
                 transaction = Transaction()

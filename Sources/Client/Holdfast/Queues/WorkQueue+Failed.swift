@@ -95,16 +95,21 @@ extension WorkQueue {
     private func remove(_ place: FailedPlace, puttingBack value: Value?) async throws(HoldfastError) -> Bool {
         let keys = ItemKeys(place.id, in: self)
         let record = place.isInPlace ? keys.failedInPlace : keys.failed
+        let putsBack = value != nil && !place.isInPlace
         // A producer that writes the keys itself may have used the ID again.
-        let isReused = value == nil || place.isInPlace ? false : try await client.count(.key(keys.item)).content > 0
-        return try await client.transaction {
-            $0.when(.exists(record))
-            $0.then {
-                $0.delete(.key(record))
-                $0.delete(.key(place.isInPlace ? keys.taken : keys.attempts))
-                if place.isInPlace, value == nil { $0.delete(.key(keys.item)) }
-                if !place.isInPlace, let value { $0.put(isReused ? newKey() : keys.item, value) }
+        for target in putsBack ? [keys.item, newKey()] : [keys.item] {
+            let outcome = try await client.transaction {
+                $0.when(.exists(record))
+                if putsBack { $0.when(.missing(target)) }
+                $0.then {
+                    $0.delete(.key(record))
+                    $0.delete(.key(place.isInPlace ? keys.taken : keys.attempts))
+                    if place.isInPlace, value == nil { $0.delete(.key(keys.item)) }
+                    if putsBack, let value { $0.put(target, value) }
+                }
             }
-        }.isSuccess
+            if outcome.isSuccess { return true }
+        }
+        return false
     }
 }
