@@ -178,3 +178,12 @@ def test_queue_item_with_used_id(lab: Lab) -> None:
     expect("so is one after a failure", sh(f"{work} cat"), "third")
     sh("holdfast queue retry q")
     expect("the failed item has stayed", sh(f"{work} cat"), "failed")
+
+
+def test_encoded_lines(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    read = "holdfast topic subscribe t --from oldest --no-follow"
+    sh(f"holdfast topic configure t; holdfast topic publish t hi; {read} --base64 >lines")
+    sh("holdfast topic publish t --lines --base64 <lines")
+    sh.fails("echo hi | holdfast topic publish t --lines --hex", "line 1 is not valid hex")
+    expect("the copy has the same bytes", sh(read), "hi\nhi")

@@ -48,7 +48,9 @@ struct TopicPublishCommand: ClientCommand {
                 }
                 // A request ID stands for one request.
                 var input = InputLines(context.console, waitsForEnd: requestID != nil)
-                while let lines = try input.next(after: done.count) { try await publish(lines, &done, client) }
+                while let lines = try input.next(after: done.count) {
+                    try await publish(decoded(lines, after: done.count, context), &done, client)
+                }
             }
         }
         guard let first = done.first else { throw CommandError("standard input is empty\nNothing was changed.") }
@@ -57,6 +59,19 @@ struct TopicPublishCommand: ClientCommand {
             json: .members(["topic": .text(topic), "offset": .number(first), "messages": .number(done.count)]),
             table: TextTable(["topic", "offset", "messages"], [[topic, "\(first)", "\(done.count)"]]))
         return .done
+    }
+
+    private func decoded(_ lines: [Value], after count: Int, _ context: CommandContext) throws -> [Value] {
+        let notation = context.options.notation
+        guard notation == .base64 || notation == .hex else { return lines }
+        return try lines.enumerated().map { index, line in
+            guard let bytes = notation.read(String(decoding: line.bytes, as: UTF8.self)) else {
+                throw CommandError(
+                    "line \(count + index + 1) is not valid \(notation.rawValue). The first \(count) lines were published."
+                )
+            }
+            return Value(bytes)
+        }
     }
 
     private struct Published {
