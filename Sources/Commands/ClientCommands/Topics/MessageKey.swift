@@ -22,34 +22,47 @@ enum MessageKey: Hashable, Sendable, CustomStringConvertible {
 
     /// Empty if the message has no such part.
     func bytes(in message: [UInt8]) -> [UInt8] {
+        let text = message.dropFirst(message.starts(with: [0xEF, 0xBB, 0xBF]) ? 3 : 0)
         switch self {
         case .word(let number):
-            let words = message.split(maxSplits: number, whereSeparator: " \t\r\n".utf8.contains)
+            let words = text.split(maxSplits: number, whereSeparator: " \t\r\n".utf8.contains)
             return words.count >= number ? Array(words[number - 1]) : []
-        case .member(let path): return message.withUnsafeBytes { try? Self.member(path, in: $0) } ?? []
+        case .member(let path): return Self.plain(path.reduce(text) { Self.member($1, in: $0) })
         }
     }
 
-    /// False if the key may be there, but behind something that is no JSON.
-    func isReadable(in message: [UInt8]) -> Bool {
-        guard case .member(let path) = self else { return !message.starts(with: [0xEF, 0xBB, 0xBF]) }
-        return message.withUnsafeBytes { try? Self.member(path, in: $0) } != nil
+    /// Follows only quotes and brackets. A strict parser would lose the key because of another member, such as a `NaN` or text in Latin-1.
+    private static func member(_ wanted: String, in object: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
+        let text = object.drop { $0 <= 0x20 }
+        guard text.first == UInt8(ascii: "{") else { return [] }
+        var (start, depth) = (text.startIndex + 1, 0)
+        var (isInString, isEscaped, isWanted) = (false, false, false)
+        for index in text.indices.dropFirst() {
+            switch Unicode.Scalar(text[index]) {
+            case _ where isEscaped: isEscaped = false
+            case "\\": isEscaped = true
+            case "\"": isInString.toggle()
+            case _ where isInString: break
+            case "{", "[": depth += 1
+            case "}" where depth > 0, "]" where depth > 0: depth -= 1
+            case _ where depth > 0: break
+            case ":":
+                (isWanted, start) = (String(decoding: plain(text[start..<index]), as: UTF8.self) == wanted, index + 1)
+            case ",", "}":
+                if isWanted { return text[start..<index] }
+                start = index + 1
+            default: break
+            }
+        }
+        return []
     }
 
     /// The number 7 and the string "7" are one key.
-    private static func member(_ path: [String], in text: UnsafeRawBufferPointer) throws -> [UInt8] {
-        var reader = JSONReader(text)
-        for wanted in path {
-            try reader.beginObject()
-            while true {
-                guard let name = try reader.nextName() else { return [] }
-                if name == wanted { break }
-                try reader.skipValue()
-            }
+    private static func plain(_ value: ArraySlice<UInt8>) -> [UInt8] {
+        let string: [UInt8]? = value.withUnsafeBytes {
+            var reader = JSONReader($0)
+            return (try? reader.peek()) == .string ? try? reader.readStringBytes() : nil
         }
-        if try reader.peek() == .string { return try reader.readStringBytes() }
-        let start = reader.offset
-        try reader.skipValue()
-        return text[start..<reader.offset].filter { $0 > 0x20 }
+        return string ?? value.filter { $0 > 0x20 }
     }
 }

@@ -80,12 +80,13 @@ struct TopicConsumeCommand: SupervisingCommand {
             if let key {
                 let hasWarned = Atomic(false)
                 keyOfMessage = { message in
-                    if !key.isReadable(in: message.value.bytes), !hasWarned.exchange(true, ordering: .relaxed) {
+                    let bytes = key.bytes(in: message.value.bytes)
+                    if bytes.isEmpty, !hasWarned.exchange(true, ordering: .relaxed) {
                         runner.note(
-                            "warning: cannot read the key of the message at offset \(message.offset): it is no strict JSON object, or has a byte order mark. Such messages do not keep the order of their key"
+                            "warning: the message at offset \(message.offset) lacks the --key-field. All such messages share one partition"
                         )
                     }
-                    return Value(key.bytes(in: message.value.bytes))
+                    return Value(bytes)
                 }
             }
             try await topic.withShares(
