@@ -35,6 +35,13 @@ extension Topic {
                 "only the consumer is reset, not the group of the same name: name its positions, or delete the consumer first",
                 ["position": other.consumer])
         }
+        for position in found where forgets {
+            guard try await isRunning(position) == true else { continue }
+            throw HoldfastError(
+                .taken, .notApplied,
+                "a process runs consumer \(position.consumer), and would start again with the oldest message: stop it first"
+            )
+        }
         var changes: [(consumer: String, from: Int64, to: Int64)] = []
         for position in found {
             let offset: Int64 =
