@@ -115,6 +115,8 @@ public struct TopicDescription: DescribedMessage {
     public var retention: ConfigureTopicRequest?
     /// Only if a single topic was requested by name.
     public var consumers: [ConsumerPosition] = []
+    /// No message of this topic has had a lower offset. 0 from 0.2.0 and earlier.
+    public var initial: Int64 = 0
 
     public init() {}
 
@@ -122,7 +124,7 @@ public struct TopicDescription: DescribedMessage {
     public static let fields: MessageFields<Self> = [
         .string(1, "topic", \.topic), .int64(2, "first", \.first), .int64(3, "next", \.next),
         .int64(4, "messages", \.messages), .uint64(5, "bytes", \.bytes), .message(6, "retention", \.retention),
-        .messages(7, "consumers", \.consumers),
+        .messages(7, "consumers", \.consumers), .int64(8, "initial", \.initial),
     ]
 }
 

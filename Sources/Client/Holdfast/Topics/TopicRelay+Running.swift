@@ -139,6 +139,11 @@ extension TopicRelay {
         }
     }
 
+    private func hasDeletedMessages(_ status: TopicStatus) async throws -> Bool {
+        let initial = max(try await atSource { try await topic.description().initial }, 1)
+        return status.firstOffset > initial ? try await !isInGap(initial, status) : false
+    }
+
     /// The stored position, if the source has all messages from there on.
     private func begin(into target: String) async throws -> RelayPosition {
         let known = try await stored()
@@ -146,7 +151,9 @@ extension TopicRelay {
         var position = known ?? RelayPosition(at: status.firstOffset, of: status, history: history)
         guard position.claim(for: target) else { throw takenError }
         // The limits that have deleted messages may have been removed since.
-        if known == nil, status.firstOffset > 1, status.position(of: consumer) != nil, try await stored() == nil {
+        if known == nil, status.position(of: consumer) != nil, try await hasDeletedMessages(status),
+            try await stored() == nil
+        {
             throw HoldfastError(
                 .offsetGone, .notApplied,
                 "relay \(name) has run before, but this destination has no position, and the source has no messages before offset \(status.firstOffset)"

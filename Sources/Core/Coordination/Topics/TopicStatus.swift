@@ -7,6 +7,8 @@ public struct TopicStatus: Hashable, Sendable {
     public let first: Int64
     /// The offset of the next message. If the cluster is restored before, that message gets a higher one.
     public let next: Int64
+    /// No message of this topic has had a lower offset.
+    public let initial: Int64
     public let messages: Int64
     /// The bytes of all payloads that are kept.
     public let bytes: UInt64
@@ -17,7 +19,7 @@ public struct TopicStatus: Hashable, Sendable {
         let end = tail.end
         let oldest = try? store.range(RangeQuery(topic.messages, limit: 1))
         let first = (oldest?.keyValues.first).map { TopicMessage($0, of: topic) }
-        retention = tail.record.retention
+        (retention, initial) = (tail.record.retention, tail.record.first)
         next = max(end.next, TopicEnd.floor(at: store.revision, in: store))
         messages = oldest?.count ?? 0
         self.first = first?.offset ?? next

@@ -129,7 +129,7 @@ extension Topic {
 extension TopicDescription {
     fileprivate init(_ topic: Topic, _ status: TopicStatus) {
         self.init()
-        self.topic = topic.text
+        (self.topic, initial) = (topic.text, status.initial)
         (first, next, messages, bytes) = (status.first, status.next, status.messages, status.bytes)
         var retention = ConfigureTopicRequest()
         retention.messages = status.retention.messages
