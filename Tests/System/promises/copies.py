@@ -70,6 +70,14 @@ def test_relay(lab: Lab) -> None:
     rebuild(sh.member)
     sh(fill)
     sh.fails(f"{line} --reset continue", "nothing to continue")
+    sh("holdfast snapshot save other.db")
+    sh.member.kill()
+    shutil.rmtree(sh.member.directory)
+    url = f"http://127.0.0.1:{sh.member.peer_port}"
+    flags = f"--name {sh.member.name} --initial-cluster {sh.member.name}={url} --initial-advertise-peer-urls {url}"
+    sh(f"holdfast snapshot restore other.db --single-member --data-dir {sh.member.directory} {flags}")
+    sh.member.start()
+    sh.fails(f"{line} --reset continue", "nothing to continue")
     sh(f"{line} --reset next")
     sh.fails(f"{line} --wait-for 1", "may have skipped")
 

@@ -114,12 +114,15 @@ public struct TimeResponse: DescribedMessage {
     public var milliseconds: UInt64 = 0
     /// A random number that a new cluster gets, also by a restore. 0 until then, and below feature level 5.
     public var history: UInt64 = 0
+    /// The first history of this data, which restores keep. 0 for a cluster that began below feature level 6, or as a copy of another one.
+    public var dataID: UInt64 = 0
 
     public init() {}
 
     public static let name = "holdfast.v1.TimeResponse"
     public static let fields: MessageFields<Self> = [
         .header(\.header), .uint64(2, "milliseconds", \.milliseconds), .uint64(3, "history", \.history),
+        .uint64(4, "data_id", \.dataID),
     ]
 }
 

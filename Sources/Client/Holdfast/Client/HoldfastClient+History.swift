@@ -15,3 +15,8 @@ extension HoldfastClient {
         }
     }
 }
+
+extension TimeResponse {
+    /// False if the cluster is known to be no restored copy of one with this data ID.
+    func mayHaveData(of other: UInt64) -> Bool { dataID == 0 || other == 0 || dataID == other }
+}

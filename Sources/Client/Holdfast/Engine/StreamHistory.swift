@@ -32,6 +32,7 @@ struct StreamHistory: Sendable {
         #if Mutations
             if hasMutation(.streamIgnoresHistory) { return true }
         #endif
+        guard time.mayHaveData(of: earlier.time.dataID) else { return false }
         // A move with --keep-revisions changes the cluster ID, and keeps the cluster time.
         let isMove =
             time.header?.clusterID != earlier.time.header?.clusterID && revision >= earlier.revision

@@ -13,6 +13,8 @@ struct RelayPosition: Equatable, Sendable {
     private var target = ""
     /// The ID of the source's history; 0 if it has none.
     private var history: UInt64 = 0
+    /// The source's data ID, which its restores keep; 0 if it has none.
+    var dataID: UInt64 = 0
     /// The offset of the first message that has not taken effect.
     private(set) var next: Int64
     /// All messages from this offset up to ``next`` have taken effect.
@@ -46,12 +48,13 @@ struct RelayPosition: Equatable, Sendable {
         (self.topic, self.target, self.history) = (topic, target, history)
         (self.next, self.since, self.knownEnd) = (next, since, knownEnd)
         gapStart = offset("gap")
+        dataID = field("data").flatMap { UInt64($0, radix: 16) } ?? 0
     }
 
     var value: Value {
         Value(
             "next=\(next) since=\(since) known-end=\(knownEnd) history=\(String(history, radix: 16)) topic=\(topic) into=\(target)"
-                + (gapStart.map { " gap=\($0)" } ?? "")
+                + (gapStart.map { " gap=\($0)" } ?? "") + (dataID == 0 ? "" : " data=\(String(dataID, radix: 16))")
         )
     }
 

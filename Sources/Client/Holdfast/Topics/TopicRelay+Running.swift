@@ -146,7 +146,7 @@ extension TopicRelay {
 
     /// The stored position, if the source has all messages from there on.
     private func begin(into target: String) async throws -> RelayPosition {
-        let known = try await stored()
+        let (known, dataID) = (try await stored(), try await sourceTime().dataID)
         let (status, history) = try await sourceState()
         var position = known ?? RelayPosition(at: status.firstOffset, of: status, history: history)
         guard position.claim(for: target) else { throw takenError }
@@ -167,6 +167,7 @@ extension TopicRelay {
                 "the messages of topic \(topic.name) from offset \(position.next) up to \(status.firstOffset) were deleted before relay \(name) had applied them, or the topic was deleted and created again"
             )
         }
+        position.dataID = dataID
         guard position != known else { return position }
         return try await destination.transaction { [position] scope in
             guard try parse(try await scope.get(key)) == known else {

@@ -1,3 +1,5 @@
+internal import HoldfastAPI
+
 /// Makes each message of a topic take effect exactly once in another cluster. Get it with ``Topic/relay(to:named:)``.
 ///
 /// Its position is the key `holdfast/relays/NAME` of the destination, which changes in the same transaction as the effects.
@@ -36,7 +38,7 @@ public struct TopicRelay: Sendable {
                     }
                     if offset < position.next { return }
                 }
-                try await destination.waitForChange(of: .key(key), after: found.revision)
+                try await destination.waitForChange(of: .key(key), after: found.revision, checksHistory: true)
             }
         }
     }
@@ -87,7 +89,7 @@ public struct TopicRelay: Sendable {
     private func checkContinues(_ old: RelayPosition, _ status: TopicStatus) async throws {
         guard status.firstOffset < old.next else { return }
         // Offsets jump after a restore.
-        guard status.nextOffset >= 1 << 40 else {
+        guard status.nextOffset >= 1 << 40, try await sourceTime().mayHaveData(of: old.dataID) else {
             throw HoldfastError(
                 .failedPrecondition, .notApplied,
                 "the source of relay \(name) was rebuilt, or is another cluster, so there is nothing to continue: reset it to the oldest message, or to an offset"
@@ -141,6 +143,10 @@ public struct TopicRelay: Sendable {
 
     func sourceHistory(at revision: Revision? = nil) async throws -> UInt64 {
         try await atSource { try await topic.client.history(at: revision) ?? 0 }
+    }
+
+    func sourceTime() async throws -> TimeResponse {
+        try await atSource { try await topic.client.read(.operationsTime, TimeRequest()) }
     }
 
     func sourceState() async throws -> (status: TopicStatus, history: UInt64) {

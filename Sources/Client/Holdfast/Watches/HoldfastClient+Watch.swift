@@ -61,10 +61,11 @@ extension HoldfastClient {
     /// Waits for a matching change after a read. Returns false if the changes since then were compacted, or a second after a quota has rejected the watch: read again.
     @discardableResult
     func waitForChange(
-        of range: KeyRange, after revision: Revision, where matches: (WatchEvent) -> Bool = { _ in true }
+        of range: KeyRange, after revision: Revision, checksHistory: Bool = false,
+        where matches: (WatchEvent) -> Bool = { _ in true }
     ) async throws -> Bool {
         do {
-            try await withWatch(of: range, after: revision, fields: [], checksHistory: false) { changes in
+            try await withWatch(of: range, after: revision, fields: [], checksHistory: checksHistory) { changes in
                 for try await batch in changes where batch.events.contains(where: matches) { return }
             }
             return true

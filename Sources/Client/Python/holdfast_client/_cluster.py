@@ -21,6 +21,7 @@ _IDLE_CONNECTIONS_MAX = 32
 _LOGINS_MAX = 10
 # A restore or a takeover raises revisions above this, so it repeats none.
 _RAISED_REVISIONS_MIN = 1 << 50
+_CHECKS_WITHOUT_HISTORY_MAX = 30
 _LOGIN = "/v3/auth/authenticate"
 
 #: Raises if a wait must not go on. Otherwise it returns the seconds after which it will, unless a lease is renewed.
@@ -397,13 +398,15 @@ class Cluster:
 
 def _continues(now: JSON, earlier: JSON) -> bool:
     """Compares two responses of Time. A cluster that was rebuilt uses the same revisions and offsets for other data."""
+    if now.get("data_id") and earlier.get("data_id") and now["data_id"] != earlier["data_id"]:
+        return False
     # A move with --keep-revisions changes the cluster ID, and keeps the cluster time of its backup.
     is_move = (
         _wire.cluster_id(now) != _wire.cluster_id(earlier)
         and _wire.revision(now) >= _wire.revision(earlier)
         and _wire.number(now, "milliseconds") + 60_000 >= _wire.number(earlier, "milliseconds")
     )
-    return now["history"] == earlier["history"] or is_move or _wire.revision(now) >= _RAISED_REVISIONS_MIN
+    return now.get("history") == earlier["history"] or is_move or _wire.revision(now) >= _RAISED_REVISIONS_MIN
 
 
 class Stream:
@@ -415,6 +418,7 @@ class Stream:
         self._exchange: Exchange | None = None
         #: The response of Time that names the history of the position. None if that is not compared.
         self._history: JSON | None = None
+        self._checks_without_history = 0
         self._heard = cluster.runtime.now()
         self._retries, self._process = Retries(cluster, check), cluster.runtime.process()
 
@@ -471,11 +475,13 @@ class Stream:
             # The stream has its own error, if there is one for it.
             return
         if self._history.get("history"):
-            if not now.get("history"):
+            # A cluster names its history in its first moments, or never.
+            if not now.get("history") and self._checks_without_history < _CHECKS_WITHOUT_HISTORY_MAX:
+                self._checks_without_history += 1
                 raise Unavailable("the member does not name its history yet")
             if not _continues(now, self._history):
                 raise HistoryGone("the cluster was rebuilt, and does not continue this stream: read the data again")
-        self._history = now
+        self._history, self._checks_without_history = now, 0
 
     async def _open(self, until: float) -> Exchange:
         cluster = self._cluster

@@ -66,6 +66,8 @@ public enum Feature: CaseIterable, Sendable {
     case leasesOfOwners
     /// A publish deletes thousands of old messages if the retention asks for that.
     case promptRetention
+    /// A new cluster gets an ID that its restored copies keep.
+    case dataID
     /// A semaphore waits for holders of other modes.
     case semaphoresWait
     /// A commit with a transaction must move the consumer's position.
@@ -85,7 +87,8 @@ public enum Feature: CaseIterable, Sendable {
             5
         case .delayPerHolder, .partitionSuccessors, .nameRules, .replacementByLoad, .exactQuotas,
             .revisionForCompaction, .raisedAuthRevision, .reclaimKeys, .checkpointsOfCopies, .dataBelowLocks,
-            .leasesOfOwners, .promptRetention, .hashWithoutRegistries, .transactionsOfCommitsRunOnce, .semaphoresWait:
+            .leasesOfOwners, .promptRetention, .hashWithoutRegistries, .transactionsOfCommitsRunOnce, .semaphoresWait,
+            .dataID:
             6
         }
     }

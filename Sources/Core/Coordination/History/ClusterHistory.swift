@@ -4,6 +4,8 @@ internal import Bytes
 public struct ClusterHistory: Hashable, Sendable {
     /// Random, so it also tells apart clusters that were started with the same flags. 0 until the first ``TimeOfDay``.
     public internal(set) var id: UInt64 = 0
+    /// The ``id`` of the new cluster in which this data began. Restores keep it. 0 if it is not known.
+    public internal(set) var dataID: UInt64 = 0
     /// That of the last ``TimeOfDay``.
     public internal(set) var epoch: UInt64?
     /// Whether the state was restored, and the next ``TimeOfDay`` chooses its revision.
@@ -15,19 +17,22 @@ public struct ClusterHistory: Hashable, Sendable {
     var isPristine: Bool { self == ClusterHistory() }
 }
 
-/// The section of a snapshot: flags (1 awaits its revision, 2 has an epoch) · ID (8 bytes) · epoch (8 bytes).
+/// The section of a snapshot: flags (1 awaits its revision, 2 has an epoch, 4 has a data ID) · ID · epoch · data ID (8 bytes each).
 extension ClusterHistory {
     func encode() -> [UInt8] {
         var bytes: [UInt8] = [(awaitsRevision ? 1 : 0) | (epoch == nil ? 0 : 2)]
+        if dataID != 0 { bytes[0] |= 4 }
         bytes.appendBigEndian(id)
         if let epoch { bytes.appendBigEndian(epoch) }
+        if dataID != 0 { bytes.appendBigEndian(dataID) }
         return bytes
     }
 
     init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
-        let flags = try reader.flags(3)
+        let flags = try reader.flags(7)
         (awaitsRevision, id) = (flags & 1 != 0, try reader.bigEndian(UInt64.self))
         if flags & 2 != 0 { epoch = try reader.bigEndian(UInt64.self) }
-        guard !isPristine else { throw CommandReader.Malformed() }
+        if flags & 4 != 0 { dataID = try reader.bigEndian(UInt64.self) }
+        guard !isPristine, (flags & 4 != 0) == (dataID != 0) else { throw CommandReader.Malformed() }
     }
 }

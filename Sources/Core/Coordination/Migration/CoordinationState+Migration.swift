@@ -35,6 +35,7 @@ extension CoordinationState {
             }
             // An empty store may have been compacted, and a snapshot does not record that while it holds the copy.
             replaceStore(with: StoreView())
+            history.dataID = 0
             migration = .copying(MigrationCopy(source: source, attempt: place.index))
         case .copying(var copy) where copy.source == source:
             (copy.attempt, copy.steps, copy.tables) = (place.index, 0, [])

@@ -302,7 +302,7 @@ public struct CoordinationState: Sendable {
         (appliedIndex, appliedTerm, runningHash, beforeBatch) = (1, 0, hash, nil)
         (members, alarms) = (MemberTable(), AlarmTable())
         migration = migration?.inAnotherLog
-        history = ClusterHistory(awaitsRevision: history.awaitsRevision)
+        history = ClusterHistory(dataID: history.dataID, awaitsRevision: history.awaitsRevision)
         if history.awaitsRevision { featureLevel = max(featureLevel, Command.featureLevel) }
     }
 

@@ -35,6 +35,7 @@ final class OperationsService: Service {
         response.header = member.header()
         response.milliseconds = member.node.clusterTime(at: member.loop.now) / 1_000_000
         response.history = member.node.state.history.id
+        response.dataID = member.node.state.history.dataID
         return response
     }
 }
