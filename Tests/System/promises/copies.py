@@ -159,3 +159,10 @@ def test_make_mirror_into_rebuilt_cluster(lab: Lab) -> None:
         second.put("own")
     sh.member.put("third")
     copy.wait_for_output("the destination was restored or rebuilt")
+    copy = sh.start("again", f"holdfast make-mirror {second.endpoint} 2>notes")
+    for key in ["fourth", "fifth"]:
+        sh.member.put(key)
+        wait_until("it arrives", lambda key=key: second.get(key))
+    copy.stop()
+    rebuild(second)
+    sh.fails(f"holdfast make-mirror {second.endpoint} $(grep -o -e '--rev [^.]*' notes)", "restored or rebuilt")

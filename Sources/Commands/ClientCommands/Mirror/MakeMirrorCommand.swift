@@ -4,8 +4,16 @@ internal import Holdfast
 /// `make-mirror`: copies keys to another cluster, and then all further changes.
 struct MakeMirrorCommand: ClientCommand {
     private static let prefix = Flag("prefix", .text("PREFIX"), "copy only keys with this prefix (default: all keys)")
-    private static let revision = Flag(
-        "rev", .number(in: 0...Int.max),
+    private static let revision = Flag<MakeMirrorCopy.Start>(
+        "rev",
+        FlagValueType(placeholder: "N", allowed: "a revision, or the value that an earlier run has printed") { text in
+            let parts = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
+            let histories = parts.dropFirst().first.flatMap { UInt32($0, radix: 16) }
+            guard let number = FlagValueType<Int>.number(in: 0...Int.max).read(String(parts[0])),
+                parts.count == 1 || histories != nil
+            else { return nil }
+            return MakeMirrorCopy.Start(revision: Int64(number), histories: histories)
+        },
         "copy only the changes since this revision (default: all keys, then their changes)")
     private static let operationsMax = Flag(
         "max-txn-ops", .number(in: 1...10_000), "maximum number of keys in a transaction (default: 128)")
@@ -30,8 +38,7 @@ struct MakeMirrorCommand: ClientCommand {
     ) { line throws(UsageError) in try MakeMirrorCommand(line) }
 
     private let prefix: Key
-    /// The last revision that was already copied; nil to copy all keys first.
-    private let after: Revision?
+    private let start: MakeMirrorCopy.Start
     private let operationsMax: Int
     private let destination: DestinationCluster
     /// The prefix that replaces the source's prefix.
@@ -40,7 +47,7 @@ struct MakeMirrorCommand: ClientCommand {
     init(_ line: ParsedArguments) throws(UsageError) {
         let prefix = Key(try line.value(of: Self.prefix) ?? "")
         self.prefix = prefix
-        after = try line.value(of: Self.revision).flatMap { $0 > 1 ? Revision(Int64($0 - 1)) : nil }
+        start = try line.value(of: Self.revision) ?? MakeMirrorCopy.Start(revision: 0)
         operationsMax = try line.value(of: Self.operationsMax) ?? 128
         try line.reject([Self.newPrefix, Self.hasNoPrefix])
         let isRemoved = try line.has(Self.hasNoPrefix)
@@ -89,9 +96,10 @@ struct MakeMirrorCommand: ClientCommand {
                             try context.write(Lines("\(copy.count)"))
                         }
                     }
-                    group.addTask { try await copy.run(after: after) { context.note($0) } }
+                    group.addTask { try await copy.watchDestination() }
+                    group.addTask { try await copy.run(from: start) { context.note($0) } }
                     defer { group.cancelAll() }
-                    // Both tasks run until an error occurs, which this line throws.
+                    // All tasks run until an error occurs, which this line throws.
                     try await group.next()
                     return .done
                 }

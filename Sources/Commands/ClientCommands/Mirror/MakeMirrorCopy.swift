@@ -1,8 +1,17 @@
+internal import Bytes
 internal import Holdfast
 internal import Synchronization
 
 /// Copies keys from one cluster to another: first all existing ones, then every change.
 final class MakeMirrorCopy: Sendable {
+    /// The value of `--rev`: a revision, and after a colon a hash of the histories of both clusters.
+    struct Start: Sendable, CustomStringConvertible {
+        var revision: Int64
+        var histories: UInt32?
+
+        var description: String { "\(revision)" + (histories.map { ":" + String($0, radix: 16) } ?? "") }
+    }
+
     private static let pageKeys = 256
     /// The maximum size of a transaction, far below the size limit of requests. A single value may be larger.
     private static let transactionBytes = 512 << 10
@@ -28,23 +37,31 @@ final class MakeMirrorCopy: Sendable {
     /// Runs until it is cancelled or fails.
     ///
     /// - Parameters:
-    ///   - revision: the last revision that is already copied; nil to copy all keys first.
+    ///   - start: the first revision to copy; below 2 it copies all keys first.
     ///   - note: receives a message with the revision from which to continue after a failure.
-    func run(after revision: Revision?, note: (String) -> Void) async throws {
-        try await HoldfastClient.$waitsForRate.withValue(true) { try await copy(after: revision, note: note) }
+    func run(from start: Start, note: (String) -> Void) async throws {
+        try await HoldfastClient.$waitsForRate.withValue(true) { try await copy(from: start, note: note) }
     }
 
-    private func copy(after revision: Revision?, note: (String) -> Void) async throws {
-        var done = revision
+    private func copy(from first: Start, note: (String) -> Void) async throws {
+        var done = first.revision > 1 ? Revision(first.revision - 1) : nil
+        var next = first
         do {
-            let history = try await source.history()
-            let start = if let revision { revision } else { try await copyAll() }
-            try await checkSource(continues: history, through: start)
+            let known = (source: try await source.history() ?? 0, target: try await target.history() ?? 0)
+            var hash = StableHash()
+            for history in [known.source, known.target] { hash.add(history) }
+            next.histories = UInt32(truncatingIfNeeded: hash.value)
+            guard first.histories == nil || first.histories == next.histories else {
+                throw Self.replaced("the source or the destination")
+            }
+            targetHistory.store(known.target, ordering: .relaxed)
+            let start = if let done { done } else { try await copyAll() }
+            try await checkSource(continues: known.source, through: start)
             done = start
             try await source.withWatch(of: .prefix(prefix), after: start) { changes in
                 while true {
                     guard let batch = try await changes.nextUnlessResumed() else {
-                        try await checkSource(continues: history, through: done ?? start)
+                        try await checkSource(continues: known.source, through: done ?? start)
                         continue
                     }
                     // Events with the same revision are written in one transaction, as in the source.
@@ -64,7 +81,8 @@ final class MakeMirrorCopy: Sendable {
                     "The changes after revision \(done) are lost. Delete the copied keys in the destination, and start again without --rev."
                 )
             } else if let done {
-                note("All changes up to revision \(done) were copied: continue with --rev \(done.number + 1).")
+                next.revision = done.number + 1
+                note("All changes up to revision \(done) were copied: continue with --rev \(next).")
             } else if count > 0 {
                 note(
                     "Only some keys were copied. Delete them in the destination before you start again: a new run misses their deletions."
@@ -75,13 +93,13 @@ final class MakeMirrorCopy: Sendable {
     }
 
     /// A cluster that was started again without its data has the same ID, and uses the same revisions for other changes.
-    private func checkSource(continues history: UInt64?, through revision: Revision) async throws {
+    private func checkSource(continues history: UInt64, through revision: Revision) async throws {
         var backoff = Backoff()
         while true {
             do throws(HoldfastError) {
                 let now = try await source.count(.key(Key(KeyRange.prefix(prefix).bounds.key))).revision
                 let present = try await source.history(at: now)
-                if now >= revision, history ?? 0 == 0 || present == history { return }
+                if now >= revision, history == 0 || present == history { return }
                 break
             } catch {
                 guard error.isPassing else { throw error }
@@ -145,19 +163,29 @@ final class MakeMirrorCopy: Sendable {
                     }
                 }
             }
-            if case .succeeded(let revision, _) = outcome { try await checkDestination(at: revision.number) }
+            if case .succeeded(let revision, _) = outcome {
+                guard revision.number >= written.exchange(revision.number, ordering: .relaxed) else {
+                    throw Self.replaced("the destination")
+                }
+            }
             copied.wrappingAdd(part.count, ordering: .relaxed)
         }
     }
 
-    private func checkDestination(at revision: Int64) async throws {
-        let last = written.exchange(revision, ordering: .relaxed)
-        guard revision != last + 1 || last == 0 else { return }
-        let now = try await target.history(at: Revision(revision)) ?? 0
-        let known = targetHistory.exchange(now, ordering: .relaxed)
-        guard revision < last || (known != 0 && known != now) else { return }
-        throw CommandError(
-            "the destination was restored or rebuilt, and lacks changes: delete the copied keys there, and start again without --rev"
+    /// Throws once the destination has another history, also while nothing is copied.
+    func watchDestination() async throws {
+        while true {
+            try await target.clock.sleep(for: .seconds(1))
+            guard let now = try? await target.history(), now != 0 else { continue }
+            guard [0, now].contains(targetHistory.exchange(now, ordering: .relaxed)) else {
+                throw Self.replaced("the destination")
+            }
+        }
+    }
+
+    private static func replaced(_ cluster: String) -> CommandError {
+        CommandError(
+            "\(cluster) was restored or rebuilt, so the copy lacks changes: delete the copied keys, and start again without --rev"
         )
     }
 
