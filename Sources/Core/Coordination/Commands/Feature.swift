@@ -66,6 +66,8 @@ public enum Feature: CaseIterable, Sendable {
     case leasesOfOwners
     /// A publish deletes thousands of old messages if the retention asks for that.
     case promptRetention
+    /// A mirror gets new permissions only after the keys that were written before them.
+    case permissionsFollowKeys
     /// A new cluster gets an ID that its restored copies keep.
     case dataID
     /// A semaphore waits for holders of other modes.
@@ -88,7 +90,7 @@ public enum Feature: CaseIterable, Sendable {
         case .delayPerHolder, .partitionSuccessors, .nameRules, .replacementByLoad, .exactQuotas,
             .revisionForCompaction, .raisedAuthRevision, .reclaimKeys, .checkpointsOfCopies, .dataBelowLocks,
             .leasesOfOwners, .promptRetention, .hashWithoutRegistries, .transactionsOfCommitsRunOnce, .semaphoresWait,
-            .dataID:
+            .dataID, .permissionsFollowKeys:
             6
         }
     }

@@ -32,19 +32,22 @@ public enum MigrationStep: Hashable, Sendable {
     case fill([StoredVersion])
     /// Takes the bytes of `tables` as the ``AccessRules`` of a mirror.
     case rules
+    /// The same, without the permissions that the mirror does not have yet.
+    case restrictions
 
     public var versions: [StoredVersion] {
         switch self {
         case .add(let versions, _), .mirror(let versions, _), .fill(let versions): versions
-        case .restart, .compact, .tables, .finish, .abort, .report, .rules: []
+        case .restart, .compact, .tables, .finish, .abort, .report, .rules, .restrictions: []
         }
     }
 
-    /// Whether members without ``Feature/fullMirrors`` cannot decode it.
-    public var needsFullMirrors: Bool {
+    /// Members without this feature cannot decode it.
+    public var neededFeature: Feature? {
         switch self {
-        case .fill, .rules: true
-        case .restart, .add, .compact, .tables, .finish, .abort, .report, .mirror: false
+        case .fill, .rules: .fullMirrors
+        case .restrictions: .permissionsFollowKeys
+        case .restart, .add, .compact, .tables, .finish, .abort, .report, .mirror: nil
         }
     }
 
@@ -55,7 +58,8 @@ public enum MigrationStep: Hashable, Sendable {
 /// The format: action (1 byte) · source for a claim or a takeover, otherwise attempt · number · the fields of the step, all as varints or length-prefixed bytes.
 extension MigrationCommand {
     private enum Action: UInt8 {
-        case claim = 1, restart, add, compact, tables, finish, abort, report, mirror, takeOver, fill, rules
+        case claim = 1, restart, add, compact, tables, finish, abort, report, mirror, takeOver, fill, rules,
+            restrictions
     }
 
     func encode(to bytes: inout [UInt8]) {
@@ -83,6 +87,7 @@ extension MigrationCommand {
             case .finish(let revision, let grace): begin(.finish, revision.number, Int64(grace.milliseconds))
             case .abort: begin(.abort)
             case .rules: begin(.rules)
+            case .restrictions: begin(.restrictions)
             case .fill(let versions):
                 begin(.fill, Int64(versions.count))
                 for version in versions { version.encode(to: &bytes) }
@@ -128,6 +133,7 @@ extension MigrationCommand {
             step = .finish(at: revision, leaseGrace: TimeToLive(milliseconds: grace))
         case .abort: step = .abort
         case .rules: step = .rules
+        case .restrictions: step = .restrictions
         case .fill: step = .fill(try reader.versions(ofRegistriesToo: true))
         }
         self = .step(attempt: first, number: number, step)

@@ -47,10 +47,10 @@ final class MigrationService: Service {
         guard request.command.count <= member.settings.requestBytesMax + Self.stepOverheadBytes else {
             throw RequestError(.requestTooLarge)
         }
-        if case .step(_, _, let step) = command, step.needsFullMirrors, !member.node.state.allows(.fullMirrors) {
+        if case .step(_, _, let step) = command, let feature = step.neededFeature, !member.node.state.allows(feature) {
             throw RequestError(
                 .failedPrecondition,
-                "holdfast: this step of a mirror needs feature level \(Feature.fullMirrors.level): run `holdfast upgrade finish`"
+                "holdfast: this step of a mirror needs feature level \(feature.level): run `holdfast upgrade finish`"
             )
         }
         try checkRoom(for: command, bytes: request.command.count)
