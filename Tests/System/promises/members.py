@@ -34,3 +34,15 @@ def test_missed_move(lab: Lab) -> None:
     first.stop()
     absent.launch()
     Shell(absent).until("holdfast put a c")
+
+
+def test_wrong_url_keeps_the_quorum(lab: Lab) -> None:
+    first, moved, absent = lab.cluster().start()
+    identity = moved.call("maintenance/status")["header"]["member_id"]
+    Shell(first).until("holdfast put all started")
+    absent.stop()
+    Shell(first)("holdfast put a b")
+    first.call("cluster/member/update", ID=identity, peerURLs=[f"http://127.0.0.1:{lab.member().peer_port}"])
+    moved.stop()
+    moved.launch()
+    Shell(first).until("holdfast put a c")

@@ -24,6 +24,8 @@ final class OutgoingLink: ConnectionHandler {
     let member: MemberID
     /// The possible addresses of the peer, at least one. Each failed attempt moves on to the next.
     private var places: [PeerEndpoint]
+    /// Where the peer was last reached. It is dialed after the others, so that a wrong `member update` cannot end the quorum that has to correct it.
+    private var lastPlace: PeerEndpoint?
     private var placeNumber = 0
     private let links: PeerLinks
     private var phase = Phase.ended
@@ -111,7 +113,9 @@ final class OutgoingLink: ConnectionHandler {
         if waited, queue.isEmpty, !connection.isCongested { links.handler?.writable(member) }
     }
 
-    private var place: PeerEndpoint { places[placeNumber] }
+    private var candidates: [PeerEndpoint] { lastPlace.map { places.contains($0) ? places : places + [$0] } ?? places }
+
+    private var place: PeerEndpoint { candidates[placeNumber] }
 
     /// An established link is kept, because its peer was already identified. The new addresses are used after it is lost.
     func setPlaces(_ new: [PeerEndpoint]) {
@@ -225,7 +229,7 @@ extension OutgoingLink {
 
     private func retry() {
         record.counters.failures += 1
-        placeNumber = (placeNumber + 1) % places.count
+        placeNumber = (placeNumber + 1) % candidates.count
         let delay = backoff.next(using: &links.random)
         phase = .waiting(links.loop.schedule(after: delay) { [weak self] in self?.dial() })
         links.handler?.attemptFailed(member)
@@ -298,7 +302,7 @@ extension OutgoingLink {
     private func becomeLinked(_ connection: Connection) {
         phase = .linked(connection, since: links.loop.now)
         lostLink = nil
-        lastKnown = connection.peer
+        (lastKnown, lastPlace) = (connection.peer, place)
         doubtful = []
         problems = [:]
         record.counters.links += 1
