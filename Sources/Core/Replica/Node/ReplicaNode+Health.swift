@@ -59,6 +59,7 @@ extension ReplicaNode {
         guard raft.mayServeReads, raft.transferTarget == nil, mode == .serving, !raft.configuration.isJoint,
             !isCommitStalled,
             let move = health.placement.move(from: id, in: raft.term, ranking, statuses: raft.memberStatuses, at: now)
+                ?? moveToEarlierRelease(ranking)
         else { return }
         transferLeadership(to: move.to, because: move.reason, &effects)
     }
@@ -121,12 +122,38 @@ extension ReplicaNode {
 
     // MARK: Transfers
 
+    private func hasSlowDisk(_ report: HealthReport) -> Bool {
+        .microseconds(report.flushMicroseconds) >= health.monitor.election / 4
+    }
+
+    /// It sends no reports, but is probably better than a member that is known to be slow.
+    private var voterOfEarlierRelease: MemberID? {
+        raft.memberStatuses.first { status in
+            let member = status.member
+            return member != id && status.isCaughtUp && raft.configuration.isVoter(member)
+                && peers.isConnected(to: member)
+                && state.members[member.rawValue]?.featureLevel ?? .max < Feature.healthReports.level
+                && !state.alarms.isCorrupt(member.rawValue)
+        }?.member
+    }
+
+    /// Once in a term, because a transfer that fails stops writes.
+    private mutating func moveToEarlierRelease(_ ranking: VoterRanking) -> LeaderMove? {
+        guard health.offeredIn != raft.term, ranking.reports.values.allSatisfy(hasSlowDisk),
+            let target = voterOfEarlierRelease
+        else { return nil }
+        health.offeredIn = raft.term
+        return LeaderMove(from: id, to: target, term: raft.term, reason: .slowDisk)
+    }
+
     /// Tells the core where its own transfers go.
     private mutating func chooseSuccessor() {
         raft.succession = Succession()
         guard options.reportsHealth, raft.facts.isLeader else { return }
         let statuses = raft.memberStatuses
-        raft.succession.successor = ranking.candidates(for: id, among: statuses).first
+        let best = ranking.candidates(for: id, among: statuses).first
+        raft.succession.successor =
+            best.flatMap { health.monitor[$0] }.map(hasSlowDisk) == true ? voterOfEarlierRelease ?? best : best
         let others = statuses.filter { $0.member != id && $0.isRecentlyActive && raft.configuration.isVoter($0.member) }
         // The core acts when a flush has taken an election timeout.
         let own = max(health.monitor.election, .microseconds(ownHealth.flushMicroseconds))

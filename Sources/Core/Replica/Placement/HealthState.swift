@@ -14,6 +14,9 @@ struct HealthState: Sendable {
     /// The last one that has succeeded.
     var lastMove: LeaderMove?
 
+    /// The last term in which this member has offered its leadership to one of an earlier release.
+    var offeredIn: Term?
+
     init(election: Duration) {
         (monitor, placement) = (HealthMonitor(election: election), LeaderPlacement(election: election))
     }
