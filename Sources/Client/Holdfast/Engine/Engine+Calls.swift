@@ -261,7 +261,12 @@ extension Engine {
 
     private func opened(_ result: CallResult) {
         for (call, error) in numbering.opened(result) {
-            if let error { end(call, .failure(error)) } else { number(call) }
+            switch error {
+            case nil: number(call)
+            // A new cluster has no request IDs until all its members have started.
+            case let error? where error.lacksFeatureLevel: route(call)
+            case let error?: end(call, .failure(error))
+            }
         }
     }
 }
