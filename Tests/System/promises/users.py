@@ -131,3 +131,9 @@ def test_lease_of_another_tenant(lab: Lab) -> None:
     sh.member.call("/holdfast/v1/locks/acquire", name="a", lease=7)
     sh("holdfast lease keep-alive --once 7 --user ann:pw")
     sh.fails("holdfast lease keep-alive --once 7 --user bob:pw", "permission denied")
+
+
+def test_concurrent_audit_ranges(lab: Lab) -> None:
+    sh = Shell(lab.member("--quota-backend-bytes", "8000000").start())
+    sh("holdfast put a b; for n in 1 2 3 4 5 6; do holdfast audit configure $n --size 3900000 & done; wait")
+    sh("[ $(holdfast audit ranges | grep -c 'without values') = 1 ]")

@@ -37,10 +37,24 @@ public struct AuditLog: Sendable {
         id.describe(in: &author.requestID)
     }
 
+    /// Whether the settings raise the size of all ranges above a limit. A range may always shrink, also if the limit was lowered.
+    public func exceeds(_ limit: UInt64, with settings: AuditSettings) -> Bool {
+        func size(_ range: AuditRange) -> UInt64 {
+            range.settings.isEnabled ? range.settings.bytes : UInt64(range.bytes)
+        }
+        let old = ranges.first { $0.settings.prefix == settings.prefix }.map(size) ?? 0
+        return settings.isEnabled && settings.bytes > old && ranges.map(size).reduce(settings.bytes, +) - old > limit
+    }
+
     /// The change is itself recorded. Disabling a range keeps its limits.
     mutating func configure(_ settings: AuditSettings, at time: UInt64, revision: Revision, sparesRecords: Bool)
         -> RegistryError?
     {
+        var settings = settings
+        if let limit = settings.totalBytesMax.take(), exceeds(limit, with: settings) {
+            return RegistryError(
+                .limit, "the sizes of all audited ranges may add up to \(limit) bytes", current: Int64(clamping: limit))
+        }
         let position = ranges.firstIndex { !KeyRange.precedes($0.settings.prefix, settings.prefix) } ?? ranges.count
         let exists = position < ranges.count && ranges[position].settings.prefix == settings.prefix
         switch (exists, settings.isEnabled) {

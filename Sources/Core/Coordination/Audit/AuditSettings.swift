@@ -14,6 +14,9 @@ public struct AuditSettings: Hashable, Sendable {
     /// A range that is disabled gets no more records, and ends with its last one.
     public var isEnabled = true
 
+    /// Only in a command: the limit for the sizes of all ranges, which concurrent commands could otherwise exceed together.
+    public var totalBytesMax: UInt64?
+
     public init(prefix: [UInt8], milliseconds: UInt64, bytes: UInt64) {
         (self.prefix, self.milliseconds, self.bytes) = (prefix, milliseconds, bytes)
     }
@@ -22,12 +25,15 @@ public struct AuditSettings: Hashable, Sendable {
         encoded.appendLengthPrefixed(prefix)
         encoded.appendVarint(milliseconds)
         encoded.appendVarint(bytes)
-        encoded.append((keepsValues ? 1 : 0) | (isEnabled ? 2 : 0))
+        let flags: UInt8 = (keepsValues ? 1 : 0) | (isEnabled ? 2 : 0)
+        encoded.append(totalBytesMax == nil ? flags : flags | 4)
+        if let totalBytesMax { encoded.appendVarint(totalBytesMax) }
     }
 
     init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
         (prefix, milliseconds, bytes) = (try reader.policyName(), try reader.varint(), try reader.varint())
-        let flags = try reader.flags(3)
+        let flags = try reader.flags(7)
+        if flags & 4 != 0 { totalBytesMax = try reader.varint() }
         (keepsValues, isEnabled) = (flags & 1 != 0, flags & 2 != 0)
         guard milliseconds <= Self.millisecondsMax, bytes <= Self.bytesMax else { throw CommandReader.Malformed() }
     }

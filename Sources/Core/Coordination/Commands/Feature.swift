@@ -66,6 +66,8 @@ public enum Feature: CaseIterable, Sendable {
     case leasesOfOwners
     /// A publish deletes thousands of old messages if the retention asks for that.
     case promptRetention
+    /// The entry that configures an audited range checks the size of all ranges.
+    case auditTotal
     /// Members of this level send reports of their health.
     case healthReports
     /// A mirror gets new permissions only after the keys that were written before them.
@@ -92,7 +94,7 @@ public enum Feature: CaseIterable, Sendable {
         case .delayPerHolder, .partitionSuccessors, .nameRules, .replacementByLoad, .exactQuotas,
             .revisionForCompaction, .raisedAuthRevision, .reclaimKeys, .checkpointsOfCopies, .dataBelowLocks,
             .leasesOfOwners, .promptRetention, .hashWithoutRegistries, .transactionsOfCommitsRunOnce, .semaphoresWait,
-            .dataID, .permissionsFollowKeys, .healthReports:
+            .dataID, .permissionsFollowKeys, .healthReports, .auditTotal:
             6
         }
     }

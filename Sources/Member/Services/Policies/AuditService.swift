@@ -69,28 +69,23 @@ final class AuditService: Service {
         guard settings.milliseconds <= AuditSettings.millisecondsMax, settings.bytes <= AuditSettings.bytesMax else {
             throw RequestError(.invalidArgument, "holdfast: records can be kept for at most ten years, and up to 1 TiB")
         }
-        // A limit may have been lowered since, and the way back below it must stay open.
-        let old = member.node.state.audit.ranges.first { $0.settings.prefix == settings.prefix }
-        if let old, settings.bytes <= (old.settings.isEnabled ? old.settings.bytes : UInt64(old.bytes)) {
-            return settings
-        }
         // Deleting keys does not shrink the audit log, so it must not be able to fill the store.
-        let others = member.node.state.audit.ranges.filter { $0.settings.prefix != settings.prefix }
-            .map { $0.settings.isEnabled ? $0.settings.bytes : UInt64($0.bytes) }
-        if settings.isEnabled, let quota = member.quota.bytesMax,
-            others.reduce(settings.bytes, +) > quota / 2
-        {
+        let audit = member.node.state.audit
+        if let quota = member.quota.bytesMax, audit.exceeds(UInt64(quota / 2), with: settings) {
             throw RequestError(
                 .invalidArgument,
                 "holdfast: the sizes of all audited ranges may add up to \(quota / 2) bytes, half of --quota-backend-bytes"
             )
         }
         let share = member.memory.storeBytesMax / 4
-        if settings.isEnabled, others.reduce(settings.bytes, +) > share {
+        if audit.exceeds(UInt64(share), with: settings) {
             throw RequestError(
                 .invalidArgument,
                 "holdfast: the sizes of all audited ranges may add up to \(share) bytes, half of what the memory limit leaves to the store"
             )
+        }
+        if member.node.state.allows(.auditTotal) {
+            settings.totalBytesMax = min(UInt64(share), member.quota.bytesMax.map { UInt64($0 / 2) } ?? .max)
         }
         return settings
     }
