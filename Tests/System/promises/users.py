@@ -137,3 +137,9 @@ def test_concurrent_audit_ranges(lab: Lab) -> None:
     sh = Shell(lab.member("--quota-backend-bytes", "8000000").start())
     sh("holdfast put a b; for n in 1 2 3 4 5 6; do holdfast audit configure $n --size 3900000 & done; wait")
     sh("[ $(holdfast audit ranges | grep -c 'without values') = 1 ]")
+
+
+def test_gap_in_audit(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh("for verb in configure disable configure; do holdfast audit $verb a/; holdfast put a/key $verb; done")
+    sh("holdfast audit a/key --exact 2>&1 | grep 'writes may be missing'")

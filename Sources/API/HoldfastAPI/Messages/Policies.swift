@@ -106,6 +106,8 @@ public struct ReadAuditResponse: DescribedMessage {
     public var audited = false
     /// Records up to this time were deleted before their age, for lack of room; 0 if none is missing.
     public var lostThroughUnixMilliseconds: UInt64 = 0
+    /// Whether a range around these keys was disabled in the time that this response covers.
+    public var wasDisabled = false
 
     public init() {}
 
@@ -113,6 +115,7 @@ public struct ReadAuditResponse: DescribedMessage {
     public static let fields: MessageFields<Self> = [
         .header(\.header), .messages(2, "entries", \.entries), .uint64(3, "next", \.next),
         .bool(4, "audited", \.audited), .uint64(5, "lost_through_unix_milliseconds", \.lostThroughUnixMilliseconds),
+        .bool(6, "was_disabled", \.wasDisabled),
     ]
 }
 

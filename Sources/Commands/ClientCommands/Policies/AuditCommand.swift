@@ -104,12 +104,13 @@ struct AuditCommand: ClientCommand {
     func run(in context: CommandContext) async throws -> ExitCode {
         var (context, request) = (context, request)
         if isJSON { context.options.format = .json }
-        var (entries, last) = ([AuditEntry](), ReadAuditResponse())
+        var (entries, last, wasDisabled) = ([AuditEntry](), ReadAuditResponse(), false)
         try await context.withClient { client in
             repeat {
                 (request.before, request.limit) = (last.next, UInt64(count - entries.count))
                 last = try await client.ask(.auditRead, request)
                 entries += last.entries
+                wasDisabled = wasDisabled || last.wasDisabled
             } while last.next != 0 && entries.count < count
         }
         try context.show(
@@ -117,6 +118,9 @@ struct AuditCommand: ClientCommand {
             table: TextTable(
                 ["time", "who", "action", "key", "revision"],
                 entries.map { [Self.time($0), Self.author($0), $0.action, Escapes.quoted($0.key), "\($0.revision)"] }))
+        if wasDisabled {
+            context.note("warning: a range around these keys was disabled for a time, so writes may be missing")
+        }
         if last.next != 0 { context.note("there may be older records: raise --limit") }
         if last.lostThroughUnixMilliseconds > 0 { context.note(Self.loss(last.lostThroughUnixMilliseconds)) }
         if entries.isEmpty || request.exact, !last.audited {

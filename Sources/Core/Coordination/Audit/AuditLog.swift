@@ -150,10 +150,11 @@ public struct AuditLog: Sendable {
     /// - Parameters:
     ///   - before: only records with a lower number.
     ///   - since: only records from this cluster time on.
-    /// - Returns: `next` is the `before` of the following page; nil at the end.
+    /// - Returns: `next` is the `before` of the following page; nil at the end. `wasDisabled` says that a range around the keys was disabled in the page's time.
     public func records(
         of name: [UInt8], isExact: Bool, before: UInt64 = .max, since: UInt64 = 0, atMost countMax: Int
-    ) -> (records: [WriteRecord], next: UInt64?) {
+    ) -> (records: [WriteRecord], next: UInt64?, wasDisabled: Bool) {
+        var wasDisabled = false
         let related = ranges(of: name, isExact: isExact)
         var left = related.map { $0.count(before: before) }
         func head(_ range: Int) -> (time: UInt64, number: UInt64) {
@@ -164,7 +165,7 @@ public struct AuditLog: Sendable {
             heads[range].time >= since
         {
             guard found.count < countMax, examined < Self.examinedMax, bytes < Self.pageBytesMax else {
-                return (found, heads[range].number + 1)
+                return (found, heads[range].number + 1, wasDisabled)
             }
             left[range] -= 1
             let encoded = related[range].records[left[range]]
@@ -172,10 +173,12 @@ public struct AuditLog: Sendable {
             if isExact ? key == name : key.starts(with: name), let record = WriteRecord(decoding: encoded) {
                 found.append(record)
                 bytes += encoded.count
+            } else if name.starts(with: key), WriteRecord(decoding: encoded)?.action == .disable {
+                wasDisabled = true
             }
             (heads[range], examined) = (head(range), examined + 1)
         }
-        return (found, nil)
+        return (found, nil, wasDisabled)
     }
 
     // MARK: Snapshots

@@ -121,6 +121,7 @@ final class AuditService: Service {
             member.header(), page.next ?? 0, audit.covers(request.name)
         )
         response.lostThroughUnixMilliseconds = lostThrough(audit.ranges(of: request.name, isExact: request.exact))
+        response.wasDisabled = page.wasDisabled
         // Cluster time stands still while there is no leader, so a record may be older than it says.
         response.entries = page.records.map { AuditEntry($0, clusterNow: clusterNow, unixNow: unixNow) }
             .filter { $0.unixMilliseconds >= unixNow - min(age, unixNow) }
