@@ -52,9 +52,8 @@ extension ProgramRunner {
         func runOnce(variables: [String: String]) async throws -> Int32 {
             let isNested = runner.settings.lockDelay > .zero && runner.launcher.isNested
             let code = try await runner.runOnce(in: session, variables: variables)
-            // An enclosing command may have sent the signal because of an outage, and an inner one may have failed because of it.
-            let hasInnerFailed = code == 1 && runner.settings.command.first?.split(separator: "/").last == "holdfast"
-            if hasInnerFailed || (isNested && runner.stopSignal != nil) { session.keepLockDelay() }
+            // An enclosing command may have sent the signal because of an outage.
+            if runner.launcher.hasInnerLoss || (isNested && runner.stopSignal != nil) { session.keepLockDelay() }
             let (now, remaining) = (HoldfastClock().now, Task.isCancelled ? .zero : session.remaining)
             ending.withLock { $0 = (code, remaining > .zero ? now + remaining : nil) }
             return code
@@ -94,6 +93,7 @@ extension ProgramRunner {
                     }
                 }
             } catch let failure as HealthCheck.Failure {
+                launcher.reportLoss()
                 throw Loss(description: "gave up \(resource)\(stopped): \(failure)")
             } catch let error as HoldfastError {
                 if last?.wasHeld == true {
@@ -102,6 +102,7 @@ extension ProgramRunner {
                     // The work was done in time, and only the release has met an outage.
                     if let ending, let expiry = ending.expiry, expiry - .now < .milliseconds(100) { return ending.code }
                     let stopped = ending == nil ? stopped : ""
+                    launcher.reportLoss()
                     throw Loss(description: "lost \(resource)\(stopped): \(error.message)")
                 }
                 let isOwnLoss = await client.isOwnLoss(error)

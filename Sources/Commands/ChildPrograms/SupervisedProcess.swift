@@ -30,10 +30,18 @@ package protocol ProgramLauncher: Sendable {
     func suspendThisProcess()
     /// Whether this process runs under another of these commands.
     var isNested: Bool { get }
+
+    /// Tells the commands around this one that their work was cut short, which a script between them may hide.
+    func reportLoss()
+
+    /// Whether a command below this one has called ``reportLoss()``.
+    var hasInnerLoss: Bool { get }
 }
 
 extension ProgramLauncher {
     package var isNested: Bool { false }
+    package var hasInnerLoss: Bool { false }
+    package func reportLoss() {}
 }
 
 package struct ProgramStart: Sendable {

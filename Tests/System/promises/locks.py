@@ -94,6 +94,8 @@ def test_delay_after_loss(lab: Lab) -> None:
     sh.fails(f"{LOCK} sick --lock-delay 10m --health false --health-interval 100ms -- sleep 600", "gave up")
     service = "holdfast service register web a:1 --ttl 600 --"
     sh(f"! {LOCK} outer --lock-delay 10m -- {service} false")
+    script = f"{LOCK} other --health false --health-interval 100ms -- sleep 600; true"
+    sh(f"{LOCK} outer --wait 0s --lock-delay 10m -- sh -c '{script}'")
     outer = sh.start("outer", f"{service} {LOCK} inner --lock-delay 10m -- sh -c 'echo holds; sleep 600'")
     outer.wait_for_output("holds")
     outer.stop()

@@ -12,12 +12,17 @@ final class ProcessLauncher: ProgramLauncher {
     private let context: CommandContext
     private let mark = ProcessMark()
     private let children = Children()
+    private let innerLoss = DescendantNotice()
     private let started = Atomic(0)
     private let processGuard = Mutex<ProcessGuard?>(nil)
 
     init(_ context: CommandContext) { self.context = context }
 
     var isNested: Bool { ProcessGuard.isAboveThisProcess(in: "holdfast") }
+
+    var hasInnerLoss: Bool { innerLoss?.hasArrived == true }
+
+    func reportLoss() { DescendantNotice.sendToAncestors() }
 
     func start(_ program: ProgramStart) throws -> any SupervisedProcess {
         let number = started.add(1, ordering: .relaxed).newValue

@@ -45,9 +45,13 @@ public struct ProcessGuard: ~Copyable, Sendable {
         self.socket = socket
     }
 
+    static var ancestors: [Int32] {
+        Array(sequence(first: getppid()) { try? ProcessStatistics(pid: $0).parent }.prefix(1_024))
+    }
+
     /// Whether an ancestor of this process is a program of this name that has a guard.
     public static func isAboveThisProcess(in program: String) -> Bool {
-        sequence(first: getppid()) { try? ProcessStatistics(pid: $0).parent }.prefix(1_024).contains {
+        ancestors.contains {
             (try? ProcessStatistics(pid: $0).name) == program && isStarted(by: $0)
         }
     }
