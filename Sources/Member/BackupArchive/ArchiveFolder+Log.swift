@@ -37,6 +37,17 @@ extension ArchiveFolder {
         }
     }
 
+    /// Whether a closed file is missing between this index and the last file.
+    public func lacksClosedLog(after index: UInt64) -> Bool {
+        var end = index
+        for file in (try? logs()) ?? [] {
+            guard let closed = file.closed else { return false }
+            guard file.follows(end) else { return true }
+            end = max(end, closed.last)
+        }
+        return false
+    }
+
     /// The files that may continue the log after this index. Of idle files in a row, the last says all.
     private func logs(after index: UInt64) throws(ArchiveError) -> [LogFile] {
         let all = try logs()

@@ -166,3 +166,11 @@ def test_make_mirror_into_rebuilt_cluster(lab: Lab) -> None:
     copy.stop()
     rebuild(second)
     sh.fails(f"holdfast make-mirror {second.endpoint} $(grep -o -e '--rev [^.]*' notes)", "restored or rebuilt")
+
+
+def test_deleted_log(lab: Lab) -> None:
+    sh = Shell(lab.member("--backup-directory", lab.folder / "backups", "--backup-log-interval", "1s").start())
+    sh.member.process.wait_for_output("backup verified")
+    sh.until(f"holdfast snapshot restore backups --single-member --to-revision {sh.member.put('a')} --data-dir copy")
+    sh("rm backups/*/*.log; holdfast put a b")
+    sh.member.process.wait_for_output("a file of the log is no longer")

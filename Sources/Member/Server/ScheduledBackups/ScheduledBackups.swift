@@ -260,10 +260,11 @@ final class ScheduledBackups {
         guard phase == .idle, !schedule.hasGap, settings.command == nil, let time = schedule.lastGood else { return }
         phase = .scanning
         submit(to: backupThread) { [folder] in
-            (try? folder.backups())?.contains { $0.unixSeconds >= time } == true
-        } then: { [unowned self] exists in
+            (try? folder.backups())?.filter { $0.unixSeconds >= time }.map(\.index).max().map(folder.lacksClosedLog)
+        } then: { [unowned self] (lacksLog: Bool?) in
             phase = .idle
-            guard !exists else { return }
+            if lacksLog == true { noteGap("a file of the log is no longer in \(folder.path)") }
+            guard lacksLog == nil else { return }
             metrics.isBackupMissing = true
             noteGap("the last backup is no longer in \(folder.path)")
         }
