@@ -34,6 +34,8 @@ extension Operator {
             mayEnd.change { $0 = true }
             try await world.withClient { client in
                 try await client.withCache(of: .prefix("journal/")) { cache in
+                    // Usually the cache's watch has begun before.
+                    if run.choose(below: 4) > 0 { try await sleep(for: .seconds(2)) }
                     try await rebuildFirstSite(thenFaultsFor: time - first)
                     try await expectNoForeignKeys(in: cache, client)
                 }

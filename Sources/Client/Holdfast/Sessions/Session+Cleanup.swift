@@ -72,7 +72,7 @@ extension Session {
         let deadline = HoldfastClock().now + timeToLive
         while let cleanup = cleanups[subject]?.cleanups.first {
             let error = await failure(of: cleanup)
-            // Renewals outlast a new password, and would keep what is to be released for ever.
+            // The open renewal stream still works after a password change. Only the end of the session can release the resource then.
             if error?.isWrongPassword == true, HoldfastClock().now > deadline {
                 clock.stop(
                     HoldfastError(

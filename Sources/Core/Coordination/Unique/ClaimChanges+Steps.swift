@@ -128,7 +128,10 @@ extension ClaimChanges {
             if let old { try merge(termsOf: old, into: &record, step.name) }
             let extends = old == nil && terms.milliseconds != 0 && reservationsOnlyExtend
             try set(terms, in: &record, namespace, keepsOthers: old != nil || extends)
-            if extends { record.expires = current.expires == 0 ? 0 : max(current.expires, record.expires) }
+            if extends {
+                record.expires =
+                    current.lease != .none && current.expires == 0 ? 0 : max(current.expires, record.expires)
+            }
             return keep(step.name, record)
         }
         try checkLookalikes(step, in: namespace)
@@ -262,7 +265,7 @@ extension ClaimChanges {
 
     private func checkUser(_ owner: [UInt8], in namespace: UniqueNamespace) throws(RegistryError) {
         guard namespace.ownersAreUsers, !registry.user.isEmpty, registry.user.utf8 != owner else { return }
-        // Otherwise nobody could import names, transfer them, or free those of a deleted user.
+        // The user root acts for any owner, to import names, transfer them, or release those of a deleted user.
         if hasNameRules, registry.user == .root { return }
         throw RegistryError(.notOwner, "users of this namespace claim in their own names only")
     }

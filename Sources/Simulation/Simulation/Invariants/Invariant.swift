@@ -179,7 +179,7 @@ public enum Invariant: String, CaseIterable, Hashable, Sendable {
         case .a1: "a key is in one partition, and that has one owner per epoch"
         case .a2: "the epoch of a partition increases with each new owner"
         case .a3: "a partition gets a new owner only after the old one has released it or is gone"
-        case .a4: "no partition is without an owner while its group has members"
+        case .a4: "no partition is without an owner while a member of its group runs"
         case .a5:
             "a member that joins or leaves a group moves no partition between other members, and load moves few keys"
         case .a6: "the members of a group own equally many partitions, within one, or have equal load"
