@@ -227,7 +227,9 @@ def check_expiry(days: int, lab: Lab, message: Message) -> None:
         stop(member)
         member.launch("--cert-file", own.file, "--key-file", own.key)
     message.wait_for(member.process.output)
-    wait_until_served(member, authority.issue("own").file)
+    renewed = authority.issue("own")
+    wait_until("it is healthy", member.is_healthy)
+    wait_until_served(member, renewed.file)
     expect_works(member.cluster, f"--cacert {authority.file}")
 
 
