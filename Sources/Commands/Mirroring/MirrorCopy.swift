@@ -73,6 +73,7 @@ final class MirrorCopy {
     ///
     /// - Parameter lost: where the watch of an earlier attempt has ended as compacted. That also happens to a revision that is too large for the first site's memory.
     func run(after lost: MVCC.Revision?) async throws {
+        let watched = try await watchedRanges()
         try await claim()
         if try await mayContinue(isLost: complete <= lost ?? .zero) {
             observer.note("continuing after revision \(complete.number)")
@@ -81,7 +82,20 @@ final class MirrorCopy {
         } else {
             try await copyAll()
         }
-        try await withWatches(ranges[...], []) { try await follow($0) }
+        try await withWatches(watched[...], []) { try await follow($0) }
+    }
+
+    /// Without reliable progress only a watch of all keys shows that a revision is complete: each one has an event.
+    private func watchedRanges() async throws -> [Holdfast.KeyRange] {
+        guard try await source.history() == nil, try await !source.etcdOrdersProgress() else { return ranges }
+        do throws(HoldfastError) {
+            _ = try await source.count(.all)
+        } catch {
+            guard error.code == .permissionDenied else { throw error }
+            throw MirrorError(
+                "a mirror of etcd before 3.4.31 or 3.5.13 needs permission to read all keys, also with --prefix")
+        }
+        return [.all]
     }
 
     private func claim() async throws {
@@ -361,7 +375,7 @@ final class MirrorCopy {
             for index in readers.indices {
                 let ready = readers[index].waiting.prefix { $0.revision.number <= known.number }
                 readers[index].waiting = readers[index].waiting.dropFirst(ready.count)
-                changes += ready
+                changes += ready.filter { $0.key.bytes.starts(with: prefix) }
             }
             // The second site must know how its clock relates to the first one's before it gets changes with times in them.
             if clock.now - reportedAt >= Self.reportInterval * 2 {

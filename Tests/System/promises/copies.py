@@ -75,7 +75,7 @@ def test_relay(lab: Lab) -> None:
     shutil.rmtree(sh.member.directory)
     url = f"http://127.0.0.1:{sh.member.peer_port}"
     flags = f"--name {sh.member.name} --initial-cluster {sh.member.name}={url} --initial-advertise-peer-urls {url}"
-    sh(f"holdfast snapshot restore other.db --single-member --data-dir {sh.member.directory} {flags}")
+    sh(f"holdfast snapshot restore other.db --data-dir {sh.member.directory} {flags}")
     sh.member.start()
     sh.fails(f"{line} --reset continue", "nothing to continue")
     sh(f"{line} --reset next")
@@ -174,3 +174,20 @@ def test_deleted_log(lab: Lab) -> None:
     sh.until(f"holdfast snapshot restore backups --single-member --to-revision {sh.member.put('a')} --data-dir copy")
     sh("rm backups/*/*.log; holdfast put a b")
     sh.member.process.wait_for_output("a file of the log is no longer")
+
+
+def test_backlog_of_old_etcd(lab: Lab) -> None:
+    first, sh = lab.member(server=programs.etcd_3_4()).start(), Shell(lab.member().start())
+    line = f"holdfast mirror start --from {first.endpoint} --to {sh.member.endpoint} --prefix k/"
+    first.put("k/first")
+    mirror = sh.start("mirror", line)
+    mirror.wait_for_output("and following")
+    mirror.stop()
+    for number in range(2200):
+        first.put(f"k/{number}")
+    revision = first.put("other")
+    mirror = sh.start("again", line)
+    sh.until(f"holdfast mirror status --to {sh.member.endpoint} | grep 'At revision {revision}'")
+    mirror.stop()
+    sh(f"holdfast mirror takeover --force --to {sh.member.endpoint}")
+    expect("it has the keys with the prefix", len(sh.member.keys()), 2201)

@@ -33,6 +33,8 @@ public struct WatchProgress: StreamProgress {
     private var current: Int64
     /// The header of the last response.
     public private(set) var header: ResponseHeader?
+    /// False for a server whose response to a progress request can overtake events.
+    public var trustsRequestedProgress = true
     private var parts: [Event] = []
 
     public init(key: [UInt8], rangeEnd: [UInt8], from next: Int64, current: Int64 = 0, withPrevious: Bool) {
@@ -80,6 +82,7 @@ public struct WatchProgress: StreamProgress {
             if parts.isEmpty { return .nothing }
         }
         guard let last = parts.last?.kv?.modRevision else {
+            guard trustsRequestedProgress || response.watchID != -1 else { return .unchanged(through: next - 1) }
             guard revision >= next else { return revision == next - 1 ? .unchanged(through: revision) : .nothing }
             next = revision + 1
             return .changes([], through: revision)

@@ -1,3 +1,5 @@
+internal import EtcdAPI
+
 extension HoldfastClient {
     /// Keeps a local copy of keys up to date while `body` runs. If no member is reachable, it waits for one before `body` begins, unless it has a file.
     ///
@@ -101,9 +103,24 @@ extension HoldfastClient {
         while true {
             try await HoldfastClock().sleep(for: .seconds(5))
             let time = KeyCache.now
+            guard changes.reader.trustsRequestedProgress else {
+                if let revision = try? await lastChange(of: range, since: cache.current) {
+                    cache.expect(revision, readAt: time)
+                }
+                continue
+            }
             guard let revision = try? await currentRevision(readableIn: range) else { continue }
             cache.expect(revision, readAt: time)
             if cache.revision < revision { changes.requestProgress() }
         }
+    }
+
+    /// The revision of the newest key, or that of the cache. Nil if the cache has another number of keys.
+    private func lastChange(of range: KeyRange, since cached: KeyCache.Contents) async throws -> Revision? {
+        var request = RangeRequest(key: range.start, rangeEnd: range.end)
+        (request.minModRevision, request.keysOnly) = (cached.revision.number + 1, true)
+        let found: RangeResponse = try await read(.kvRange, request)
+        return found.count == cached.keys.count
+            ? Revision(found.kvs.map(\.modRevision).max() ?? cached.revision.number) : nil
     }
 }

@@ -24,7 +24,7 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
         var gap: HoldfastError?
     }
 
-    private let client: HoldfastClient
+    let client: HoldfastClient
     private var runtime: ClientRuntime { client.runtime }
     private let method: AnyMethod
     private let fields: [(name: String, value: String)]
@@ -64,6 +64,9 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
         guard let stream = state.withLock({ $0.stream }) else { return }
         runtime.send(request.encoded(), on: stream.ticket)
     }
+
+    /// False for etcd, and if the history is not checked.
+    var hasHistory: Bool { state.withLock { $0.history != nil } }
 
     /// The progress of the stream, from which it resumes.
     var course: Course { state.withLock { $0.course } }

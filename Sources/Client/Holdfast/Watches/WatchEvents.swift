@@ -12,7 +12,7 @@ public struct WatchEvents: AsyncSequence, Sendable {
     /// Requests a progress notification: a batch without changes, sent when all changes up to its revision have been delivered.
     ///
     /// Members also send these notifications on their own, every ten minutes by default. To wait for a certain revision, compare it with
-    /// ``WatchEventBatch/revision``.
+    /// ``WatchEventBatch/revision``. On etcd before 3.4.31 and 3.5.13 a requested one does not advance the revision.
     public func requestProgress() { reader.requestProgress() }
 
     /// Nil when the watch has moved to another connection, and so perhaps to a cluster that was rebuilt.

@@ -22,7 +22,12 @@ final class WatchReader: Sendable {
     func begin(checksHistory: Bool) async throws(HoldfastError) {
         try await stream.begin(checksHistory: checksHistory)
         while try await step() != .begun {}
+        guard checksHistory, !stream.hasHistory else { return }
+        let isOrdered = try await stream.client.whenAvailable(stream.client.etcdOrdersProgress)
+        stream.changeCourse { $0.trustsRequestedProgress = isOrdered }
     }
+
+    var trustsRequestedProgress: Bool { stream.course.trustsRequestedProgress }
 
     func next() async throws(HoldfastError) -> WatchEventBatch {
         while true { if let batch = try await nextUnlessResumed() { return batch } }
@@ -99,5 +104,17 @@ final class WatchReader: Sendable {
             try await stream.beginAgain()
             return .nothing
         }
+    }
+}
+
+extension HoldfastClient {
+    /// Before 3.4.31 and 3.5.13 etcd responds to a progress request ahead of the events, or not at all (its issues 15220 and 17507).
+    package func etcdOrdersProgress() async throws(HoldfastError) -> Bool {
+        let status: StatusResponse? = try await unlessRejected { () throws(HoldfastError) in
+            try await read(.status, StatusRequest())
+        }
+        // Only later releases restrict that call.
+        guard let version = status?.version.split(separator: ".").map({ Int($0) ?? 0 }) else { return true }
+        return !version.lexicographicallyPrecedes(version.starts(with: [3, 4]) ? [3, 4, 31] : [3, 5, 13])
     }
 }
