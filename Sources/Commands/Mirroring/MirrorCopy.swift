@@ -111,6 +111,12 @@ final class MirrorCopy {
                     : "the second site is the target of `holdfast migrate`: finish that, or use another cluster")
         }
         if status.mirror, status.source != sourceID { throw Self.sourceWasRebuilt }
+        // A claim ends a mirror that is running, so a command that will be rejected must not make one.
+        if status.mirror, status.revision > 0 { history = status.sourceHistory }
+        try await checkHistory()
+        rulesReader.begin()
+        try await rulesReader.update()
+        if status.mirrorsUsers, rulesReader.rules == nil { throw Self.outdatedUsers(because: Self.lacksRoot) }
         let claimedAt = clock.now
         claimed = try await target.apply(.claim(source: sourceID))
         (attempt, complete) = (claimed.attempt, MVCC.Revision(claimed.revision))
@@ -121,7 +127,6 @@ final class MirrorCopy {
         try await checkHistory()
         goal.revision = try await checkPosition().revision
         try await report()
-        rulesReader.begin()
         try await checkSource()
     }
 
@@ -146,7 +151,7 @@ final class MirrorCopy {
         } else if rules?.auth.isEnabled != false {
             try await goOnWithoutRules(
                 because: rules == nil
-                    ? "the user of the first site lacks the role root"
+                    ? Self.lacksRoot
                     : "the second site is below feature level \(Feature.fullMirrors.level)")
         }
         rulesVersion = rules?.version ?? 0
@@ -166,12 +171,16 @@ final class MirrorCopy {
         waitingRules = nil
     }
 
+    private static let lacksRoot = "the user of the first site lacks the role root"
+
+    private static func outdatedUsers(because reason: String) -> MirrorError {
+        MirrorError(
+            "the mirror has the first site's users and cannot keep them up to date, because \(reason). A takeover would enable outdated permissions"
+        )
+    }
+
     private func goOnWithoutRules(because reason: String) async throws {
-        guard !claimed.mirrorsUsers else {
-            throw MirrorError(
-                "the mirror has the first site's users and cannot keep them up to date, because \(reason). A takeover would enable outdated permissions"
-            )
-        }
+        guard !claimed.mirrorsUsers else { throw Self.outdatedUsers(because: reason) }
         // Earlier releases do not say it in their response.
         let isProtected = claimed.authenticates ? true : try await target.users.status().mustLogIn
         guard !isProtected, !options.allowsNoAuthentication else {
