@@ -26,7 +26,7 @@ struct RelayPosition: Equatable, Sendable {
 
     init(at offset: Int64, of status: TopicStatus, history: UInt64, after old: RelayPosition? = nil) {
         (topic, target, self.history) = (Self.escaped(status.name), old?.target ?? "", history)
-        (next, knownEnd) = (offset, status.nextOffset)
+        (next, knownEnd, dataID) = (offset, status.nextOffset, old?.dataID ?? 0)
         since = old.flatMap { $0.next == offset ? $0.since : nil } ?? offset
         gapStart = old.flatMap {
             $0.next == offset

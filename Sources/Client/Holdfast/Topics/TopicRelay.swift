@@ -78,6 +78,7 @@ public struct TopicRelay: Sendable {
                     )
                 }
                 var position = RelayPosition(at: offset, of: status, history: history, after: old)
+                position.dataID = try await sourceTime().dataID
                 if start != nil, old?.differs(from: history) == true { position.forgetApplied() }
                 scope.put(key, position.value)
                 return offset

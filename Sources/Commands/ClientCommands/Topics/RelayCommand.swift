@@ -17,7 +17,7 @@ struct RelayCommand: ClientCommand {
     private static let name = Flag(
         "name", .text("NAME"), "identifies the relay and its position (default: the topic in the destination)")
     private static let wait = Flag(
-        "wait-for", .number(in: 1...Int.max), "copy nothing; exit when the message with offset N is in the destination")
+        "wait-for", .number(in: 1...Int.max), "copy nothing; exit when the message with offset N has been copied")
     private static let reset = Flag<Goal>(
         "reset",
         FlagValueType(placeholder: "continue|oldest|next|N", allowed: "continue, oldest, next or an offset") { text in
