@@ -27,7 +27,7 @@ public final class QueueItem: Sendable {
     private let completing = Atomic(0)
 
     private init(_ id: [UInt8], of queue: WorkQueue, _ item: KeyValue, attempt: Int, mark: Value, takenAt: Revision) {
-        (self.id, keys, client) = (String(decoding: id, as: UTF8.self), ItemKeys(id, in: queue), queue.client)
+        (self.id, keys, client) = (ItemKeys.text(of: id), ItemKeys(id, in: queue), queue.client)
         (value, self.attempt, self.mark) = (item.value, attempt, mark)
         isUnchanged = .revision(keys.item, equals: item.modified)
         token = FencingToken("item", queue.client.absolute(keys.item).bytes, takenAt.number)
@@ -62,7 +62,7 @@ public final class QueueItem: Sendable {
                 return nil
             }
             guard count.version == 1 || count.created >= item.modified else {
-                try await resetAttempts(of: candidates[index], in: queue, mark, takenAt: count.modified)
+                try await resetAttempts(of: candidates[index], mark, queue.client)
                 return nil
             }
             return QueueItem(
@@ -74,22 +74,11 @@ public final class QueueItem: Sendable {
         }
     }
 
-    /// Releases an item that has the ID, and so the attempts, of an earlier one. If that one has failed, it gets a new ID.
-    private static func resetAttempts(of keys: ItemKeys, in queue: WorkQueue, _ mark: Value, takenAt: Revision)
+    /// Releases an item that has the ID, and so the attempts, of an earlier one.
+    private static func resetAttempts(of keys: ItemKeys, _ mark: Value, _ client: HoldfastClient)
         async throws(HoldfastError)
     {
-        let failed = try await queue.client.get(keys.failed).content
-        let reason = try? await queue.client.get(keys.attempts, at: Revision(takenAt.number - 1)).content?.value
-        let moved = ItemKeys(WorkQueue.newID(), in: queue)
-        let isDone = try await change(
-            keys, mark, queue.client, if: failed.map { .revision($0.key, equals: $0.modified) }
-        ) {
-            for key in [keys.taken, keys.attempts, keys.failed] { $0.delete(.key(key)) }
-            guard let failed else { return }
-            $0.put(moved.failed, failed.value)
-            $0.put(moved.attempts, reason ?? "")
-        }
-        if !isDone { _ = try await change(keys, mark, queue.client) { $0.delete(.key(keys.taken)) } }
+        _ = try await change(keys, mark, client) { for key in [keys.taken, keys.attempts] { $0.delete(.key(key)) } }
     }
 
     /// A transaction that tries the next item in its second branch.
@@ -200,10 +189,7 @@ public final class QueueItem: Sendable {
             $0.put(isMoved ? keys.attempts : keys.failedInPlace, reason)
             for key in isMoved ? [keys.item, keys.taken] : [keys.attempts] { $0.delete(.key(key)) }
         }
-        guard !isDone else { return }
-        _ = try await Self.change(keys, mark, client) {
-            for key in [keys.taken, keys.attempts] { $0.delete(.key(key)) }
-        }
+        if !isDone { try await Self.resetAttempts(of: keys, mark, client) }
     }
 
     /// Later attempts are rare, and each costs a write to take back.

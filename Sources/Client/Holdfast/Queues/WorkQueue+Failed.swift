@@ -88,23 +88,31 @@ extension WorkQueue {
         let found = try await get(place.isInPlace ? [keys.item, keys.failedInPlace] : [keys.failed, keys.attempts])
         guard let item = found[0], found[1] != nil || !place.isInPlace else { return nil }
         return FailedItem(
-            id: String(decoding: place.id, as: UTF8.self), value: item.value, reason: found[1]?.value.description ?? "",
+            id: ItemKeys.text(of: place.id), value: item.value, reason: found[1]?.value.description ?? "",
             place: place)
     }
 
     private func remove(_ place: FailedPlace, puttingBack value: Value?) async throws(HoldfastError) -> Bool {
         let keys = ItemKeys(place.id, in: self)
         let record = place.isInPlace ? keys.failedInPlace : keys.failed
+        // An item that was put again after its failure is a new one, and stays.
+        var discarded: KeyValue?
+        if place.isInPlace, value == nil, case let found = try await get([keys.item, record]), let item = found[0],
+            let failure = found[1], item.modified <= failure.modified
+        {
+            discarded = item
+        }
         let putsBack = value != nil && !place.isInPlace
         // A producer that writes the keys itself may have used the ID again.
         for target in putsBack ? [keys.item, newKey()] : [keys.item] {
             let outcome = try await client.transaction {
                 $0.when(.exists(record))
+                if let discarded { $0.when(.revision(keys.item, equals: discarded.modified)) }
                 if putsBack { $0.when(.missing(target)) }
                 $0.then {
                     $0.delete(.key(record))
                     $0.delete(.key(place.isInPlace ? keys.taken : keys.attempts))
-                    if place.isInPlace, value == nil { $0.delete(.key(keys.item)) }
+                    if discarded != nil { $0.delete(.key(keys.item)) }
                     if putsBack, let value { $0.put(target, value) }
                 }
             }

@@ -169,4 +169,9 @@ struct ItemKeys {
         (attempts, failed) = (Key(queue.attempts.bytes + id), Key(queue.failed.bytes + id))
         failedInPlace = Key(queue.failedInPlace.bytes + id)
     }
+
+    /// Different IDs give different texts, also in an environment variable.
+    static func text(of id: [UInt8]) -> String {
+        (id.contains(0) ? nil : String(validating: id, as: UTF8.self)) ?? FencingToken.escaped(id)
+    }
 }
