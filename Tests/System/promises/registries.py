@@ -178,6 +178,8 @@ def test_queue_item_with_used_id(lab: Lab) -> None:
     expect("so is one after a failure", sh(f"{work} cat"), "third")
     sh("holdfast queue retry q")
     expect("the failed item has stayed", sh(f"{work} cat"), "failed")
+    sh("holdfast put q/id last; holdfast quota set prefix q --keys 1")
+    expect("a short ID leaves a full queue", sh(f"{work} cat"), "last")
 
 
 def test_encoded_lines(lab: Lab) -> None:

@@ -66,6 +66,8 @@ public enum Feature: CaseIterable, Sendable {
     case leasesOfOwners
     /// A publish deletes thousands of old messages if the retention asks for that.
     case promptRetention
+    /// Items with IDs of any length can leave a full queue.
+    case shortQueueIDs
     /// The entry that configures an audited range checks the size of all ranges.
     case auditTotal
     /// Members of this level send reports of their health.
@@ -94,7 +96,7 @@ public enum Feature: CaseIterable, Sendable {
         case .delayPerHolder, .partitionSuccessors, .nameRules, .replacementByLoad, .exactQuotas,
             .revisionForCompaction, .raisedAuthRevision, .reclaimKeys, .checkpointsOfCopies, .dataBelowLocks,
             .leasesOfOwners, .promptRetention, .hashWithoutRegistries, .transactionsOfCommitsRunOnce, .semaphoresWait,
-            .dataID, .permissionsFollowKeys, .healthReports, .auditTotal:
+            .dataID, .permissionsFollowKeys, .healthReports, .auditTotal, .shortQueueIDs:
             6
         }
     }

@@ -18,14 +18,15 @@ struct QueueKey {
     /// The size of the item's value.
     private let itemBytes: Int
 
-    /// With these bounds the marks of an item take at most eight times its size.
+    /// With these bounds the marks of an item take at most eight times its size, with an ID counted as at least this long.
     private static let idBytesMin = 16
     private static let markBytesMax = 40
     private static let largeItemBytesMin = 256
 
     /// Nil unless the key belongs to an item that exists.
-    init?(_ key: [UInt8], in view: StoreView) {
+    init?(_ key: [UInt8], in view: StoreView, allowsShortID: Bool) {
         guard let slash = Self.slashBeforeID(in: key), let found = Self.part(of: key[..<slash]) else { return nil }
+        guard allowsShortID || key.count - slash > Self.idBytesMin else { return nil }
         let queue = key[..<slash].dropLast(found.rawValue.utf8.count)
         guard Self.part(of: queue) == nil, let item = view.get(Array(queue + key[slash...])) else { return nil }
         guard found != .reason || item.value.count >= Self.largeItemBytesMin else { return nil }
@@ -49,7 +50,7 @@ struct QueueKey {
     }
 
     private static func slashBeforeID(in key: [UInt8]) -> Int? {
-        key.lastIndex(of: UInt8(ascii: "/")).flatMap { key.count - $0 > idBytesMin ? $0 : nil }
+        key.lastIndex(of: UInt8(ascii: "/")).flatMap { key.count - $0 > 1 ? $0 : nil }
     }
 
     private static func part(of name: ArraySlice<UInt8>) -> Part? {
@@ -60,13 +61,16 @@ struct QueueKey {
     func isMark(_ value: [UInt8]) -> Bool { part != .failed && value.count <= Self.markBytesMax }
 
     /// Whether all puts are marks, or move an item to the failed ones.
-    fileprivate static func areAll(_ operations: [MVCC.Operation], in view: StoreView) -> Bool {
+    fileprivate static func areAll(_ operations: [MVCC.Operation], in view: StoreView, allowsShortID: Bool) -> Bool {
         operations.allSatisfy { operation in
             switch operation {
             case .range, .deleteRange: return true
-            case .transaction(let nested): return areAll(nested.success, in: view) && areAll(nested.failure, in: view)
+            case .transaction(let nested):
+                return areAll(nested.success + nested.failure, in: view, allowsShortID: allowsShortID)
             case .put(let put):
-                guard !put.ignoresValue, let key = QueueKey(put.key, in: view) else { return false }
+                guard !put.ignoresValue, let key = QueueKey(put.key, in: view, allowsShortID: allowsShortID) else {
+                    return false
+                }
                 return key.isMark(put.value) || (key.part == .failed && put.value.count <= key.itemBytes)
             }
         }
@@ -91,7 +95,8 @@ extension CoordinationState {
         guard alarms.raised.allSatisfy({ $0.isOwn || $0.alarm.kind != .noSpace }), letsQueuesDrain else { return false }
         return switch command {
         case .grantLease: hasID && leases.count < Self.leasesBeyondNoSpaceMax
-        case .transaction(let transaction): QueueKey.areAll([.transaction(transaction)], in: view)
+        case .transaction(let transaction):
+            QueueKey.areAll([.transaction(transaction)], in: view, allowsShortID: allows(.shortQueueIDs))
         case .conditional(let conditions, let inner): passesNoSpace(inner, hasID: conditions.operation != nil)
         case .authorised(_, let inner), .attributed(_, let inner): passesNoSpace(inner, hasID: hasID)
         default: false

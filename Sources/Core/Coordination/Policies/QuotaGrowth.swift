@@ -50,7 +50,8 @@ struct QuotaGrowth {
                     index.forEach(of: key) { add($0, -1, -bytes) }
                 }
             case .put(let put):
-                guard !put.ignoresValue, !passesMarks || QueueKey(put.key, in: view)?.isMark(put.value) != true
+                guard !put.ignoresValue,
+                    !passesMarks || QueueKey(put.key, in: view, allowsShortID: true)?.isMark(put.value) != true
                 else { continue }
                 var keepsItem: Set<Int> = []
                 if isStrict, let source = source(ofMove: put, in: operations) {

@@ -175,7 +175,11 @@ public struct QuotaTable: Hashable, Sendable {
                 else { continue }
                 index.forEach(of: key) { add($0, -1, -key.count - old.value.count) }
             case .put(let put):
-                if freed != nil, !put.ignoresValue, QueueKey(put.key, in: view)?.isMark(put.value) == true { continue }
+                if freed != nil, !put.ignoresValue,
+                    QueueKey(put.key, in: view, allowsShortID: false)?.isMark(put.value) == true
+                {
+                    continue
+                }
                 index.forEach(of: put.key) { position in
                     guard quotas[position].limitsStorage, !put.ignoresValue else { return }
                     // A smaller value frees nothing here: its put may be in a branch that is not taken.
