@@ -189,3 +189,14 @@ def test_encoded_lines(lab: Lab) -> None:
     sh("holdfast topic publish t --lines --base64 <lines")
     sh.fails("echo hi | holdfast topic publish t --lines --hex", "line 1 is not valid hex")
     expect("the copy has the same bytes", sh(read), "hi\nhi")
+
+
+def test_group_with_another_use(lab: Lab) -> None:
+    sh = start_group(lab)
+    sh("holdfast topic configure t; holdfast topic configure u; holdfast partition configure h --partitions 4")
+    consume = "holdfast topic consume --group --partitions 4 --ttl 600"
+    sh.fails(f"{consume} t g -- cat", "group of the worker")
+    sh.start("consumer", f"{consume} t h -- cat")
+    sh.until("holdfast topic info t | grep h/")
+    for line in [f"{consume} u h", "holdfast partition join h worker"]:
+        sh.fails(f"{line} -- cat", "consumer group of topic t")

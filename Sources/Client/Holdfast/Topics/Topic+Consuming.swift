@@ -41,6 +41,7 @@ extension Topic {
     ///   - group: also the name of its ``PartitionGroup``, which is created if necessary. Use it for this topic only.
     ///   - partitions: how many processes can work at the same time, up to 1,024. It cannot be changed later.
     ///   - key: messages with the same key are in the same partition. Without it, they are divided by their offsets.
+    ///     Another function needs another group, or messages are skipped. Adding or removing the key is rejected.
     public func consume(
         inGroup group: String, partitions: Int = 8, timeToLive: Duration = .seconds(10),
         key: (@Sendable (Message) -> Value)? = nil,
@@ -60,6 +61,7 @@ extension Topic {
         division: String = "", _ body: @escaping @Sendable (ConsumerShare) async throws -> Void
     ) async throws {
         let members = client.partitions(of: group)
+        let use = GroupUse(topic: name, division: division, hasKey: key != nil)
         try await client.withRenewedSessions(timeToLive: timeToLive) { session in
             // The topic first, so that a wrong name leaves no group behind.
             let status = try await status()
@@ -72,8 +74,10 @@ extension Topic {
                     "group \(group) has divided topic \(name) in another way, as its position \(other) shows: use the same partitions and key, or another name"
                 )
             }
-            try await members.require(partitions: partitions, for: name, division: division)
-            try await session.withPartitions(of: members, as: PartitionMember("consumer-\(session.lease)")) {
+            try await members.require(partitions: partitions, for: use)
+            try await session.withPartitions(
+                of: members, as: PartitionMember("\(GroupUse.memberPrefix)\(session.lease)", metadata: Value(use.text))
+            ) {
                 partition in
                 var share = ConsumerShare(
                     topic: self, consumer: "\(group)/\(partition.number)\(division)", session: session,
@@ -134,15 +138,14 @@ extension Topic {
 
 extension PartitionGroup {
     /// Creates the group unless it exists. An existing one keeps its settings.
-    fileprivate func require(partitions: Int, for topic: String, division: String) async throws(HoldfastError) {
+    fileprivate func require(partitions: Int, for use: GroupUse) async throws(HoldfastError) {
         guard partitions <= 1_024 else {
             throw HoldfastError(
                 .invalidArgument, .notApplied, "a consumer group has at most 1,024 partitions, not \(partitions)")
         }
-        let notePrefix = "consumer group of topic "
         var wanted = PartitionSettings(partitions: partitions)
         // Members that start together find no positions yet.
-        wanted.note = notePrefix + topic + (division.isEmpty ? "" : ", with positions N\(division)")
+        wanted.note = use.text
         guard try await !createIfMissing(wanted) else { return }
         let table = try await table()
         guard table.count == partitions else {
@@ -150,12 +153,9 @@ extension PartitionGroup {
                 .failedPrecondition, .notApplied,
                 "consumer group \(name) has \(table.count) partitions, not \(partitions)")
         }
-        // Members for two topics would each get a part of the partitions, and miss the messages of the others.
-        if let note = try? table.settings.note, note.hasPrefix(notePrefix), note != wanted.note {
-            throw HoldfastError(
-                .failedPrecondition, .notApplied,
-                "\(name) is the \(note): use another name for topic \(topic)\(division.isEmpty ? "" : " with these partitions and this key")"
-            )
-        }
+        guard let other = use.other(in: table) else { return }
+        throw HoldfastError(
+            .failedPrecondition, .notApplied,
+            "\(name) is the \(other): use another name for topic \(use.topic) with these partitions and this key")
     }
 }

@@ -1,0 +1,33 @@
+/// What the members of a consumer group do with its partitions. Members with different uses would each miss the messages of the others.
+///
+/// It is the note of a new group. Each member has it as its metadata too, because an operator may create the group or change its note.
+struct GroupUse {
+    static let memberPrefix = "consumer-"
+    private static let phrase = "consumer group of topic "
+
+    var topic: String
+    /// Empty for a consumer of the library.
+    var division: String
+    var hasKey: Bool
+
+    /// Consumers of 0.2.0 reject each note that begins with the phrase and is not their own.
+    var text: String {
+        division.isEmpty
+            ? "Swift \(Self.phrase)\(topic), by \(hasKey ? "key" : "offset")"
+            : "\(Self.phrase)\(topic), with positions N\(division)"
+    }
+
+    /// The uses that the group and its consumers state.
+    static func texts(in table: PartitionTable) -> [String] {
+        ([(try? table.settings.note) ?? ""] + table.members.map(\.metadata.description)).filter {
+            $0.hasPrefix(phrase) || $0.hasPrefix("Swift " + phrase)
+        }
+    }
+
+    /// Describes a use of the group that conflicts with this one.
+    func other(in table: PartitionTable) -> String? {
+        let own = [text] + (division.isEmpty ? [Self.phrase + topic] : [])
+        let worker = table.members.first { !$0.name.hasPrefix(Self.memberPrefix) }
+        return Self.texts(in: table).first { !own.contains($0) } ?? worker.map { "group of the worker \($0.name)" }
+    }
+}
