@@ -22,7 +22,7 @@ extension WorkQueue {
     /// Processes items one after the other, oldest first, until the task is cancelled. It waits through outages.
     ///
     /// An item is complete when `process` returns. If `process` throws, or this program fails, the item is tried again.
-    /// The cluster rejects the changes of keys and topics, and the claims, of `process` once another worker may have the item.
+    /// The cluster rejects the writes of `process` once another worker may have the item.
     /// On etcd and below feature level 5 that covers only changes of keys without a ``RequestID`` of the application.
     ///
     /// If the task is cancelled and `process` then throws, the item comes back at once, and the attempt does not count.

@@ -15,15 +15,11 @@ extension FencingContext {
     }
 }
 
-/// No transaction can guard a write to a topic or a name, or one with a request ID, so these carry the tokens of the items instead.
+/// A transaction can guard only changes of keys without a request ID, so all other writes carry the tokens of the items instead.
 extension HoldfastClient {
-    private static let methodsWithItemTokens: [AnyMethod] = [
-        .kvPut, .kvDeleteRange, .kvTxn, .topicsPublish, .topicsCommit, .topicsConfigure, .topicsDelete, .uniqueChange,
-    ]
-
     /// Nil if the request needs none.
     func addingItemTokens(to request: CallRequest) -> CallRequest? {
-        guard Self.methodsWithItemTokens.contains(request.method) else { return nil }
+        guard !request.grants.isEmpty else { return nil }
         let items = request.grants.openItems
         var request = request
         for item in items { request.grants = request.grants.adding(item.token) }
