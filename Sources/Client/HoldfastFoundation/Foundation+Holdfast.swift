@@ -12,17 +12,28 @@ extension Key {
 
 extension ValueConvertible where Self == Value {
     /// The value as JSON. Keys are sorted, so equal values have equal bytes, as comparisons and request IDs need.
+    /// A `Set`, and a dictionary whose keys are neither `String` nor `Int`, encode themselves in random order: use sorted arrays there.
     ///
     /// - Throws: ``HoldfastError/Code/invalidArgument`` if the value cannot be encoded.
     public static func json(_ value: some Encodable) throws(HoldfastError) -> Value {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        encoder.dateEncodingStrategy = .iso8601
+        encoder.dateEncodingStrategy = .custom { date, encoder in try date.exactText.encode(to: encoder) }
         do {
             return try encoder.encode(value).asValue
         } catch {
             throw HoldfastError(.invalidArgument, .notApplied, "cannot encode \(type(of: value)) as JSON: \(error)")
         }
+    }
+}
+
+extension Date {
+    /// ISO 8601, with the fraction of the second that Foundation's strategy drops.
+    fileprivate var exactText: String {
+        let seconds = timeIntervalSinceReferenceDate.rounded(.down)
+        let whole = Date(timeIntervalSinceReferenceDate: seconds).ISO8601Format()
+        let nanoseconds = Int(exactly: ((timeIntervalSinceReferenceDate - seconds) * 1e9).rounded(.down)) ?? 0
+        return nanoseconds == 0 ? whole : "\(whole.dropLast()).\(String(1_000_000_000 + nanoseconds).dropFirst())Z"
     }
 }
 
