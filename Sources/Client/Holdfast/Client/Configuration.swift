@@ -37,7 +37,7 @@ extension HoldfastClient {
         /// If false, a call is sent only once, and fails when an attempt to connect fails. For callers that try the members in their own order.
         package var retries = true
 
-        public struct User: Hashable, Sendable {
+        public struct User: Hashable, Sendable, CustomReflectable {
             public var name: String
             public var password: String
 
@@ -45,6 +45,9 @@ extension HoldfastClient {
                 self.name = name
                 self.password = password
             }
+
+            /// Without the password, so that a configuration can be logged.
+            public var customMirror: Mirror { Mirror(self, children: ["name": name], displayStyle: .struct) }
         }
 
         /// - Parameter endpoints: `host:port`, with or without `http://` or `https://`; or a Unix socket, as `unix://path`, with TLS `unixs://path`.
