@@ -51,7 +51,7 @@ class Consumer(_Subscription):
 
     def __init__(self, client: "Topics", topic: str, name: str, lock: Hold) -> None:
         self._client, self._name = client.under(lock), name
-        super().__init__(client._cluster, topic, 0, self._client._check())
+        super().__init__(client._cluster, topic, 0, self._client._check_of_reader())
         #: Has the fencing token.
         self.lock = lock
         # `topic reset` replaces the stored token. Commits also carry the fence of the lock, so its holder can adopt it.
