@@ -53,7 +53,8 @@ extension ProgramRunner {
             let isNested = runner.settings.lockDelay > .zero && runner.launcher.isNested
             let code = try await runner.runOnce(in: session, variables: variables)
             // An enclosing command may have sent the signal because of an outage.
-            if runner.launcher.hasInnerLoss || (isNested && runner.stopSignal != nil) { session.keepLockDelay() }
+            let hasInnerLoss = runner.launcher.takeAgeOfInnerLoss().map { $0 < runner.settings.lockDelay } ?? false
+            if hasInnerLoss || (isNested && runner.stopSignal != nil) { session.keepLockDelay() }
             let (now, remaining) = (HoldfastClock().now, Task.isCancelled ? .zero : session.remaining)
             ending.withLock { $0 = (code, remaining > .zero ? now + remaining : nil) }
             return code
@@ -102,7 +103,6 @@ extension ProgramRunner {
                     // The work was done in time, and only the release has met an outage.
                     if let ending, let expiry = ending.expiry, expiry - .now < .milliseconds(100) { return ending.code }
                     let stopped = ending == nil ? stopped : ""
-                    launcher.reportLoss()
                     throw Loss(description: "lost \(resource)\(stopped): \(error.message)")
                 }
                 let isOwnLoss = await client.isOwnLoss(error)

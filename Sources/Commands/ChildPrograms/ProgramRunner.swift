@@ -177,7 +177,7 @@ package final class ProgramRunner: Sendable {
                 _ = state.lifeCycle.step(.programEnded)
             }
         }
-        return try await supervisor.supervise(process) { [self] in
+        let ending = try await supervisor.supervise(process) { [self] in
             stopSignal == .quit && settings.kind == .repeated
                 ? max(settings.finishingTime, settings.grace ?? Supervisor.defaultGrace) : settings.finishingTime
         } onShortage: { [self] shortage in
@@ -186,6 +186,8 @@ package final class ProgramRunner: Sendable {
         } onExit: { [self] in
             report(.programExited)
         }
+        if ending.interruption is HoldfastError || Holding.current?.isLost == true { launcher.reportLoss() }
+        return ending
     }
 
     private func report(_ input: LifeCycle.Input) {

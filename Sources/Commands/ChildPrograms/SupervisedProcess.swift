@@ -34,13 +34,13 @@ package protocol ProgramLauncher: Sendable {
     /// Tells the commands around this one that their work was cut short, which a script between them may hide.
     func reportLoss()
 
-    /// Whether a command below this one has called ``reportLoss()``.
-    var hasInnerLoss: Bool { get }
+    /// The time since a command below this one has last called ``reportLoss()``.
+    func takeAgeOfInnerLoss() -> Duration?
 }
 
 extension ProgramLauncher {
     package var isNested: Bool { false }
-    package var hasInnerLoss: Bool { false }
+    package func takeAgeOfInnerLoss() -> Duration? { nil }
     package func reportLoss() {}
 }
 

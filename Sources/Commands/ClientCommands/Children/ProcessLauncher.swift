@@ -18,11 +18,11 @@ final class ProcessLauncher: ProgramLauncher {
 
     init(_ context: CommandContext) { self.context = context }
 
-    var isNested: Bool { ProcessGuard.isAboveThisProcess(in: "holdfast") }
+    var isNested: Bool { !ProcessGuard.supervisors(in: context.environment).isEmpty }
 
-    var hasInnerLoss: Bool { innerLoss?.hasArrived == true }
+    func takeAgeOfInnerLoss() -> Duration? { innerLoss?.takeAge() }
 
-    func reportLoss() { DescendantNotice.sendToAncestors() }
+    func reportLoss() { DescendantNotice.send(to: ProcessGuard.supervisors(in: context.environment)) }
 
     func start(_ program: ProgramStart) throws -> any SupervisedProcess {
         let number = started.add(1, ordering: .relaxed).newValue

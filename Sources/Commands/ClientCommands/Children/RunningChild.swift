@@ -8,8 +8,6 @@ internal import Synchronization
 final class RunningChild: SupervisedProcess {
     /// The file descriptors that this process needs for each program.
     static let descriptors = 2
-    /// One command may run another, as in `elect … -- holdfast queue work`.
-    private static let ownName = try? ProcessStatistics(pid: ThisProcess.id).name
 
     /// For a program that relies on something that this process holds.
     struct Supervision {
@@ -118,7 +116,7 @@ final class RunningChild: SupervisedProcess {
             let canBeHandled = ![.kill, .stop, .resume].contains(signal)
             state.family?.send(
                 signal, sparingOwnGroup: receivers == .allOutsideOwnGroup,
-                leavingChildrenTo: canBeHandled ? Self.ownName : nil)
+                sparingSupervised: canBeHandled)
             for group in state.family?.groupsOfOtherSessions ?? []
             where state.otherGroups[group] == nil && state.otherGroups.count < GuardedGroup.countMax {
                 state.otherGroups[group] = try? GuardedGroup(group)

@@ -1,10 +1,13 @@
 internal import Glibc
 
-/// Receives a notice without contents from any descendant of this process.
+/// Receives the time of an event from any descendant of this process.
 ///
 /// It is a datagram socket in the abstract namespace of unix(7), named after the process. Unlike a signal, a variable or an inherited pipe,
 /// that also works through `sudo`.
 public final class DescendantNotice: Sendable {
+    /// The kernel's default of `net.unix.max_dgram_qlen`.
+    private static let queuedMin = 10
+
     private let descriptor: Int32
 
     /// Nil if the socket cannot be made, or this process has one already.
@@ -15,13 +18,20 @@ public final class DescendantNotice: Sendable {
 
     deinit { close(descriptor) }
 
-    public var hasArrived: Bool { recv(descriptor, nil, 0, Int32(MSG_PEEK | MSG_DONTWAIT)) >= 0 }
+    /// Takes the notices, and returns the age of the last one. If the queue may have dropped later ones, that is zero.
+    public func takeAge() -> Duration? {
+        var (time, count) = (UInt64(0), 0)
+        while count < Self.queuedMin, recv(descriptor, &time, 8, Int32(MSG_DONTWAIT)) >= 0 { count += 1 }
+        let now = Clocks.boottime()
+        return count == 0 ? nil : count == Self.queuedMin ? .zero : .nanoseconds(now - min(now, time))
+    }
 
-    public static func sendToAncestors() {
+    public static func send(to receivers: Set<Int32>) {
+        var time = Clocks.boottime()
         let sender = makeSocket()
         defer { close(sender) }
-        for pid in ProcessGuard.ancestors {
-            _ = withAddress(of: pid) { sendto(sender, nil, 0, Int32(MSG_DONTWAIT), $0, $1) }
+        for pid in receivers {
+            _ = withAddress(of: pid) { sendto(sender, &time, 8, Int32(MSG_DONTWAIT), $0, $1) }
         }
     }
 

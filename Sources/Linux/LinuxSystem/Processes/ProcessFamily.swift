@@ -37,12 +37,12 @@ public struct ProcessFamily: Sendable {
 
     /// - Parameters:
     ///   - sparingOwnGroup: for a signal that the group of this process has got already.
-    ///   - supervisor: the name of a program that passes the signal to its children itself, if it has a ``ProcessGuard``.
+    ///   - sparingSupervised: leaves the children of a process with a ``ProcessGuard`` to that process, which passes the signal on.
     public mutating func send(
-        _ signal: Signal, sparingOwnGroup: Bool = false, leavingChildrenTo supervisor: String? = nil
+        _ signal: Signal, sparingOwnGroup: Bool = false, sparingSupervised: Bool = false
     ) {
         let found = processes(in: .current(with: mark))
-        let supervisors = Set(found.filter { $1.name == supervisor && ProcessGuard.isStarted(by: $0) }.keys)
+        let supervisors = Set(found.keys.filter { sparingSupervised && ProcessGuard.isStarted(by: $0) })
         let ancestors = found.mapValues { process in
             Array(sequence(first: process.parent) { found[$0]?.parent }.prefix(found.count + 1))
         }

@@ -4,11 +4,13 @@ internal import Glibc
 /// A variable in the environment of the programs that this process starts. Their descendants inherit it, so it finds those that have
 /// lost their parent and changed their group. Processes of other sessions are daemons, and do not count.
 public struct ProcessMark: Sendable {
+    fileprivate static let prefix = "_HOLDFAST_RUN_"
+
     public let name: String
     public private(set) var value = ""
 
     /// The name differs each time, so that the mark of an enclosing command stays.
-    public init() { name = "_HOLDFAST_RUN_\(String(SystemRandom.seed(), radix: 16))" }
+    public init() { name = "\(Self.prefix)\(getpid())_\(String(SystemRandom.seed(), radix: 16))" }
 
     /// The mark of one program.
     public func numbered(_ number: Int) -> ProcessMark {
@@ -45,15 +47,13 @@ public struct ProcessGuard: ~Copyable, Sendable {
         self.socket = socket
     }
 
-    static var ancestors: [Int32] {
-        Array(sequence(first: getppid()) { try? ProcessStatistics(pid: $0).parent }.prefix(1_024))
-    }
-
-    /// Whether an ancestor of this process is a program of this name that has a guard.
-    public static func isAboveThisProcess(in program: String) -> Bool {
-        ancestors.contains {
-            (try? ProcessStatistics(pid: $0).name) == program && isStarted(by: $0)
+    /// The processes that supervise this one: its ancestors and the owners of its marks, if they have a guard.
+    public static func supervisors(in environment: [String: String]) -> Set<Int32> {
+        let ancestors = sequence(first: getppid()) { try? ProcessStatistics(pid: $0).parent }.prefix(1_024)
+        let owners = environment.keys.filter { $0.hasPrefix(ProcessMark.prefix) }.compactMap {
+            Int32($0.dropFirst(ProcessMark.prefix.count).prefix(while: \.isNumber))
         }
+        return Set(owners + ancestors).filter { $0 != getpid() && isStarted(by: $0) }
     }
 
     static func isStarted(by pid: Int32) -> Bool {
