@@ -188,8 +188,25 @@ struct LockCommand: SupervisingCommand {
             return try await runProgram(lock, key: key, attempt, context)
         } catch {
             // Another machine may be able to run it. Shared holders have one time together, which stays.
-            if !attempt.runner.hasStarted { try? await session.keep(lock, for: .zero) }
+            if !attempt.runner.hasStarted { try await undoMinimum(of: lock, in: session) }
             throw error
+        }
+    }
+
+    /// A new attempt would wait for the minimum time of this one.
+    private func undoMinimum(of lock: HeldLock, in session: Session) async throws {
+        let deadline = HoldfastClock().now + session.timeToLive
+        while true {
+            do throws(HoldfastError) {
+                return try await session.keep(lock, for: .zero)
+            } catch {
+                guard error.isPassing else { return }
+                guard .now < deadline, (try? await session.client.clock.sleep(for: .milliseconds(200))) != nil else {
+                    throw CommandError(
+                        "the program did not start, and lock \(name) may stay taken for its minimum time: \(error.message)\nTo end that time, use `holdfast lock --clear`."
+                    )
+                }
+            }
         }
     }
 
