@@ -56,7 +56,11 @@ struct NameImport {
             postponed += others
             return true
         }
-        for (entry, rejection) in zip(others, try await make(others)) {
+        // A block from earlier steps may have no form under the present ones. It then keeps out no name.
+        let valid =
+            restores && !others.isEmpty
+            ? zip(others, try await names.check(others.map(\.name))).filter { !$1.forms.isEmpty }.map(\.0) : others
+        for (entry, rejection) in zip(valid, try await make(valid)) {
             if let rejection { problems.append((entry, rejection)) } else { blocks += 1 }
         }
         return !entries.isEmpty
@@ -75,7 +79,7 @@ struct NameImport {
                 let hasOtherMetadata = !entry.metadata.isEmpty && entry.metadata != claim.metadata.bytes
                 if hasOtherMetadata, !claim.metadata.bytes.isEmpty {
                     problems.append((entry, "its owner has it already, with other metadata"))
-                } else if check.isTemporary, entry.lease != nil, entry.lease != claim.lease {
+                } else if check.isTemporary, entry.lease != nil || entry.expires != nil, entry.lease != claim.lease {
                     problems.append((entry, "its owner has it already, but not with this lease"))
                 } else if check.isTemporary || hasOtherMetadata {
                     var entry = entry
