@@ -93,6 +93,14 @@ struct UniqueConfigureCommand: ClientCommand {
             defer { context.showProgress("") }
             let effect = try await names.define(policy, replacing: known?.version ?? 0, isRehearsal: isRehearsal)
             if !isRehearsal { context.noteDropped(from: known?.policy.reserved ?? [], by: policy.reserved, "reserved") }
+            for start in stride(from: 0, to: isRehearsal ? 0 : policy.reserved.count, by: 100) {
+                let words = Array(policy.reserved.dropFirst(start).prefix(100))
+                for (word, check) in zip(words, (try? await names.check(words)) ?? []) where check.forms.isEmpty {
+                    context.note(
+                        "warning: the reserved word \(UsageError.quoted(word)) has no effect: the steps reject it, and only whole names are reserved"
+                    )
+                }
+            }
             return effect
         }
         let moved = effect.moved == 1 ? "1 name" : "\(effect.moved) names"
