@@ -200,3 +200,12 @@ def test_group_with_another_use(lab: Lab) -> None:
     sh.until("holdfast topic info t | grep h/")
     for line in [f"{consume} u h", "holdfast partition join h worker"]:
         sh.fails(f"{line} -- cat", "consumer group of topic t")
+
+
+def test_lookalike_with_email_tag(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    steps = "unicode,lookalike,email,email-without-dots,email-without-tag"
+    notes = sh(f"holdfast unique configure n --steps {steps} --reserved admin,admin@x.org 2>&1")
+    expect("one word has no effect", notes.count("has no effect"), 1)
+    sh("holdfast unique claim n bill@x.org ann")
+    sh.fails("holdfast unique claim n b.iII+z@x.org bob", "looks like")

@@ -90,8 +90,14 @@ extension NamingPolicy {
         #endif
         // In ASCII only the capital I has another prototype than its small letter.
         let mayDiffer = steps.contains(.email) || typed.contains { $0 >= 0x80 || $0 == UInt8(ascii: "I") }
-        if mayDiffer, typed != normalised { add(typed) }
+        if mayDiffer, typed != normalised { add(withoutIgnoredParts(typed)) }
         return forms
+    }
+
+    /// An email address as it was typed, without the tag and the dots that do not count.
+    private func withoutIgnoredParts(_ typed: [UInt8]) -> [UInt8] {
+        guard steps.contains(.email), let at = typed.firstIndex(of: UInt8(ascii: "@")) else { return typed }
+        return mailbox(typed[..<at]) + typed[at...]
     }
 
     func checkScripts(of value: [UInt8]) throws(Failure) {

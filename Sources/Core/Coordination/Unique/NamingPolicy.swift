@@ -138,17 +138,21 @@ extension NamingPolicy {
         guard bytes.allSatisfy({ $0 < 0x80 }) else {
             throw Failure(reason: "is an email address with characters other than ASCII")
         }
-        var local = bytes[..<at]
+        let local = bytes[..<at]
         let domain = bytes[(at + 1)...]
         guard Self.isLocalPart(local), Self.isDomain(domain) else {
             throw Failure(reason: "is not a valid email address")
         }
+        return mailbox(local) + [UInt8(ascii: "@")] + Self.lowercased(domain)
+    }
+
+    /// What counts of the part before the `@`.
+    func mailbox(_ written: ArraySlice<UInt8>) -> [UInt8] {
+        var local = written
         if steps.contains(.withoutTag), let plus = local.firstIndex(of: UInt8(ascii: "+")), plus > local.startIndex {
             local = local[..<plus]
         }
-        var result = steps.contains(.withoutDots) ? local.filter { $0 != UInt8(ascii: ".") } : Array(local)
-        result.append(UInt8(ascii: "@"))
-        return result + Self.lowercased(domain)
+        return steps.contains(.withoutDots) ? local.filter { $0 != UInt8(ascii: ".") } : Array(local)
     }
 
     /// The characters that are allowed before the `@`, in addition to letters, digits and dots.
