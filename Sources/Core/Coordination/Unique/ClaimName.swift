@@ -1,5 +1,5 @@
 internal import Bytes
-internal import MVCC
+public import MVCC
 
 /// What can be claimed: a value within a namespace, normalised by the namespace's policy.
 public struct ClaimName: Hashable, Sendable {
@@ -144,5 +144,12 @@ extension ClaimName {
             return nil
         }
         self.init(Array(key[start.count..<slash]), Array(key[(slash + 1)...]))
+    }
+}
+
+extension ClaimName {
+    /// Without those that have ended and are still stored.
+    public static func countClaims(in namespace: [UInt8], of view: StoreView, at time: UInt64) -> Int {
+        Int(view.count(.prefix(claims(in: namespace))) - view.count(due(.claim, in: namespace, by: time)))
     }
 }

@@ -235,8 +235,7 @@ struct ClaimReader {
         for entry in found.prefix(most) {
             let name = Array(entry.key.dropFirst(ClaimName.namespaceKey([]).count))
             var namespace = NamespaceMessage(name, UniqueNamespace(entry.value))
-            let claims = try? view.range(RangeQuery(.prefix(ClaimName.claims(in: name)), countOnly: true))
-            namespace.claims = UInt64(claims?.count ?? 0)
+            namespace.claims = UInt64(clamping: ClaimName.countClaims(in: name, of: view, at: time))
             response.namespaces.append(namespace)
         }
         return response
