@@ -126,6 +126,8 @@ public struct ClaimsResponse: DescribedMessage {
     public var next = ""
     /// The offset of the published outcome.
     public var outcomeOffset: Int64 = 0
+    /// Confirms `blocks` of the request, which 0.2.0 and earlier ignore.
+    public var listsBlocks = false
     /// An encoded ``TxnResponse``, if there was a transaction.
     public var transaction: [UInt8] = []
 
@@ -134,7 +136,7 @@ public struct ClaimsResponse: DescribedMessage {
     public static let name = "holdfast.v1.ClaimsResponse"
     public static let fields: MessageFields<Self> = [
         .header(\.header), .messages(2, "claims", \.claims), .string(3, "next", \.next),
-        .int64(4, "outcome_offset", \.outcomeOffset),
+        .int64(4, "outcome_offset", \.outcomeOffset), .bool(5, "lists_blocks", \.listsBlocks),
         .bytes(15, "transaction", \.transaction),
     ]
 }

@@ -218,7 +218,7 @@ extension UniqueNames {
     package func page(_ request: inout ListClaimsRequest) async throws(HoldfastError) -> [ClaimMessage] {
         request.namespace = namespace
         let response: ClaimsResponse = try await client.read(.uniqueList, request)
-        guard !request.blocks || response.claims.allSatisfy({ $0.state == .blocked }) else {
+        guard !request.blocks || response.listsBlocks else {
             throw HoldfastError(.unsupported, .notApplied, "the member is too old to list blocks: upgrade it")
         }
         request.after = response.next

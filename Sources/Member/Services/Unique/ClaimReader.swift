@@ -174,7 +174,11 @@ struct ClaimReader {
             if KeyRange.precedes(range.key, next) { range.key = next }
         }
         let limit = min(request.limit > 0 ? request.limit : .max, Self.claimsMax, sliceMax)
-        guard !request.blocks else { return listBlocks(range, in: name, namespace.policy, of: owner, limit: limit) }
+        guard !request.blocks else {
+            var response = listBlocks(range, in: name, namespace.policy, of: owner, limit: limit)
+            response.listsBlocks = true
+            return response
+        }
         var response = ClaimsResponse()
         var left = min(Self.keysMax, sliceMax)
         repeat {
