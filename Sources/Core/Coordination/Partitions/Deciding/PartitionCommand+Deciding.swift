@@ -109,7 +109,8 @@ extension PartitionCommand {
                     .exists, "the group's partitions cannot be divided otherwise, since keys would belong to others",
                     current: Int64(state.settings.partitions)))
         }
-        if registry.featureLevel >= Feature.partitionSuccessors.level, settings.approval == .rebalancing {
+        if registry.featureLevel >= Feature.partitionSuccessors.level, settings.approval != .everything {
+            state.cancelMoves(for: Set(state.settings.pins).subtracting(settings.pins))
             state.cancelDrains(of: Set(state.settings.draining).subtracting(settings.draining))
         }
         state.settings = settings
@@ -202,6 +203,18 @@ extension PartitionGroup {
         for index in partitions.indices where numbers.contains(partitions[index].owner) && !partitions[index].isRecalled
         {
             partitions[index].stay()
+        }
+    }
+
+    fileprivate mutating func cancelMoves(for pins: Set<PartitionSettings.Pin>) {
+        let numbers = Dictionary(members.map { ($0.name, $0.number) }) { first, _ in first }
+        for pin in pins {
+            for index in partitions.indices.dropFirst(pin.first).prefix(while: { $0 <= pin.last }) {
+                let partition = partitions[index]
+                if partition.owner != .zero, !partition.isRecalled, partition.next == numbers[pin.member] {
+                    partitions[index].stay()
+                }
+            }
         }
     }
 
