@@ -165,12 +165,14 @@ struct ResourcePermissionCommand: ResponseCommand {
         guard access != nil else {
             let sentence = "Permission of \(resource.description(context.notation)) is revoked from role \(role)"
             return try await CallCommand(sentence) { client in
-                try await send(steps(with: client)) {
+                let response = try await send(steps(with: client)) {
                     try await client.change(
                         .roleRevokePermission,
                         AuthRoleRevokePermissionRequest(role: role, key: $0.key, rangeEnd: $0.rangeEnd))
                         as AuthRoleRevokePermissionResponse
                 }
+                try? await noteRemaining(client, context)
+                return response
             }.run(in: context)
         }
         return try await CallCommand("Role \(role) updated") { try await grant(with: $0) }.run(in: context)
@@ -179,6 +181,17 @@ struct ResourcePermissionCommand: ResponseCommand {
     func grant(with client: HoldfastClient) async throws -> AuthRoleGrantPermissionResponse {
         try await send(steps(with: client)) {
             try await client.change(.roleGrantPermission, AuthRoleGrantPermissionRequest(name: role, permission: $0))
+        }
+    }
+
+    /// Another grant may have replaced a part of the resource's permissions.
+    private func noteRemaining(_ client: HoldfastClient, _ context: CommandContext) async throws {
+        let found: AuthRoleGetResponse = try await client.ask(.roleGet, AuthRoleGetRequest(role: role))
+        let own = resource.permissions(.read).map { [$0.key, $0.rangeEnd] }
+        for left in found.permissions where own.contains([left.key, left.rangeEnd]) {
+            context.note(
+                "warning: role \(role) still has a permission for \(context.notation.text(left.key, left.rangeEnd)), which differs from that grant: revoke these keys too"
+            )
         }
     }
 
