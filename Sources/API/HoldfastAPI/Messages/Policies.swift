@@ -106,7 +106,7 @@ public struct ReadAuditResponse: DescribedMessage {
     public var audited = false
     /// Records up to this time were deleted before their age, for lack of room; 0 if none is missing.
     public var lostThroughUnixMilliseconds: UInt64 = 0
-    /// Whether a range around these keys was disabled in the time that this response covers.
+    /// Whether a range around these keys may have been disabled in the time that this response covers.
     public var wasDisabled = false
 
     public init() {}

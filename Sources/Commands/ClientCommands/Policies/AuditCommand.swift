@@ -73,7 +73,10 @@ struct AuditCommand: ClientCommand {
                     ? " again"
                     : old == nil && outer?.values == true && !range.values ? ", now without their values" : ""
                 let age = DurationText.write(.milliseconds(range.milliseconds))
-                let loss = range.milliseconds < old?.milliseconds ?? 0 ? "; records older than \(age) are deleted" : ""
+                let loss =
+                    range.bytes < old?.usedBytes ?? 0
+                    ? "; the oldest values or records are deleted to fit the size"
+                    : range.milliseconds < old?.milliseconds ?? 0 ? "; records older than \(age) are deleted" : ""
                 return "writes to \(Escapes.quoted(prefix)) are recorded\(change)\(loss)"
             }
             let inner = known.ranges.filter { !$0.disabled && $0.prefix != prefix && $0.prefix.starts(with: prefix) }
@@ -119,7 +122,8 @@ struct AuditCommand: ClientCommand {
                 ["time", "who", "action", "key", "revision"],
                 entries.map { [Self.time($0), Self.author($0), $0.action, Escapes.quoted($0.key), "\($0.revision)"] }))
         if wasDisabled {
-            context.note("warning: a range around these keys was disabled for a time, so writes may be missing")
+            context.note(
+                "warning: a range around these keys was disabled or configured in this time, so writes may be missing")
         }
         if last.next != 0 { context.note("there may be older records: raise --limit") }
         if last.lostThroughUnixMilliseconds > 0 { context.note(Self.loss(last.lostThroughUnixMilliseconds)) }

@@ -150,7 +150,7 @@ public struct AuditLog: Sendable {
     /// - Parameters:
     ///   - before: only records with a lower number.
     ///   - since: only records from this cluster time on.
-    /// - Returns: `next` is the `before` of the following page; nil at the end. `wasDisabled` says that a range around the keys was disabled in the page's time.
+    /// - Returns: `next` is the `before` of the following page; nil at the end. `wasDisabled` says that the keys may not have been recorded in all of the page's time.
     public func records(
         of name: [UInt8], isExact: Bool, before: UInt64 = .max, since: UInt64 = 0, atMost countMax: Int
     ) -> (records: [WriteRecord], next: UInt64?, wasDisabled: Bool) {
@@ -173,8 +173,9 @@ public struct AuditLog: Sendable {
             if isExact ? key == name : key.starts(with: name), let record = WriteRecord(decoding: encoded) {
                 found.append(record)
                 bytes += encoded.count
-            } else if name.starts(with: key), WriteRecord(decoding: encoded)?.action == .disable {
-                wasDisabled = true
+            } else if range == 0, name.starts(with: key), let action = WriteRecord(decoding: encoded)?.action {
+                // The outermost range also records for disabled ones within it. A gap may have begun before `since`.
+                wasDisabled = wasDisabled || action == .disable || (action == .configure && since > 0)
             }
             (heads[range], examined) = (head(range), examined + 1)
         }
