@@ -52,8 +52,14 @@ enum QuotaCommands {
                 var request = ClearTableRequest()
                 (request.table, request.user) = (line.words[0], line.word(1) ?? "")
                 guard line.word(1) != "" else { throw line.problem("USER is empty; leave it out for all users") }
-                return ChangeCommand("cleared \(request.table)") { [request] in
-                    _ = try await $0.change(.quotasClear, request)
+                return ChangeCommand { [request] client in
+                    _ = try await client.change(.quotasClear, request)
+                    let namesUser = !request.user.isEmpty && !["fences", "sequences"].contains(request.table)
+                    let known: AuthUserListResponse? =
+                        namesUser ? try? await client.ask(.userList, AuthUserListRequest()) : nil
+                    let isUnknown = known?.users.contains(request.user) == false
+                    return "cleared \(request.table)"
+                        + (isUnknown ? ", but no user has the name \(UsageError.quoted(request.user))" : "")
                 }
             },
         ])
