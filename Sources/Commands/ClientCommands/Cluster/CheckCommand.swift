@@ -14,7 +14,7 @@ struct CheckCommand: ClientCommand {
             """,
         flags: CheckLoad.flags + [CheckPerformanceCommand.duration],
         examples: [
-            .init("check --endpoints 10.0.0.1:2379", "one member that responds is enough to find the others"),
+            .init("check --endpoints 10.0.0.1:2379", "one voter that responds is enough to find the others"),
             .init("check perf --load m", "test whether the cluster reaches 1000 writes per second"),
             .init("check datascale --load m", "measure the memory that 100000 keys need"),
         ]

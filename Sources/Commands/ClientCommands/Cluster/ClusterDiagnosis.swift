@@ -81,7 +81,12 @@ struct ClusterDiagnosis: Sendable {
             isServing
             ? "only /health was checked, because the members cannot be listed: \(error.message)"
             : "no endpoint is healthy, so writes and logins fail. Start the missing members, and check the network and the disks."
-        findings = [Finding(severity: isServing && error.kind != .unavailable ? .warning : .critical, text: text)]
+        findings = [
+            Finding(
+                severity: isServing
+                    && (error.kind != .unavailable || error.message.contains("not supported for learner"))
+                    ? .warning : .critical, text: text)
+        ]
         for probe in probes {
             switch probe.result {
             case .success(let page):
