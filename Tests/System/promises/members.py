@@ -11,15 +11,6 @@ def test_wrong_peer_url(lab: Lab) -> None:
     sh.until("holdfast check | grep 'the cluster has recorded'")
 
 
-def test_update_needs_a_quorum_of_the_others(lab: Lab) -> None:
-    cluster = lab.cluster().start()
-    sh, member = Shell(cluster[0]), cluster[0]
-    sh.until("holdfast put all started")
-    cluster[2].stop()
-    update = f"holdfast member update {member.name} --peer-urls http://127.0.0.1:{member.peer_port}"
-    sh.until(f"{update} 2>&1 | grep 'no quorum without'")
-
-
 def test_missed_move(lab: Lab) -> None:
     cluster = lab.cluster().start()
     first, moved, absent = cluster
@@ -43,6 +34,7 @@ def test_wrong_url_keeps_the_quorum(lab: Lab) -> None:
     absent.stop()
     Shell(first)("holdfast put a b")
     first.call("cluster/member/update", ID=identity, peerURLs=[f"http://127.0.0.1:{lab.member().peer_port}"])
-    moved.stop()
-    moved.launch()
+    for member in [moved, first]:
+        member.stop()
+        member.launch()
     Shell(first).until("holdfast put a c")

@@ -1,6 +1,5 @@
 internal import EtcdAPI
 internal import Holdfast
-internal import HoldfastAPI
 internal import JSON
 
 /// `member remove`, `promote` and `update`: change one member.
@@ -56,30 +55,12 @@ struct MemberChangeCommand: ResponseCommand {
                     .memberPromote, MemberPromoteRequest(id: id.number))
                 try show(response, id, "promoted in", context)
             case .update(let urls):
-                try await checkQuorum(of: members.filter { !$0.isLearner }.map(\.id.number), without: id.number, client)
                 let response: MemberUpdateResponse = try await client.changeMembers(
                     .memberUpdate, MemberUpdateRequest(id: id.number, peerURLs: urls))
                 try show(response, id, "updated in", context)
             }
         }
         return .done
-    }
-
-    /// Open connections hide a wrong URL until a restart, and only a quorum can correct it.
-    private func checkQuorum(of voters: [UInt64], without moved: UInt64, _ client: HoldfastClient) async throws {
-        guard voters.count > 2, voters.contains(moved), let overview = try? await TopCommand.overview(client) else {
-            return
-        }
-        func isMoving(_ report: MemberReport) -> Bool {
-            report.problems.contains { $0.text.hasPrefix(Advice.peerURLsPrefix) }
-        }
-        guard let own = overview.members.first(where: { $0.id == moved })?.report, !isMoving(own) else { return }
-        let unsure = own.unheard + overview.members.filter { $0.report.map(isMoving) == true }.map(\.id)
-        let others = voters.count { $0 != moved && !unsure.contains($0) }
-        guard 2 * others <= voters.count else { return }
-        throw CommandError(
-            "the other voters have no quorum without this member, so a wrong URL could not be corrected: start or remove those that are down, and restart those that have a new URL. Nothing was changed."
-        )
     }
 
     private func show(

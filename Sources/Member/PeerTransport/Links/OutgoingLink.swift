@@ -24,8 +24,6 @@ final class OutgoingLink: ConnectionHandler {
     let member: MemberID
     /// The possible addresses of the peer, at least one. Each failed attempt moves on to the next.
     private var places: [PeerEndpoint]
-    /// Where the peer was last reached. It is dialed after the others, so that a wrong `member update` cannot end the quorum that has to correct it.
-    private var lastPlace: PeerEndpoint?
     private var placeNumber = 0
     private let links: PeerLinks
     private var phase = Phase.ended
@@ -113,9 +111,7 @@ final class OutgoingLink: ConnectionHandler {
         if waited, queue.isEmpty, !connection.isCongested { links.handler?.writable(member) }
     }
 
-    private var candidates: [PeerEndpoint] { lastPlace.map { places.contains($0) ? places : places + [$0] } ?? places }
-
-    private var place: PeerEndpoint { candidates[placeNumber] }
+    var place: PeerEndpoint { places[placeNumber] }
 
     /// An established link is kept, because its peer was already identified. The new addresses are used after it is lost.
     func setPlaces(_ new: [PeerEndpoint]) {
@@ -229,7 +225,7 @@ extension OutgoingLink {
 
     private func retry() {
         record.counters.failures += 1
-        placeNumber = (placeNumber + 1) % candidates.count
+        placeNumber = (placeNumber + 1) % places.count
         let delay = backoff.next(using: &links.random)
         phase = .waiting(links.loop.schedule(after: delay) { [weak self] in self?.dial() })
         links.handler?.attemptFailed(member)
@@ -302,7 +298,7 @@ extension OutgoingLink {
     private func becomeLinked(_ connection: Connection) {
         phase = .linked(connection, since: links.loop.now)
         lostLink = nil
-        (lastKnown, lastPlace) = (connection.peer, place)
+        lastKnown = connection.peer
         doubtful = []
         problems = [:]
         record.counters.links += 1

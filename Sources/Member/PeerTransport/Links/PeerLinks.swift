@@ -105,6 +105,9 @@ extension PeerLinks {
 
     public func isLinked(to member: MemberID) -> Bool { outgoing[member]?.isLinked ?? false }
 
+    /// The address of the latest attempt. When the link is established, that is where the peer was reached.
+    public func place(of member: MemberID) -> PeerEndpoint? { outgoing[member]?.place }
+
     /// The protocol version of the link to the peer; 0 without one.
     public func version(of member: MemberID) -> UInt16 { outgoing[member]?.version ?? 0 }
 

@@ -72,6 +72,7 @@ extension MemberServer {
     @_optimize(none)
     func connectPeers(_ configuration: Configuration) {
         applyLinkFaults(in: configuration)
+        changeFormerURLs { try formerURLs.follow(configuration.addresses.filter { $0.member != id }) }
         var wanted: Set<MemberID> = []
         for address in configuration.addresses where address.member != id {
             wanted.insert(address.member)
@@ -148,7 +149,20 @@ extension MemberServer {
 
     /// The endpoints at which a member can be dialed. Host names are resolved when it is dialed.
     func places(of address: Configuration.Address) -> [PeerEndpoint] {
-        address.peerURLs.compactMap(process.certificates.place)
+        (address.peerURLs + formerURLs[address.member]).compactMap(process.certificates.place)
+    }
+
+    private func changeFormerURLs(_ change: () throws -> Void) {
+        do { try change() } catch {
+            log.warn("peer connection", ["what": .text("cannot store the former URLs: \(error)")])
+        }
+    }
+
+    private func forgetFormerURLs(ifMoved peer: MemberID) {
+        let former = formerURLs[peer].compactMap(process.certificates.place)
+        guard !former.isEmpty, links.place(of: peer).map(former.contains) == false else { return }
+        changeFormerURLs { try formerURLs.forget(peer) }
+        connectPeers(knownConfiguration)
     }
 }
 
@@ -157,6 +171,7 @@ extension MemberServer: PeerLinksHandler {
         log.info("connected to peer", ["peer": .identifier(member.rawValue)])
         host.enqueue(notice: .connected(member))
         reporter.noteLink(to: member, isUp: true)
+        forgetFormerURLs(ifMoved: member)
     }
 
     func unlinked(_ member: MemberID) {
