@@ -209,3 +209,14 @@ def test_lookalike_with_email_tag(lab: Lab) -> None:
     expect("one word has no effect", notes.count("has no effect"), 1)
     sh("holdfast unique claim n bill@x.org ann")
     sh.fails("holdfast unique claim n b.iII+z@x.org bob", "looks like")
+
+
+def test_concurrent_settings(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    for name in "abcdefgh":
+        topic, audit = f"holdfast topic configure {name}", f"holdfast audit configure {name}"
+        sh(f"{topic} --messages 10; {topic} --messages 0 & {topic} --bytes 77 & wait")
+        kept = sh(topic)
+        expect("a topic has both changes", ("10" in kept, "77" in kept), (False, True))
+        sh(f"{audit} --values; {audit} --values=false & {audit} --keep 90d & wait")
+    expect("so has each range", sh("holdfast audit ranges | grep -c 'without values.*90d'"), "8")

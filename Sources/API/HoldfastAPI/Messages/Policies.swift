@@ -13,6 +13,8 @@ public struct AuditedRange: DescribedMessage {
     public var values = false
     /// No more records are made. The others stay until they are too old.
     public var disabled = false
+    /// Only in requests, from feature level 6: what an existing range keeps, as a sum of 1 for `milliseconds`, 2 for `bytes` and 4 for `values`.
+    public var kept: UInt64 = 0
     /// Only in responses.
     public var records: UInt64 = 0
     public var usedBytes: UInt64 = 0
@@ -26,7 +28,7 @@ public struct AuditedRange: DescribedMessage {
         .bytes(1, "prefix", \.prefix), .uint64(2, "milliseconds", \.milliseconds), .uint64(3, "bytes", \.bytes),
         .bool(4, "values", \.values), .bool(5, "disabled", \.disabled), .uint64(6, "records", \.records),
         .uint64(7, "used_bytes", \.usedBytes),
-        .uint64(8, "lost_through_unix_milliseconds", \.lostThroughUnixMilliseconds),
+        .uint64(8, "lost_through_unix_milliseconds", \.lostThroughUnixMilliseconds), .uint64(9, "kept", \.kept),
     ]
 }
 

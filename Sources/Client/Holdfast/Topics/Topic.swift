@@ -35,8 +35,7 @@ public struct Topic: Sendable {
     @discardableResult
     public func createIfMissing(keeping retention: Retention = Retention()) async throws(HoldfastError) -> Bool {
         var request = try configuring(retention)
-        let record = Key("\0holdfast/topic/\(name)\0s")
-        guard let condition = try await client.conditionUnlessExists(record) else { return false }
+        guard let condition = try await client.conditionUnlessExists(recordKey) else { return false }
         request.transaction = condition
         let response: ConfigureTopicResponse = try await client.write(.topicsConfigure, request)
         return response.created
@@ -45,6 +44,31 @@ public struct Topic: Sendable {
     /// Creates the topic, or replaces its retention: limits that are not given are removed.
     public func configure(keeping retention: Retention = Retention()) async throws(HoldfastError) {
         _ = try await client.write(.topicsConfigure, configuring(retention))
+    }
+
+    /// Creates the topic, or changes some of its limits without undoing a concurrent change of others.
+    package func changeRetention(_ change: (inout Retention) -> Void) async throws(HoldfastError) -> Retention {
+        while true {
+            let record = try await client.withoutPrefix.get(recordKey).content
+            var retention = record == nil ? Retention() : try await status().retention
+            change(&retention)
+            var request = try configuring(retention)
+            request.transaction = Self.condition(recordKey, isStill: record)
+            if Self.hasHeld(try await client.write(.topicsConfigure, request).transaction) { return retention }
+        }
+    }
+
+    private var recordKey: Key { Key("\0holdfast/topic/\(name)\0s") }
+
+    /// The field `transaction` of a write that depends on a read.
+    private static func condition(_ key: Key, isStill read: KeyValue?) -> [UInt8] {
+        var condition = Transaction()
+        condition.when(.revision(key, equals: read?.modified ?? Revision(0)))
+        return condition.request.encoded()
+    }
+
+    private static func hasHeld(_ response: [UInt8]) -> Bool {
+        (try? TxnResponse(decoding: response))?.succeeded == true
     }
 
     private func configuring(_ retention: Retention) throws(HoldfastError) -> ConfigureTopicRequest {

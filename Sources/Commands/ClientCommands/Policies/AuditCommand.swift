@@ -54,6 +54,9 @@ struct AuditCommand: ClientCommand {
         return ChangeCommand {
             [range, namesValues = line.flags[keepsValues.name] != nil] client in
             var range = range
+            for (bit, isKept) in [range.milliseconds == 0, range.bytes == 0, !namesValues].enumerated() where isKept {
+                range.kept |= 1 << bit
+            }
             let known: AuditedRanges = try await client.ask(.auditRanges, PolicyListRequest())
             let outer = known.ranges.filter { !$0.disabled && $0.prefix != prefix && prefix.starts(with: $0.prefix) }
                 .max { $0.prefix.count < $1.prefix.count }

@@ -111,18 +111,11 @@ struct TopicConfigureCommand: ClientCommand {
 
     func run(in context: CommandContext) async throws -> ExitCode {
         let retention = try await context.withClient { client in
-            let topic = client.topic(topic)
-            var retention = Topic.Retention()
-            do {
-                retention = try await topic.status().retention
-            } catch let error as HoldfastError where error.code == .notFound {
-                // The topic is new.
+            try await client.topic(topic).changeRetention { retention in
+                if let messages { retention.messages = messages == 0 ? nil : messages }
+                if let bytes { retention.bytes = bytes == 0 ? nil : bytes }
+                if let age { retention.age = age == .zero ? nil : age }
             }
-            if let messages { retention.messages = messages == 0 ? nil : messages }
-            if let bytes { retention.bytes = bytes == 0 ? nil : bytes }
-            if let age { retention.age = age == .zero ? nil : age }
-            try await topic.configure(keeping: retention)
-            return retention
         }
         try context.show(
             Lines("topic \(topic) keeps \(retention.text)"),

@@ -51,6 +51,7 @@ public struct AuditLog: Sendable {
         -> RegistryError?
     {
         var settings = settings
+        settings.takeKept(from: ranges.first { $0.settings.prefix == settings.prefix }?.settings)
         if let limit = settings.totalBytesMax.take(), exceeds(limit, with: settings) {
             return RegistryError(
                 .limit, "the sizes of all audited ranges may add up to \(limit) bytes", current: Int64(clamping: limit))

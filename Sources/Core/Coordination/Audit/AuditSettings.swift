@@ -17,22 +17,34 @@ public struct AuditSettings: Hashable, Sendable {
     /// Only in a command: the limit for the sizes of all ranges, which concurrent commands could otherwise exceed together.
     public var totalBytesMax: UInt64?
 
+    /// Only in a command: the settings that an existing range keeps, as a sum of 1 for the age, 2 for the size and 4 for the values.
+    public var kept: UInt8 = 0
+
     public init(prefix: [UInt8], milliseconds: UInt64, bytes: UInt64) {
         (self.prefix, self.milliseconds, self.bytes) = (prefix, milliseconds, bytes)
+    }
+
+    mutating func takeKept(from old: AuditSettings?) {
+        defer { kept = 0 }
+        guard let old else { return }
+        if kept & 1 != 0 { milliseconds = old.milliseconds }
+        if kept & 2 != 0 { bytes = old.bytes }
+        if kept & 4 != 0 { keepsValues = old.keepsValues }
     }
 
     func encode(to encoded: inout [UInt8]) {
         encoded.appendLengthPrefixed(prefix)
         encoded.appendVarint(milliseconds)
         encoded.appendVarint(bytes)
-        let flags: UInt8 = (keepsValues ? 1 : 0) | (isEnabled ? 2 : 0)
+        let flags: UInt8 = (keepsValues ? 1 : 0) | (isEnabled ? 2 : 0) | kept << 3
         encoded.append(totalBytesMax == nil ? flags : flags | 4)
         if let totalBytesMax { encoded.appendVarint(totalBytesMax) }
     }
 
     init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
         (prefix, milliseconds, bytes) = (try reader.policyName(), try reader.varint(), try reader.varint())
-        let flags = try reader.flags(7)
+        let flags = try reader.flags(63)
+        kept = flags >> 3
         if flags & 4 != 0 { totalBytesMax = try reader.varint() }
         (keepsValues, isEnabled) = (flags & 1 != 0, flags & 2 != 0)
         guard milliseconds <= Self.millisecondsMax, bytes <= Self.bytesMax else { throw CommandReader.Malformed() }

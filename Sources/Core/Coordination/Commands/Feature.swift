@@ -68,8 +68,8 @@ public enum Feature: CaseIterable, Sendable {
     case promptRetention
     /// Items with IDs of any length can leave a full queue.
     case shortQueueIDs
-    /// The entry that configures an audited range checks the size of all ranges.
-    case auditTotal
+    /// The entry that configures an audited range merges its settings and checks the size of all ranges. A clearing has its own action.
+    case auditRules
     /// Members of this level send reports of their health.
     case healthReports
     /// A mirror gets new permissions only after the keys that were written before them.
@@ -96,7 +96,7 @@ public enum Feature: CaseIterable, Sendable {
         case .delayPerHolder, .partitionSuccessors, .nameRules, .replacementByLoad, .exactQuotas,
             .revisionForCompaction, .raisedAuthRevision, .reclaimKeys, .checkpointsOfCopies, .dataBelowLocks,
             .leasesOfOwners, .promptRetention, .hashWithoutRegistries, .transactionsOfCommitsRunOnce, .semaphoresWait,
-            .dataID, .permissionsFollowKeys, .healthReports, .auditTotal, .shortQueueIDs:
+            .dataID, .permissionsFollowKeys, .healthReports, .auditRules, .shortQueueIDs:
             6
         }
     }
