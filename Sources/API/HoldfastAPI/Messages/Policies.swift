@@ -124,7 +124,7 @@ public struct ReadAuditResponse: DescribedMessage {
 public struct AuditEntry: DescribedMessage {
     /// The first 64 KiB.
     public var key: [UInt8] = []
-    /// create, update, delete; revoke or expire, for a key that ended with its lease; configure or disable, for a change of the range itself
+    /// create, update, delete; revoke or expire, for a key that ended with its lease; configure, disable or clear, for a change of the range itself
     public var action = ""
     public var revision: Int64 = 0
     /// Empty while authentication is off.

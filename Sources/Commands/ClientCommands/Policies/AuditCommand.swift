@@ -126,7 +126,8 @@ struct AuditCommand: ClientCommand {
                 entries.map { [Self.time($0), Self.author($0), $0.action, Escapes.quoted($0.key), "\($0.revision)"] }))
         if wasDisabled {
             context.note(
-                "warning: a range around these keys was disabled or configured in this time, so writes may be missing")
+                "warning: a range around these keys was disabled or configured in this time, so writes may be missing unless another range has recorded them"
+            )
         }
         if last.next != 0 { context.note("there may be older records: raise --limit") }
         if last.lostThroughUnixMilliseconds > 0 { context.note(Self.loss(last.lostThroughUnixMilliseconds)) }
@@ -166,6 +167,7 @@ struct AuditCommand: ClientCommand {
             case "revoke": "deleted \(key) by revoking lease \(lease)"
             case "expire": "deleted \(key), because lease \(lease) expired,"
             case "configure": "configured the audit of \(key)"
+            case "clear": "deleted the audit records of \(key)"
             case "disable": "disabled the audit of \(key)"
             default: "\(VisibleText.cell(entry.action)) \(key)"
             }

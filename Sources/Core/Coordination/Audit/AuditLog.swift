@@ -76,19 +76,22 @@ public struct AuditLog: Sendable {
     }
 
     /// Deletes all records. Each range then has one that says who did it.
-    mutating func clear(at time: UInt64, revision: Revision) {
+    mutating func clear(at time: UInt64, revision: Revision, as action: WriteRecord.Action? = nil) {
         for position in ranges.indices {
             droppedCount += ranges[position].count
             ranges[position].removeAll()
-            recordSettings(of: position, at: time, revision: revision)
+            recordSettings(of: position, at: time, revision: revision, as: action)
         }
     }
 
-    private mutating func recordSettings(of position: Int, at time: UInt64, revision: Revision) {
+    private mutating func recordSettings(
+        of position: Int, at time: UInt64, revision: Revision, as action: WriteRecord.Action? = nil
+    ) {
         last += 1
         let settings = ranges[position].settings
         let record = WriteRecord(
-            time: time, number: last, key: settings.prefix, action: settings.isEnabled ? .configure : .disable,
+            time: time, number: last, key: settings.prefix,
+            action: action ?? (settings.isEnabled ? .configure : .disable),
             revision: revision, author: author)
         ranges[position].append(record)
     }
@@ -174,8 +177,8 @@ public struct AuditLog: Sendable {
             if isExact ? key == name : key.starts(with: name), let record = WriteRecord(decoding: encoded) {
                 found.append(record)
                 bytes += encoded.count
-            } else if range == 0, name.starts(with: key), let action = WriteRecord(decoding: encoded)?.action {
-                // The outermost range also records for disabled ones within it. A gap may have begun before `since`.
+            } else if name.starts(with: key), let action = WriteRecord(decoding: encoded)?.action {
+                // A gap may have begun before `since`.
                 wasDisabled = wasDisabled || action == .disable || (action == .configure && since > 0)
             }
             (heads[range], examined) = (head(range), examined + 1)

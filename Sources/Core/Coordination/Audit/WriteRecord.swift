@@ -12,6 +12,8 @@ public struct WriteRecord: Hashable, Sendable {
         case revoke, expire
         /// The settings of the range were changed. The key is its prefix.
         case configure, disable
+        /// An operator deleted the records of the range.
+        case clear
     }
 
     /// Who sent a command. Members add the origin only while they know of an audited range.

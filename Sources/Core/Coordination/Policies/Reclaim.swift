@@ -83,7 +83,8 @@ extension CoordinationState {
         case .clear(.requestIDs, let user): return operations.removeNames(of: user, at: time(at: place))
         case .clear(.tokens, nil): auth.tokens.removeAll()
         case .clear(.tokens, let user?): auth.tokens.removeAll(of: user)
-        case .clear(.audit, _): audit.clear(at: time(at: place), revision: revision)
+        case .clear(.audit, _):
+            audit.clear(at: time(at: place), revision: revision, as: allows(.auditRules) ? .clear : nil)
         case .clear(.registryHistory, _): compactRegistries(before: revision)
         case .clear(.fences, _), .clear(.sequences, _): unreachable("keys are deleted by a write")
         }

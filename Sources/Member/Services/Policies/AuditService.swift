@@ -155,6 +155,7 @@ extension AuditEntry {
         case .expire: "expire"
         case .configure: "configure"
         case .disable: "disable"
+        case .clear: "clear"
         }
     }
 }
