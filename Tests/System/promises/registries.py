@@ -220,3 +220,13 @@ def test_concurrent_settings(lab: Lab) -> None:
         expect("a topic has both changes", ("10" in kept, "77" in kept), (False, True))
         sh(f"{audit} --values; {audit} --values=false & {audit} --keep 90d & wait")
     expect("so has each range", sh("holdfast audit ranges | grep -c 'without values.*90d'"), "8")
+
+
+def test_reset_of_subscriber(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh("holdfast topic configure t; seq 3 | holdfast topic publish t --lines")
+    reader = sh.start("reader", "holdfast topic subscribe t --consumer c")
+    sh.until("holdfast topic info t | grep 'c: next offset 4'")
+    sh("holdfast topic reset t c --to oldest; holdfast topic publish t 4")
+    reader.wait_for_output("was reset")
+    expect("all come again", sh("holdfast topic subscribe t --consumer c --no-follow").split(), list("1234"))

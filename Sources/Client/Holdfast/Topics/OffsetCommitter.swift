@@ -26,6 +26,7 @@ package final class OffsetCommitter: Sendable {
     private struct State {
         var processed: Int64 = 0
         var committed: Int64 = 0
+        var endsAtReset = false
         /// What was skipped since the last commit became due.
         var skipped: (messages: Int, bytes: Int, since: HoldfastClock.Instant)?
     }
@@ -60,8 +61,19 @@ package final class OffsetCommitter: Sendable {
     }
 
     private func send(_ offset: Int64, isFinal: Bool = false) async throws(HoldfastError) {
-        try await topic.commit(offset, of: consumer, token: token, isFinal: isFinal)
+        let floor = state.withLock { $0.endsAtReset ? $0.committed : nil }
+        try await topic.commit(offset, of: consumer, token: token, isFinal: isFinal, floor: floor)
         state.withLock { $0.committed = max($0.committed, offset) }
+    }
+
+    /// For a reader without a lock, before it subscribes: a commit then fails instead of undoing a reset. It needs permission to read the position.
+    package func endAtReset() async throws(HoldfastError) {
+        let key = topic.key(ofConsumer: consumer)
+        let position = try await topic.client.unlessRejected { () throws(HoldfastError) in
+            _ = try await topic.client.withoutPrefix.get(key)
+            return try await topic.status().position(of: consumer) ?? 0
+        }
+        if let position { state.withLock { ($0.committed, $0.endsAtReset) = (position, true) } }
     }
 
     package func processed(_ message: Message) {

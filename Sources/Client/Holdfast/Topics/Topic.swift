@@ -58,6 +58,8 @@ public struct Topic: Sendable {
         }
     }
 
+    func key(ofConsumer consumer: String) -> Key { Key("\0holdfast/topic/\(name)\0c\(consumer)") }
+
     private var recordKey: Key { Key("\0holdfast/topic/\(name)\0s") }
 
     /// The field `transaction` of a write that depends on a read.
@@ -113,13 +115,33 @@ public struct Topic: Sendable {
     /// - Parameters:
     ///   - token: for a task that has none.
     ///   - isFinal: whether the request continues when the task is cancelled.
-    func commit(_ offset: Int64, of consumer: String, token: Int64, isFinal: Bool) async throws(HoldfastError) {
+    ///   - floor: the commit fails if the position was reset below this. For a reader that no token stops.
+    func commit(_ offset: Int64, of consumer: String, token: Int64, isFinal: Bool, floor: Int64? = nil)
+        async throws(HoldfastError)
+    {
         var request = CommitRequest()
         request.topic = name
         request.consumer = consumer
         request.offset = offset
         request.token = try await FencingContext.current.known(to: client).commitToken(of: consumer, in: name) ?? token
-        _ = try await client.write(.topicsCommit, request, isFinal: isFinal)
+        guard let floor else { return _ = try await client.write(.topicsCommit, request, isFinal: isFinal) }
+        try await HoldfastClient.finishingRequests(isFinal) { () throws(HoldfastError) in
+            try await commit(request, unlessBelow: floor)
+        }
+    }
+
+    private func commit(_ request: CommitRequest, unlessBelow floor: Int64) async throws(HoldfastError) {
+        var request = request
+        let key = key(ofConsumer: request.consumer)
+        repeat {
+            let record = try await client.withoutPrefix.get(key).content
+            let position = try await status().position(of: request.consumer)
+            guard position ?? 0 < request.offset else { return }
+            guard position ?? floor >= floor else {
+                throw HoldfastError(.conflict, .notApplied, "consumer \(request.consumer) was reset: start it again")
+            }
+            request.transaction = Self.condition(key, isStill: record)
+        } while !Self.hasHeld(try await client.write(.topicsCommit, request).transaction)
     }
 
     /// Deletes the topic with its messages and consumers.

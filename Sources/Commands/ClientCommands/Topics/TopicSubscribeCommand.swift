@@ -65,6 +65,7 @@ struct TopicSubscribeCommand: ClientCommand {
                 return .done
             }
             try await topic.withCommits(of: name, token: topic.tokenToContinue(name)) { commits in
+                try await commits.endAtReset()
                 do {
                     try await report(topic, until: end, context) { commits.processed($0) }
                 } catch is OutputClosed {
