@@ -54,6 +54,16 @@ extension ServiceHost {
         try propose(command, as: head, encoded, call, completion)
     }
 
+    /// A relay adds its position to a message that may be as large as a request.
+    private func isLargestCopy(_ command: Command, bytes: Int) -> Bool {
+        guard case .registry(.topic(.publish(_, let payloads)), .some) = command, payloads.count == 1 else {
+            return false
+        }
+        return payloads[0].count <= settings.requestBytesMax && bytes - payloads[0].count <= Self.positionBytesMax
+    }
+
+    private static let positionBytesMax = 4 << 10
+
     /// Proposes a command that already contains its user, or needs none.
     func propose(_ command: Command, _ call: Call, _ completion: PendingRequest.Completion) throws(RequestError) {
         try propose(command, as: [], command.encode(), call, completion)
@@ -63,7 +73,9 @@ extension ServiceHost {
         _ command: Command, as head: [UInt8], _ body: [UInt8], _ call: Call, _ completion: PendingRequest.Completion
     ) throws(RequestError) {
         let bytes = head.count + body.count
-        guard bytes <= settings.requestBytesMax else { throw RequestError(.requestTooLarge) }
+        guard bytes <= settings.requestBytesMax || isLargestCopy(command, bytes: bytes) else {
+            throw RequestError(.requestTooLarge)
+        }
         if command.isOfRegistry { try check(command, head.isEmpty ? body : head + body, call) }
         submit(
             .write(command: ArraySlice()), call, completion, growth: try checkMemory(for: command, bytes: bytes, call))
