@@ -53,7 +53,7 @@ public struct TopicRelay: Sendable {
         if await destination.staleTokenError() != nil, let error = await topic.client.staleTokenError() { throw error }
         return try await namingCluster {
             let (status, history) = try await sourceState()
-            return try await destination.transaction { scope in
+            let next: Int64 = try await destination.transaction { scope in
                 let old = try parse(try await scope.get(key))
                 if start == nil, let old, old.differs(from: history) {
                     try await checkContinues(old, status)
@@ -83,7 +83,20 @@ public struct TopicRelay: Sendable {
                 scope.put(key, position.value)
                 return offset
             }
+            await reportReset(to: next)
+            return next
         }
+    }
+
+    /// Only for the source's metrics.
+    private func reportReset(to offset: Int64) async {
+        guard let known = try? await topic.description().consumers.first(where: { $0.consumer == consumer }) else {
+            return
+        }
+        var request = CommitRequest()
+        (request.topic, request.consumer, request.token) = (topic.name, consumer, known.token)
+        (request.offset, request.change) = (offset, .reset)
+        _ = try? await topic.client.write(.topicsCommit, request)
     }
 
     /// Fails if another history of the source has messages before the position that were not applied.
