@@ -199,7 +199,7 @@ def test_group_with_another_use(lab: Lab) -> None:
     sh.start("consumer", f"{consume} t h -- cat")
     sh.until("holdfast topic info t | grep h/")
     for line in [f"{consume} u h", "holdfast partition join h worker"]:
-        sh.fails(f"{line} -- cat", "consumer group of topic t")
+        sh.fails(f"{line} -- cat", "use another name")
 
 
 def test_lookalike_with_email_tag(lab: Lab) -> None:
@@ -219,7 +219,7 @@ def test_concurrent_settings(lab: Lab) -> None:
         kept = sh(topic)
         expect("a topic has both changes", ("10" in kept, "77" in kept), (False, True))
         sh(f"{audit} --values; {audit} --values=false & {audit} --keep 90d & wait")
-    expect("so has each range", sh("holdfast audit ranges | grep -c 'without values.*90d'"), "8")
+    expect("so has each range", sh("holdfast audit ranges | grep -c 'without values.*7776000s'"), "8")
 
 
 def test_reset_of_subscriber(lab: Lab) -> None:

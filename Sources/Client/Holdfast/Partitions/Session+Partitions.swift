@@ -171,9 +171,7 @@ extension PartitionGroup {
     ) async throws {
         try await client.withRenewedSessions(timeToLive: timeToLive) { session in
             // A member that cannot read the table would only make the others move their partitions.
-            if let use = GroupUse.texts(in: try await table()).first {
-                throw HoldfastError(.failedPrecondition, .notApplied, "\(name) is the \(use): use another name")
-            }
+            _ = try await table()
             let number = try await session.joinOrSucceed(self, as: member)
             try await session.work(in: self, as: member, number: number, rejoinTime: rejoinTime) {
                 try await work($0, session)

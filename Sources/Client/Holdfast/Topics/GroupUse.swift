@@ -18,7 +18,7 @@ struct GroupUse {
     }
 
     /// The uses that the group and its consumers state.
-    static func texts(in table: PartitionTable) -> [String] {
+    private static func texts(in table: PartitionTable) -> [String] {
         ([(try? table.settings.note) ?? ""] + table.members.map(\.metadata.description)).filter {
             $0.hasPrefix(phrase) || $0.hasPrefix("Swift " + phrase)
         }

@@ -18,6 +18,15 @@ extension PartitionCommand {
                 RegistryError(
                     .policyRejected, "the group has split partitions, and the member does not support key ranges"))
         }
+        if registry.featureLevel >= Feature.partitionSuccessors.level,
+            let other = state.members.first(where: member.hasOtherUse)
+        {
+            return .rejected(
+                RegistryError(
+                    .exists,
+                    "a consumer group has only the consumers of one topic, and \(String(decoding: other.name, as: UTF8.self)) uses this group in another way: use another name"
+                ))
+        }
         var member = member
         member.number = registry.revision
         var changes: [MVCC.Operation] = []
@@ -101,5 +110,20 @@ extension PartitionMember {
             if hasMutation(.memberBecomesAway) { return true }
         #endif
         return old.isAway || !isAway
+    }
+}
+
+extension PartitionMember {
+    private var isNamedAsConsumer: Bool { name.starts(with: "consumer-".utf8) }
+
+    /// Whether its metadata names a topic, and how the messages are divided.
+    private var statesUse: Bool {
+        isNamedAsConsumer && ["", "Swift "].contains { metadata.starts(with: "\($0)consumer group of topic ".utf8) }
+    }
+
+    /// Each of the two would get partitions whose work it does not do. Consumers of 0.2.0 have no metadata.
+    fileprivate func hasOtherUse(than other: PartitionMember) -> Bool {
+        (statesUse || other.statesUse) && metadata != other.metadata
+            && ![self, other].contains { $0.isNamedAsConsumer && $0.metadata.isEmpty }
     }
 }
