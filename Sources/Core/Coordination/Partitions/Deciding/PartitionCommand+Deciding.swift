@@ -111,7 +111,8 @@ extension PartitionCommand {
         }
         if registry.featureLevel >= Feature.partitionSuccessors.level, settings.approval != .everything {
             state.cancelMoves(for: Set(state.settings.pins).subtracting(settings.pins))
-            state.cancelDrains(of: Set(state.settings.draining).subtracting(settings.draining))
+            let cordoned = Set(settings.cordoned).subtracting(state.settings.cordoned)
+            state.cancelDrains(of: cordoned.union(state.settings.draining).subtracting(settings.draining))
         }
         state.settings = settings
         for index in state.partitions.indices where !settings.splits && state.partitions[index].reshaping != nil {
