@@ -56,11 +56,7 @@ struct NameImport {
             postponed += others
             return true
         }
-        // A block from earlier steps may have no form under the present ones. It then keeps out no name.
-        let valid =
-            restores && !others.isEmpty
-            ? zip(others, try await names.check(others.map(\.name))).filter { !$1.forms.isEmpty }.map(\.0) : others
-        for (entry, rejection) in zip(valid, try await make(valid)) {
+        for (entry, rejection) in zip(others, try await make(others)) {
             if let rejection { problems.append((entry, rejection)) } else { blocks += 1 }
         }
         return !entries.isEmpty
