@@ -3,8 +3,7 @@ package import MVCC
 
 /// Collects the versions of one step.
 package struct VersionBatch {
-    /// The size of a step, far below any usual limit of requests. A single version may be larger.
-    package static let stepBytes = 256 << 10
+    package static let stepBytes = MigrationStep.usualBytesMax
     /// An upper bound for the encoded size of a version without its key and value.
     private static let overheadBytes = 56
 

@@ -288,7 +288,7 @@ final class MirrorCopy {
             }
             observer.showProgress("measured \(trial.count) keys")
         }
-        (request.copyBytes, request.copyKeys) = (UInt64(bytes), UInt64(trial.count))
+        (request.copyBytes, request.copyKeys) = (UInt64(max(bytes, 1)), UInt64(trial.count))
         return request
     }
 

@@ -191,3 +191,14 @@ def test_backlog_of_old_etcd(lab: Lab) -> None:
     mirror.stop()
     sh(f"holdfast mirror takeover --force --to {sh.member.endpoint}")
     expect("it has the keys with the prefix", len(sh.member.keys()), 2201)
+
+
+def test_mirror_with_small_limits(lab: Lab) -> None:
+    flags = ["--max-request-bytes", "131072", "--quota-backend-bytes", "1000000"]
+    sh, second = Shell(lab.member(*flags).start()), lab.member(*flags).start()
+    for number in range(90):
+        sh.member.put(f"{number:010000}")
+    mirror = sh.start("mirror", f"holdfast mirror start --from {sh.member.endpoint} --to {second.endpoint}")
+    mirror.wait_for_output("and following")
+    sh("holdfast del 0 --prefix")
+    sh.until(f"holdfast mirror status --to {second.endpoint} | grep 'At revision 92'")

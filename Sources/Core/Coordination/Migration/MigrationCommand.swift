@@ -42,6 +42,9 @@ public enum MigrationStep: Hashable, Sendable {
         }
     }
 
+    /// Only a step with a single version is larger. Members accept this size whatever their limit for requests is.
+    public static let usualBytesMax = 256 << 10
+
     /// Members without this feature cannot decode it.
     public var neededFeature: Feature? {
         switch self {

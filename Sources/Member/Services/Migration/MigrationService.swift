@@ -44,7 +44,10 @@ final class MigrationService: Service {
                 .invalidArgument, "holdfast: invalid command of a migration; use the `holdfast` of the members' release"
             )
         }
-        guard request.command.count <= member.settings.requestBytesMax + Self.stepOverheadBytes else {
+        guard
+            request.command.count <= max(member.settings.requestBytesMax, MigrationStep.usualBytesMax)
+                + Self.stepOverheadBytes
+        else {
             throw RequestError(.requestTooLarge)
         }
         if case .step(_, _, let step) = command, let feature = step.neededFeature, !member.node.state.allows(feature) {
@@ -53,7 +56,7 @@ final class MigrationService: Service {
                 "holdfast: this step of a mirror needs feature level \(feature.level): run `holdfast upgrade finish`"
             )
         }
-        try checkRoom(for: command, bytes: request.command.count)
+        try checkRoom(for: command, copyBytes: request.copyBytes)
         if request.copyBytes > 0 { try checkRoom(forNewCopy: request) }
         let encoded = try member.authorised(.migration(addingDetails(of: request, to: command)), call).encode()
         advanceClusterTime(toMilliseconds: request.sourceMilliseconds)
@@ -78,22 +81,26 @@ final class MigrationService: Service {
 
     private static let keyOverheadBytes = 64
 
-    private func checkRoom(for command: MigrationCommand, bytes: Int) throws(RequestError) {
+    private func checkRoom(for command: MigrationCommand, copyBytes: UInt64) throws(RequestError) {
         guard case .step(_, _, let step) = command, let copy else { return }
         // A mirror keeps no history, and must copy everything again after a compaction of the first site.
         let (data, remedy) =
             mirror == nil
             ? ("keys and their history", "raise it, or compact the source") : ("keys", "raise it at the second site")
-        if command.addsVersions, !member.quota.hasRoom(for: bytes, in: copy) {
+        // Deletions always pass: they are the way back below a limit.
+        let bytes = step.versions.reduce(0) {
+            $1.keyValue.version == 0 ? $0 : $0 + $1.keyValue.key.count + $1.keyValue.value.count
+        }
+        if bytes > 0, !member.quota.hasRoom(for: bytes, in: copy) {
             throw RequestError(.resourceExhausted, "holdfast: the \(data) exceed --quota-backend-bytes; \(remedy)")
         }
-        if command.addsVersions,
+        if bytes > 0,
             member.isPeerOutOfMemory || member.memory.admission(ofGrowth: 2 * bytes, compacts: false) == .noSpace
         {
             throw RequestError(.resourceExhausted, "holdfast: the \(data) exceed the member's memory limit; \(remedy)")
         }
         if case .restart = step, case .copying(let whole) = member.node.state.migration, whole.mirror != nil,
-            whole.isComplete,
+            whole.isComplete, copyBytes == 0 || copyBytes > member.quota.bytes(of: copy) / 10 * 9,
             member.quota.level(copy) >= .critical || member.memory.level >= .critical || member.isPeerOutOfMemory
         {
             throw RequestError(
@@ -184,15 +191,6 @@ final class MigrationService: Service {
         response.header = member.header()
         (response.rangeEnd, response.count, response.hash) = (digest.end, Int64(digest.count), digest.hash)
         call.respond(response.encoded())
-    }
-}
-
-extension MigrationCommand {
-    fileprivate var addsVersions: Bool {
-        switch self {
-        case .step(_, _, .add), .step(_, _, .mirror), .step(_, _, .fill): true
-        default: false
-        }
     }
 }
 
