@@ -148,7 +148,13 @@ final class MakeMirrorCopy: Sendable {
 
     private func write(_ operations: [Operation]) async throws {
         for first in stride(from: 0, to: operations.count, by: operationsMax) {
-            let part = operations[first..<min(first + operationsMax, operations.count)]
+            try await writeInParts(operations[first...].prefix(operationsMax))
+        }
+    }
+
+    /// The destination's limits are not known here.
+    private func writeInParts(_ part: ArraySlice<Operation>) async throws {
+        do {
             let outcome = try await target.transaction {
                 $0.then {
                     for operation in part {
@@ -169,6 +175,11 @@ final class MakeMirrorCopy: Sendable {
                 }
             }
             copied.wrappingAdd(part.count, ordering: .relaxed)
+        } catch let error as HoldfastError {
+            guard part.count > 1, error.message.contains("too large") || error.message.contains("larger than") else {
+                throw error
+            }
+            for half in [part.prefix(part.count / 2), part.dropFirst(part.count / 2)] { try await writeInParts(half) }
         }
     }
 
