@@ -195,6 +195,12 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
                 "the files go on after this moment, so --keep-revisions would use fencing tokens twice: let no clients write to this cluster"
             )
         }
+        if let latest,
+            latest.quotas.quotas != state.quotas.quotas
+                || latest.audit.ranges.map(\.settings) != state.audit.ranges.map(\.settings)
+        {
+            notes.append("quotas or audited ranges were changed after this moment: repeat those changes")
+        }
         guard state.auth.isEnabled else { return notes }
         guard let latest else {
             return notes + ["later files cannot be read, and may have changes of users that you must repeat"]
