@@ -29,12 +29,18 @@ struct ReplacedFile: Sendable {
 
     /// - Parameter folder: the open ``folder``.
     func replace(with bytes: [UInt8], in folder: borrowing Directory, _ permissions: Permissions) throws(SystemError) {
-        let file = try folder.open("\(name).new", .create)
-        try file.truncate(to: 0)
-        file.withRaw { set(permissions, of: $0) }
-        try file.write(bytes, at: 0)
-        try file.flush()
-        try folder.rename("\(name).new", to: name)
+        // Another file, or another writer of this one, may have any fixed name.
+        let temporary = ".holdfast-\(String(SystemRandom.seed(), radix: 16)).tmp"
+        let file = try folder.open(temporary, .createNew)
+        do throws(SystemError) {
+            file.withRaw { set(permissions, of: $0) }
+            try file.write(bytes, at: 0)
+            try file.flush()
+            try folder.rename(temporary, to: name)
+        } catch {
+            try? folder.remove(temporary)
+            throw error
+        }
         try folder.flush()
     }
 
