@@ -39,7 +39,9 @@ public struct KeyRange: Hashable, Sendable {
 
 extension KeyRange {
     public func contains(_ key: Key) -> Bool {
-        switch form {
+        // A client with a prefix can have the empty key, for which a range begins with a zero byte.
+        let key = key.bytes.isEmpty && !end.isEmpty && end != [1] ? Key([0]) : key
+        return switch form {
         case .key(let only): key == only
         case .range(let keys): keys.contains(key)
         case .from(let first): key >= first
@@ -47,8 +49,10 @@ extension KeyRange {
     }
 
     /// The part of this range after `key`, which is in it, for reading the next page.
+    ///
+    /// After the empty key it also lacks the key of one zero byte: as a start, that byte stands for the empty key.
     public func after(_ key: Key) -> KeyRange {
-        let next = Key(key.bytes + [0])
+        let next = Key(key.bytes.isEmpty ? [0, 0] : key.bytes + [0])
         return switch form {
         case .key: .range(next..<next)
         case .range(let keys): .range(next..<max(next, keys.upperBound))
