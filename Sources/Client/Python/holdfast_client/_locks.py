@@ -246,7 +246,9 @@ class Locks(Keys):
         if any(fence.rpartition("=")[0] == entry.resource for fence in (*held, *self._cluster.configuration.fences)):
             raise InvalidRequest(f"this code holds the {entry.title} already, and could wait for itself")
         # A task that has outlived the block of this lock does not depend on that hold while it has the lock again.
-        earlier = [hold for hold in SCOPE.get() if hold._has_left_block and hold.fence.startswith(f"{entry.resource}=")]
+        earlier = [
+            hold for hold in SCOPE.get() if hold._has_left_block and hold.fence.rpartition("=")[0] == entry.resource
+        ]
         SCOPE.set(tuple(hold for hold in SCOPE.get() if hold not in earlier))
         entry.check_scope = self._check()
         async with contextlib.AsyncExitStack() as afterwards, contextlib.AsyncExitStack() as scopes:
