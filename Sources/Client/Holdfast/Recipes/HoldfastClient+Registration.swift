@@ -16,8 +16,7 @@ extension HoldfastClient {
                 try await withRenewedSessions(timeToLive: timeToLive) { session in
                     let registration = Registration(of: key, as: value, in: session)
                     while true {
-                        _ = try await registration.write()
-                        try await waitForEnd(of: key)
+                        _ = try await registration.waitForEnd(isOwn: registration.write())
                     }
                 }
             }

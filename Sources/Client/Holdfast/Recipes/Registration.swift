@@ -64,14 +64,14 @@ package struct Registration: Sendable {
         try await session.writeInCleanup(.kvTxn, transaction.request)
     }
 
-    /// Returns when the key is deleted, or another session has replaced it.
+    /// Returns when the key is deleted, or another client has replaced it.
     ///
     /// - Parameter isOwn: what ``write()`` has returned.
     /// - Returns: the error for a key of this session that was deleted.
     package func waitForEnd(isOwn: Bool) async throws -> HoldfastError? {
         var isReplaced = false
         let loss = await client.lossOfEntry(key, of: "\(key)") { found in
-            isReplaced = isOwn && found.lease != nil && found.lease != session.lease
+            isReplaced = isOwn ? found.lease != session.lease : found.lease == nil
             return !isReplaced
         }
         guard let loss else { throw CancellationError() }
