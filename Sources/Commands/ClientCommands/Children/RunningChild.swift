@@ -126,7 +126,9 @@ final class RunningChild: SupervisedProcess {
             // A process that was stopped, for example because it read from a terminal, handles no signal.
             if receivers == .all, canBeHandled { state.family?.send(.resume) }
             // The program itself counts also in a session of its own.
-            if state.family == nil || getsid(pid) != getsid(0) { try? state.process.send(signal) }
+            if state.family.map({ !$0.contains(pid) && getsid(pid) != getsid(0) }) ?? true {
+                try? state.process.send(signal)
+            }
         }
     }
 

@@ -65,6 +65,9 @@ public struct ProcessFamily: Sendable {
         }
     }
 
+    /// Whether the last search has found this process.
+    public func contains(_ pid: Int32) -> Bool { known[pid] != nil }
+
     /// Whether one of the processes runs. Beside many other processes it may say so for a moment longer.
     public mutating func isRunning() -> Bool {
         forgetEmptyGroup()
