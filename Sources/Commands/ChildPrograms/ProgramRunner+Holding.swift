@@ -1,4 +1,5 @@
 package import Holdfast
+internal import LinuxSystem
 internal import Synchronization
 
 /// For the commands that run their program once, while they hold a lock, a leadership or a registration.
@@ -54,7 +55,10 @@ extension ProgramRunner {
             let code = try await runner.runOnce(in: session, variables: variables)
             // An enclosing command may have sent the signal because of an outage.
             let hasInnerLoss = runner.launcher.takeAgeOfInnerLoss().map { $0 < runner.settings.lockDelay } ?? false
-            if hasInnerLoss || (isNested && runner.stopSignal != nil) { session.keepLockDelay() }
+            // An inner command that is killed cannot report it.
+            if hasInnerLoss || code == 128 + Signal.kill.rawValue || (isNested && runner.stopSignal != nil) {
+                session.keepLockDelay()
+            }
             let (now, remaining) = (HoldfastClock().now, Task.isCancelled ? .zero : session.remaining)
             ending.withLock { $0 = (code, remaining > .zero ? now + remaining : nil) }
             return code
