@@ -188,6 +188,9 @@ struct LockCommand: SupervisingCommand {
             return try await runProgram(lock, key: key, attempt, context)
         } catch {
             // Another machine may be able to run it. Shared holders have one time together, which stays.
+            if !attempt.runner.hasStarted, mode == .shared {
+                attempt.runner.note("the minimum time of a shared lock stays: `holdfast lock --clear` ends it")
+            }
             if !attempt.runner.hasStarted { try await undoMinimum(of: lock, in: session) }
             throw error
         }
