@@ -303,6 +303,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case newOwnerGetsNoEvent = 467
     case reservationShortensClaim = 468
     case repeatedCommitRunsTransaction = 469
+    case completionDeletesNewerItem = 470
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

@@ -300,6 +300,8 @@
                 Row("a repeated reservation shortens a confirmed claim", whole: "name-rules", seeds: 100)
             case .repeatedCommitRunsTransaction:
                 Row("a repeated commit executes its transaction again", whole: "registry-calls", seeds: 200)
+            case .completionDeletesNewerItem:
+                Row("a completion deletes a value that was put after the item was taken", whole: "queue", seeds: 40)
             case .lastTombstonesStay:
                 Row("the tombstones of the last revision are never freed", whole: "register", seeds: 40)
             case .largeRevisionSkipsChange:

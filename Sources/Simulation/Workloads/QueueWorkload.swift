@@ -57,6 +57,7 @@ package final class QueueWorkload: Workload {
             { try await self.produce(worker) }, { try await self.consume(0, worker) },
             { try await self.consume(1, worker) },
             { try await worker.takeTurns(every: .seconds(10)) { try await self.clearFailed(worker.client) } },
+            { try await self.rewrite(worker) },
             { if self.hasOperator { try await self.evictWorkers(worker) } },
         ])
     }
@@ -66,6 +67,18 @@ package final class QueueWorkload: Workload {
         try await worker.takeTurns(every: .seconds(3), expecting: [.notFound]) {
             let leases = try await worker.client.list(.prefix("q/")).content.compactMap(\.lease)
             if !leases.isEmpty { try await worker.client.revoke(worker.pick(leases)) }
+        }
+    }
+
+    /// Writes an item with a short ID twice. The second value must be done, whether the first is waiting, taken or complete.
+    private func rewrite(_ worker: Worker) async throws {
+        try await worker.takeTurns(every: .seconds(5)) {
+            let number = lastItem.next()
+            let (key, last) = (Key("q/mail/r\(number)"), Value("0-\(number)-again"))
+            try await worker.client.put(key, Value("0-\(number)"))
+            try await worker.pause(upTo: .milliseconds(500))
+            try await worker.client.put(key, last)
+            accepted.change { $0.append(last) }
         }
     }
 

@@ -29,7 +29,13 @@ public final class QueueItem: Sendable {
     private init(_ id: [UInt8], of queue: WorkQueue, _ item: KeyValue, attempt: Int, mark: Value, takenAt: Revision) {
         (self.id, keys, client) = (ItemKeys.text(of: id), ItemKeys(id, in: queue), queue.client)
         (value, self.attempt, self.mark) = (item.value, attempt, mark)
-        isUnchanged = .revision(keys.item, equals: item.modified)
+        #if Mutations
+            isUnchanged =
+                hasMutation(.completionDeletesNewerItem)
+                ? .exists(keys.item) : .revision(keys.item, equals: item.modified)
+        #else
+            isUnchanged = .revision(keys.item, equals: item.modified)
+        #endif
         token = FencingToken("item", queue.client.absolute(keys.item).bytes, takenAt.number)
     }
 
