@@ -485,18 +485,3 @@ final class MirrorCopy {
         }
     }
 }
-
-extension MigrationResponse {
-    func allows(_ feature: Feature) -> Bool { featureLevel >= feature.level }
-}
-
-extension HoldfastClient {
-    /// Sends a command of a mirror to the leader. It may be repeated.
-    func apply(_ command: MigrationCommand, _ request: MigrationApplyRequest = MigrationApplyRequest())
-        async throws(HoldfastError) -> MigrationResponse
-    {
-        var request = request
-        request.command = Command.migration(command).encode()
-        return try await changeWithoutID(.migrationApply, request, isFenced: false)
-    }
-}
