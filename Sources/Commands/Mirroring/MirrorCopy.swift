@@ -35,8 +35,6 @@ final class MirrorCopy {
     private var claimed = MigrationResponse()
     /// The version of the rules that this attempt has sent, or has left out.
     private var rulesVersion: UInt64?
-    /// Rules whose new permissions wait until the copy has this revision. They must not cover keys that were deleted before them.
-    private var waitingRules: (rules: AccessRules, revision: MVCC.Revision)?
     /// Set until the second site has all keys.
     private var scan: KeyScan?
     /// The second site has every change up to this revision.
@@ -138,9 +136,7 @@ final class MirrorCopy {
         let rules = rulesReader.rules
         guard rulesVersion != rules?.version ?? 0 else { return }
         if let rules, claimed.allows(.fullMirrors) {
-            let waits = claimed.allows(.permissionsFollowKeys) && complete > .zero
-            waitingRules = waits ? (rules, try await position().revision) : nil
-            try await send(rules, as: waits ? .restrictions : .rules)
+            try await send(rules)
             claimed.authenticates = claimed.authenticates || rules.auth.isEnabled
             claimed.mirrorsUsers = rules.auth.isEnabled
             if rules.auth.isEnabled, rulesVersion == nil, try await !target.users.status().mustLogIn {
@@ -157,18 +153,12 @@ final class MirrorCopy {
         rulesVersion = rules?.version ?? 0
     }
 
-    private func send(_ rules: AccessRules, as step: MigrationStep) async throws {
+    private func send(_ rules: AccessRules) async throws {
         let bytes = rules.encode()
         for offset in stride(from: 0, to: bytes.count, by: options.stepBytes) {
             try await send(.tables(Array(bytes[offset...].prefix(options.stepBytes))))
         }
-        try await send(step)
-    }
-
-    private func sendWaitingRules() async throws {
-        guard let (rules, revision) = waitingRules, complete >= revision else { return }
-        try await send(rules, as: .rules)
-        waitingRules = nil
+        try await send(.rules)
     }
 
     private static let lacksRoot = "the user of the first site lacks the role root"
@@ -419,7 +409,6 @@ final class MirrorCopy {
     private func advanceGoal() async throws {
         let (time, now) = (clock.now, try await checkPosition())
         try await checkSource()
-        try await sendWaitingRules()
         if complete >= goal.revision { (caughtUpAt, goal) = (goal.time, (now.revision, time)) }
         if complete >= now.revision { caughtUpAt = time }
         try await report(sourceRevision: now.revision)
@@ -459,7 +448,6 @@ final class MirrorCopy {
     private func flush(through revision: MVCC.Revision) async throws {
         try await send(.mirror(batch.versions, completing: scan == nil ? revision : .zero))
         (batch, complete) = (emptyBatch, revision)
-        try await sendWaitingRules()
     }
 
     private func report(sourceRevision: MVCC.Revision? = nil) async throws {

@@ -195,18 +195,4 @@ import Testing
         #expect(state.auth.isEnabled == (own || other))
         #expect(state.auth.roles.map(\.name) == [RoleName(own && !other ? "own" : "other")])
     }
-
-    @Test("ahead of its keys a mirror loses permissions, and gains none")
-    func restrictions() throws {
-        func rules(_ permissions: [(KeyPermission.Access, UInt8)], roles: [String]) throws -> AccessRules {
-            let role = AuthRole(RoleName("r"), permissions: permissions.map { KeyPermission($0, KeyRange(key: [$1])) })
-            let user = AuthUser(UserName("ann"), .noPassword, roles: roles.map { RoleName($0) })
-            return AccessRules(
-                auth: try AuthStore(isEnabled: true, revision: AuthRevision(5), users: [user], roles: [role]))
-        }
-        let old = try rules([(.read, 1), (.readWrite, 2), (.read, 3), (.read, 4)], roles: ["r"])
-        let new = try rules([(.readWrite, 1), (.write, 2), (.write, 3), (.read, 5)], roles: ["r", "root"])
-        #expect(new.restricted(to: old) == (try rules([(.read, 1), (.write, 2)], roles: ["r"])))
-        #expect(AccessRules(auth: AuthStore()).restricted(to: old) == old)
-    }
 }

@@ -72,8 +72,6 @@ public enum Feature: CaseIterable, Sendable {
     case auditRules
     /// Members of this level send reports of their health.
     case healthReports
-    /// A mirror gets new permissions only after the keys that were written before them.
-    case permissionsFollowKeys
     /// A new cluster gets an ID that its restored copies keep.
     case dataID
     /// A semaphore waits for holders of other modes.
@@ -96,7 +94,7 @@ public enum Feature: CaseIterable, Sendable {
         case .delayPerHolder, .partitionSuccessors, .nameRules, .replacementByLoad, .exactQuotas,
             .revisionForCompaction, .raisedAuthRevision, .reclaimKeys, .checkpointsOfCopies, .dataBelowLocks,
             .leasesOfOwners, .promptRetention, .hashWithoutRegistries, .transactionsOfCommitsRunOnce, .semaphoresWait,
-            .dataID, .permissionsFollowKeys, .healthReports, .auditRules, .shortQueueIDs:
+            .dataID, .healthReports, .auditRules, .shortQueueIDs:
             6
         }
     }

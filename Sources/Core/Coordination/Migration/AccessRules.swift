@@ -25,30 +25,6 @@ public struct AccessRules: Hashable, Sendable {
         return max(hash.value, 1)
     }
 
-    /// These rules without what `earlier` does not allow. They protect the keys of both moments.
-    func restricted(to earlier: AccessRules) -> AccessRules {
-        guard earlier.auth.isEnabled else { return self }
-        guard auth.isEnabled else { return earlier }
-        let users = auth.users.map { user in
-            AuthUser(
-                user.name, user.credential, roles: user.roles.filter(Set(earlier.auth[user.name]?.roles ?? []).contains)
-            )
-        }
-        let roles = auth.roles.map { role in
-            let old = Dictionary((earlier.auth[role.name]?.permissions ?? []).map { ($0.range, $0.access) }) {
-                first, _ in first
-            }
-            let common: [KeyPermission] = role.permissions.compactMap { new in
-                guard let access = old[new.range] else { return nil }
-                return new.access == .readWrite
-                    ? KeyPermission(access, new.range) : [new.access, .readWrite].contains(access) ? new : nil
-            }
-            return AuthRole(role.name, permissions: common)
-        }
-        let store = try? AuthStore(isEnabled: true, revision: auth.revision, users: users, roles: roles)
-        return store.map { AccessRules(auth: $0, quotas: quotas) } ?? self
-    }
-
     /// The format: users and roles, then the quotas, both as in a snapshot.
     public func encode() -> [UInt8] {
         var bytes = auth.encode()

@@ -71,13 +71,12 @@ extension CoordinationState {
         case .fill(let versions):
             for version in versions { copy.keys.fill(version) }
             copy.keys.compact(to: Revision(copy.keys.last.revision))
-        case .rules, .restrictions:
+        case .rules:
             guard let rules = AccessRules(decoding: copy.tables) else {
                 migration = .copying(copy)
                 throw Self.contradiction
             }
-            let bound = step == .restrictions && copy.complete > .zero ? copy.rules : nil
-            (copy.rules, copy.tables) = (bound.map(rules.restricted) ?? rules, [])
+            (copy.rules, copy.tables) = (rules, [])
         case .report(let report):
             copy.mirror = MirrorState(report, at: time(at: place))
             // A takeover keeps no history.
@@ -127,7 +126,7 @@ extension MigrationCopy {
         case .add(let versions, let next): mirror == nil && follows(versions, completing: next)
         case .mirror(let versions, let next): mirror != nil && follows(versions, completing: next)
         case .fill: mirror != nil && complete == .zero
-        case .rules, .restrictions: mirror != nil
+        case .rules: mirror != nil
         case .report(let report): mirror.map { $0.report.prefix == report.prefix } ?? (complete == .zero)
         case .compact(let revision): revision <= complete
         case .tables(let piece): tables.count + piece.count <= MigrationTables.bytesMax

@@ -32,25 +32,22 @@ public enum MigrationStep: Hashable, Sendable {
     case fill([StoredVersion])
     /// Takes the bytes of `tables` as the ``AccessRules`` of a mirror.
     case rules
-    /// The same, without the permissions that the mirror does not have yet.
-    case restrictions
 
     public var versions: [StoredVersion] {
         switch self {
         case .add(let versions, _), .mirror(let versions, _), .fill(let versions): versions
-        case .restart, .compact, .tables, .finish, .abort, .report, .rules, .restrictions: []
+        case .restart, .compact, .tables, .finish, .abort, .report, .rules: []
         }
     }
 
     /// Only a step with a single version is larger. Members accept this size whatever their limit for requests is.
     public static let usualBytesMax = 256 << 10
 
-    /// Members without this feature cannot decode it.
-    public var neededFeature: Feature? {
+    /// Whether members without ``Feature/fullMirrors`` cannot decode it.
+    public var needsFullMirrors: Bool {
         switch self {
-        case .fill, .rules: .fullMirrors
-        case .restrictions: .permissionsFollowKeys
-        case .restart, .add, .compact, .tables, .finish, .abort, .report, .mirror: nil
+        case .fill, .rules: true
+        case .restart, .add, .compact, .tables, .finish, .abort, .report, .mirror: false
         }
     }
 
@@ -61,8 +58,7 @@ public enum MigrationStep: Hashable, Sendable {
 /// The format: action (1 byte) · source for a claim or a takeover, otherwise attempt · number · the fields of the step, all as varints or length-prefixed bytes.
 extension MigrationCommand {
     private enum Action: UInt8 {
-        case claim = 1, restart, add, compact, tables, finish, abort, report, mirror, takeOver, fill, rules,
-            restrictions
+        case claim = 1, restart, add, compact, tables, finish, abort, report, mirror, takeOver, fill, rules
     }
 
     func encode(to bytes: inout [UInt8]) {
@@ -90,7 +86,6 @@ extension MigrationCommand {
             case .finish(let revision, let grace): begin(.finish, revision.number, Int64(grace.milliseconds))
             case .abort: begin(.abort)
             case .rules: begin(.rules)
-            case .restrictions: begin(.restrictions)
             case .fill(let versions):
                 begin(.fill, Int64(versions.count))
                 for version in versions { version.encode(to: &bytes) }
@@ -136,7 +131,6 @@ extension MigrationCommand {
             step = .finish(at: revision, leaseGrace: TimeToLive(milliseconds: grace))
         case .abort: step = .abort
         case .rules: step = .rules
-        case .restrictions: step = .restrictions
         case .fill: step = .fill(try reader.versions(ofRegistriesToo: true))
         }
         self = .step(attempt: first, number: number, step)

@@ -50,10 +50,10 @@ final class MigrationService: Service {
         else {
             throw RequestError(.requestTooLarge)
         }
-        if case .step(_, _, let step) = command, let feature = step.neededFeature, !member.node.state.allows(feature) {
+        if case .step(_, _, let step) = command, step.needsFullMirrors, !member.node.state.allows(.fullMirrors) {
             throw RequestError(
                 .failedPrecondition,
-                "holdfast: this step of a mirror needs feature level \(feature.level): run `holdfast upgrade finish`"
+                "holdfast: this step of a mirror needs feature level \(Feature.fullMirrors.level): run `holdfast upgrade finish`"
             )
         }
         try checkRoom(for: command, copyBytes: request.copyBytes)
