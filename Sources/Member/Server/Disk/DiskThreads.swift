@@ -33,6 +33,11 @@ final class DiskThreads {
         thread.submit({ executor.perform(operations, handedOverAt: handedOver) }, then: completed)
     }
 
+    /// For files that do not belong to the log.
+    func runInBackground(_ work: @escaping @Sendable () throws -> Void, onFailure: @escaping (any Error) -> Void) {
+        background.submit({ Result(catching: work) }, then: { if case .failure(let error) = $0 { onFailure(error) } })
+    }
+
     func stop() {
         log.stop()
         background.stop()

@@ -5,15 +5,13 @@ internal import Raft
 ///
 /// They are dialed too. Otherwise a wrong URL could end the quorum that has to correct it.
 /// The file has a line for each such peer: its ID and its URLs, with spaces between them.
-struct FormerPeerURLs {
+struct FormerPeerURLs: Sendable {
     static let fileName = "former-peer-urls"
 
-    private let folder: String
     private var current: [Configuration.Address] = []
-    private var former: [MemberID: [String]] = [:]
+    private(set) var former: [MemberID: [String]] = [:]
 
     init(in folder: String) {
-        self.folder = folder
         let bytes = try? Directory.open(folder).open(Self.fileName, .read).readAll(bytesMax: 1 << 20)
         for line in String(decoding: bytes ?? [], as: UTF8.self).split(separator: "\n") {
             let words = line.split(separator: " ").map(String.init)
@@ -26,7 +24,7 @@ struct FormerPeerURLs {
     subscript(peer: MemberID) -> [String] { former[peer] ?? [] }
 
     /// Call this with the peers of each configuration.
-    mutating func follow(_ peers: [Configuration.Address]) throws(SystemError) {
+    mutating func follow(_ peers: [Configuration.Address]) {
         var next: [MemberID: [String]] = [:]
         for peer in peers {
             let earlier = former[peer.member] ?? current.first { $0.member == peer.member }?.peerURLs ?? []
@@ -34,18 +32,15 @@ struct FormerPeerURLs {
                 next[peer.member] = urls
             }
         }
-        current = peers
-        try store(next)
+        (current, former) = (peers, next)
     }
 
-    mutating func forget(_ peer: MemberID) throws(SystemError) { try store(former.filter { $0.key != peer }) }
+    mutating func forget(_ peer: MemberID) { former[peer] = nil }
 
-    private mutating func store(_ next: [MemberID: [String]]) throws(SystemError) {
-        guard next != former else { return }
-        former = next
-        let lines = next.map { ([String($0.key.rawValue, radix: 16)] + $0.value).joined(separator: " ") + "\n" }
-        // Without a flush, which would stop the event loop.
+    /// Waits for the disk.
+    func store(in folder: String) throws(SystemError) {
+        let lines = former.map { ([String($0.key.rawValue, radix: 16)] + $0.value).joined(separator: " ") + "\n" }
         try Directory.open(folder).replace(
-            Self.fileName, with: Array(lines.sorted().joined().utf8), by: Self.fileName + ".new")
+            Self.fileName, with: Array(lines.sorted().joined().utf8), by: Self.fileName + ".new", isDurable: true)
     }
 }

@@ -72,7 +72,7 @@ extension MemberServer {
     @_optimize(none)
     func connectPeers(_ configuration: Configuration) {
         applyLinkFaults(in: configuration)
-        changeFormerURLs { try formerURLs.follow(configuration.addresses.filter { $0.member != id }) }
+        changeFormerURLs { $0.follow(configuration.addresses.filter { $0.member != id }) }
         var wanted: Set<MemberID> = []
         for address in configuration.addresses where address.member != id {
             wanted.insert(address.member)
@@ -152,8 +152,13 @@ extension MemberServer {
         (address.peerURLs + formerURLs[address.member]).compactMap(process.certificates.place)
     }
 
-    private func changeFormerURLs(_ change: () throws -> Void) {
-        do { try change() } catch {
+    private func changeFormerURLs(_ change: (inout FormerPeerURLs) -> Void) {
+        let before = formerURLs.former
+        change(&formerURLs)
+        guard formerURLs.former != before else { return }
+        disk.runInBackground { [formerURLs, folder = process.folder] in
+            try formerURLs.store(in: folder)
+        } onFailure: { [log] error in
             log.warn("peer connection", ["what": .text("cannot store the former URLs: \(error)")])
         }
     }
@@ -161,7 +166,7 @@ extension MemberServer {
     private func forgetFormerURLs(ifMoved peer: MemberID) {
         let former = formerURLs[peer].compactMap(process.certificates.place)
         guard !former.isEmpty, links.place(of: peer).map(former.contains) == false else { return }
-        changeFormerURLs { try formerURLs.forget(peer) }
+        changeFormerURLs { $0.forget(peer) }
         connectPeers(knownConfiguration)
     }
 }
