@@ -17,7 +17,12 @@ package struct PageSize: Sendable {
     {
         while true {
             do throws(HoldfastError) {
-                let page = try await client.list(range, limit: keys, at: revision)
+                var page = try await client.list(range, limit: keys, at: revision)
+                // No range begins directly after the empty key.
+                if keys == 1, page.content.last?.key.bytes.isEmpty == true {
+                    page = try await client.list(range, limit: 2, at: revision)
+                    return (page, page.content.dropFirst().last.map { range.after($0.key) })
+                }
                 guard page.content.count == keys, let last = page.content.last else { return (page, nil) }
                 let read = page.content.reduce(0) { $0 + $1.key.bytes.count + $1.value.bytes.count }
                 keys = max(1, min(bytes / max(read / keys, 1), keys > keysMax / 4 ? keysMax : keys * 4))

@@ -50,9 +50,10 @@ extension KeyRange {
 
     /// The part of this range after `key`, which is in it, for reading the next page.
     ///
-    /// After the empty key it also lacks the key of one zero byte: as a start, that byte stands for the empty key.
+    /// No range begins between the empty key, which a client with a prefix can have, and the key of one zero byte.
+    /// So after the empty key the result still contains it. ``HoldfastClient/pages(of:at:keysPerPage:)`` handles that.
     public func after(_ key: Key) -> KeyRange {
-        let next = Key(key.bytes.isEmpty ? [0, 0] : key.bytes + [0])
+        let next = Key(key.bytes + [0])
         return switch form {
         case .key: .range(next..<next)
         case .range(let keys): .range(next..<max(next, keys.upperBound))
