@@ -304,6 +304,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case reservationShortensClaim = 468
     case repeatedCommitRunsTransaction = 469
     case completionDeletesNewerItem = 470
+    case newPasswordPreventsRevocation = 471
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

@@ -296,6 +296,8 @@
             case .restoreKeepsAuthRevision:
                 Row("a restored cluster accepts old tokens", whole: "register,backup", seeds: 40)
             case .newPasswordEndsKeepAlive: Row("a new password ends a session", whole: "revocation", seeds: 100)
+            case .newPasswordPreventsRevocation:
+                Row("a session cannot end after a new password", whole: "revocation", seeds: 100)
             case .reservationShortensClaim:
                 Row("a repeated reservation shortens a confirmed claim", whole: "name-rules", seeds: 100)
             case .repeatedCommitRunsTransaction:

@@ -48,6 +48,11 @@ package final class RevocationWorkload: Workload {
     private func outlivePassword(as name: String, _ user: HoldfastClient, _ worker: Worker) async throws {
         let (began, pauses, key) = (host.now, host.pausesOfCaller, Key("private/\(name)"))
         let hasChanged = Guarded(false)
+        func isCalm() -> Bool {
+            // Clearing the tokens is how an operator ends such renewals. A member follows it within a second.
+            host.calmSince.map { $0 + .seconds(2) < began } == true && host.pausesOfCaller == pauses
+                && !host.hasTinyStore && host.lastClearOfTokens.map { $0 + .seconds(1) > began } != true
+        }
         do {
             try await user.withSession(timeToLive: .seconds(3)) { session in
                 try await user.put(key, "held", lease: session.lease)
@@ -58,14 +63,11 @@ package final class RevocationWorkload: Workload {
                 hasChanged.change { $0 = false }
             }
         } catch {
-            let isCalm =
-                host.calmSince.map { $0 + .seconds(2) < began } == true && host.pausesOfCaller == pauses
-                && !host.hasTinyStore
-            // That is how an operator ends such renewals. A member follows it within a second.
-            let wasCleared = host.lastClearOfTokens.map { $0 + .seconds(1) > began } == true
-            guard hasChanged.value, isCalm, !wasCleared, !Task.isCancelled, !host.isCallerDead else { throw error }
-            host.violate(.leaseLasts, "the session of \(name) has ended with its password: \(error)")
+            guard hasChanged.value, isCalm(), !Task.isCancelled, !host.isCallerDead else { throw error }
+            return host.violate(.leaseLasts, "the session of \(name) has ended with its password: \(error)")
         }
+        guard try await worker.client.get(key).content != nil, isCalm(), !host.isCallerDead else { return }
+        host.violate(.leftBehind, "the session of \(name) has ended after its new password, and left its key")
     }
 
     /// The user lacks its role while it resigns, and leads again when it has it back.

@@ -52,6 +52,22 @@ def test_failed_release(lab: Lab) -> None:
     job = "env HOLDFAST_USER=root:pw holdfast user passwd ann --new-user-password new"
     # If the holder has not begun to watch its entry by then, it fails.
     expect("it is reported", "a release has failed" in sh(f"HOLDFAST_USER=ann:pw {LOCK} a -- {job} 2>&1 || true"))
+    expect("the end of its session frees the lock", sh(f"{LOCK} a --wait 0s -- echo ran"), "ran")
+
+
+def test_old_token_ends_only_its_session(lab: Lab) -> None:
+    cluster = lab.cluster(flags=["--bcrypt-cost", "4"]).start()
+    sh = Shell(cluster[0])
+    sh.log_in_as_root()
+    sh.add_user("ann", "readwrite a")
+    other = sh.member.call("lease/grant", TTL=600)["ID"]
+    cluster[1].log_in("ann", "pw")
+    cluster[1].call("lease/grant", TTL=600)
+    with Client(Settings(cluster.endpoints, user="ann", password="pw")) as client, client.session(ttl=600) as session:
+        client.put("a", "held", session=session)
+        sh("holdfast user passwd ann --new-user-password new")
+    sh.until('test -z "$(holdfast get a)"')
+    expect("another lease stays", "invalid auth token" in rejection(lambda: cluster[1].call("lease/revoke", ID=other)))
 
 
 def test_nested_locks(lab: Lab) -> None:

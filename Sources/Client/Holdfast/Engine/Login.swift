@@ -38,9 +38,9 @@ struct Login {
         method == .authenticate ? nil : usesLeaseToken(method) ? leaseToken : token
     }
 
-    /// After a new password, members renew a lease with the token that they have seen for it. The call tries one after the other.
-    private func usesLeaseToken(_ method: AnyMethod) -> Bool {
-        isPasswordRejected && method == .leaseKeepAlive && leaseToken != nil
+    /// After a new password, members renew and revoke a lease with the token that they have seen for it. The call tries one after the other.
+    func usesLeaseToken(_ method: AnyMethod) -> Bool {
+        isPasswordRejected && (method == .leaseKeepAlive || method == .leaseRevoke) && leaseToken != nil
     }
 
     mutating func succeeded(_ call: PendingCall) {

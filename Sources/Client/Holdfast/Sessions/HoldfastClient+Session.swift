@@ -197,7 +197,7 @@ struct SessionLease: Sendable {
         do throws(HoldfastError) {
             let _: LeaseRevokeResponse = try await client.write(
                 .leaseRevoke, LeaseRevokeRequest(id: session.lease.number), within: min(timeToLive, .seconds(5)),
-                grants: FencingContext(), isFinal: true)
+                grants: FencingContext(), isIdempotent: true, isFinal: true)
         } catch {
             // Otherwise the lease expires by itself.
             if error.isPassing { client.runtime.revokeLater(session.lease) }

@@ -185,8 +185,8 @@ class Cluster:
         try:
             call.login = await self.login(deadline, call.check)
         except PermissionDenied:
-            # After a new password, the member that has seen the old login still renews its leases.
-            if not call.path.endswith("/keepalive") or retries.round > 0:
+            # After a new password, the member that has seen the old login still renews and revokes its leases.
+            if not call.path.endswith(("/lease/keepalive", "/lease/revoke")) or retries.round > 0:
                 raise
             await retries.next(deadline)
 

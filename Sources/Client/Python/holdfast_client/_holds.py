@@ -391,6 +391,7 @@ class Sessions:
 
         async def revoke(seconds: float) -> None:
             request = Call("/v3/lease/revoke", {"ID": session.lease}, is_write=True, deadline=self._until(seconds))
+            request.takes_id, request.login = False, session._login
             with contextlib.suppress(NotFound):
                 await self._cluster.call(request)
 

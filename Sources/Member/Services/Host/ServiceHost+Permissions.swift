@@ -50,6 +50,11 @@ extension ServiceHost {
     /// Adds the user while authentication is enabled, and the origin if the audit log may need that.
     func attribute(_ envelope: inout CommandEnvelope, to call: Call) throws(RequestError) {
         if isAuthEnabled { envelope.principal = try principal(of: call) ?? Principal(UserName(""), at: .none) }
+        addOrigin(to: &envelope, of: call)
+    }
+
+    @inline(__always)
+    func addOrigin(to envelope: inout CommandEnvelope, of call: Call) {
         guard needsOrigin(envelope.command) else { return }
         if lastOrigin?.connection != call.connectionNumber {
             let (address, certificate) = (call.peer.description, call.certifiedName ?? "")

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Bytes
 internal import Coordination
 internal import Determinism
@@ -23,10 +27,7 @@ final class LeaseService: Service {
     var routes: [Route] {
         [
             Route(.leaseGrant, grant), .opening(.leaseKeepAlive, openKeepAlives),
-            Route(.leaseRevoke) { [self] request, call throws(RequestError) in
-                guard request.id != 0 else { throw RequestError(EtcdError.leaseNotFound) }
-                try member.write(.revokeLease(LeaseID(request.id)), call)
-            },
+            Route(.leaseRevoke, revoke),
             Route(.leaseTimeToLive) { [self] request, call throws(RequestError) in
                 let respond = { [unowned self] () throws(RequestError) in
                     try respondTimeToLive(LeaseID(request.id), withKeys: request.keys, call)
@@ -57,6 +58,32 @@ final class LeaseService: Service {
             renewers.note(lease, of: principal.user, with: call.token, among: member.node.state.leases)
         }
         try member.write(grant, requested: request, call)
+    }
+
+    private func revoke(_ request: LeaseRevokeRequest, _ call: Call) throws(RequestError) {
+        guard request.id != 0 else { throw RequestError(EtcdError.leaseNotFound) }
+        let lease = LeaseID(request.id)
+        guard let renewer = renewerWithoutLogin(of: lease, call) else {
+            return try member.write(.revokeLease(lease), call)
+        }
+        try member.checkReliable()
+        var envelope = CommandEnvelope(.revokeLease(lease))
+        envelope.principal = renewer
+        member.addOrigin(to: &envelope, of: call)
+        try member.propose(envelope.nested, call, .response)
+    }
+
+    /// A token that still renews a lease after a new password may also revoke it. Otherwise its locks would stay for a TTL.
+    ///
+    /// The entry is rejected if this member has missed a change of users or roles.
+    private func renewerWithoutLogin(of lease: LeaseID, _ call: Call) -> Principal? {
+        guard member.isAuthEnabled, !call.hasConditions, (try? member.principal(of: call)) == nil,
+            let user = renewers.user(of: lease, with: call.token)
+        else { return nil }
+        #if Mutations
+            if hasMutation(.newPasswordPreventsRevocation) { return nil }
+        #endif
+        return Principal(user, at: member.node.state.auth.revision)
     }
 
     /// With authentication, leases may take half of the store's memory.
