@@ -77,6 +77,8 @@ def test_nested_locks(lab: Lab) -> None:
     waiter = f"env -u HOLDFAST_FENCE {LOCK} a -- true & until holdfast lock --who a | grep waits; do sleep 0.1; done"
     sh.fails(f"{LOCK} a --permits 3 -- sh -c '{waiter}; {LOCK} a --permits 3 -- true'", "would wait for itself")
     sh.fails(f"{LOCK} a -- env -u HOLDFAST_FENCE {LOCK} a --permits 2 --wait 0s -- true", "held by another", 75)
+    fence = sh(f"{LOCK} a -- printenv HOLDFAST_FENCE")
+    sh.fails(f"HOLDFAST_FENCE={fence} {LOCK} a --wait 1m -- true", "STALE_TOKEN")
     expect("two shared holds", sh(f"{LOCK} a --shared -- {LOCK} a --shared -- echo ran"), "ran")
 
 

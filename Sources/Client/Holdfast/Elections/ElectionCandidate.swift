@@ -38,7 +38,7 @@ struct ElectionCandidate {
 
     /// Rejects a candidate inside the leadership that it would wait for.
     func checkWaiting(isBounded: Bool = false, _ name: String) async throws(HoldfastError) {
-        try await FencingContext.current.known(to: session.client).checkWaiting(
+        try await session.client.checkWaiting(
             for: token(Revision(0)), isExclusive: true, isBounded: isBounded, name)
     }
 

@@ -75,7 +75,7 @@ extension Session {
         // With `tryOnly` there is no wait, and the cluster responds that the lock is taken.
         if !tryOnly {
             let token = FencingToken("held", client.absolute(Key(name)).bytes, 0)
-            try await FencingContext.current.known(to: client).checkWaiting(
+            try await client.checkWaiting(
                 for: token, isExclusive: mode == .exclusive, isBounded: isBounded, "lock \(name)")
         }
         var request = AcquireRequest()
@@ -110,7 +110,8 @@ extension Session {
                 let ahead = try await client.read(.locksDescribe, request).places.filter { $0.token < token.number }
                 guard ahead.contains(where: { $0.mode != .permit }) else { return }
             }
-            try held.checkWaiting(for: token, isExclusive: true, isBounded: isBounded, "lock \(entry.lock.name)")
+            try await client.checkWaiting(
+                for: token, isExclusive: true, isBounded: isBounded, "lock \(entry.lock.name)")
         } catch {
             await entry.leave()
             throw error

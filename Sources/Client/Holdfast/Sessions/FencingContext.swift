@@ -83,6 +83,12 @@ struct FencingContext: Sendable {
         return context
     }
 
+    fileprivate func excludes(_ token: FencingToken, isExclusive: Bool) -> Bool {
+        grants.contains { $0.token.resource == token.resource && ($0.isExclusive || isExclusive) }
+    }
+}
+
+extension HoldfastClient {
     /// Rejects a wait that could not end, because the waiting code holds the resource itself.
     ///
     /// - Parameters:
@@ -92,19 +98,17 @@ struct FencingContext: Sendable {
     ///   - name: the resource in the error message, such as `lock jobs`.
     func checkWaiting(
         for token: FencingToken, isExclusive: Bool, isBounded: Bool = false, _ name: String
-    ) throws(HoldfastError) {
-        guard grants.contains(where: { $0.token.resource == token.resource && ($0.isExclusive || isExclusive) }) else {
-            return
-        }
+    ) async throws(HoldfastError) {
+        guard try await FencingContext.current.known(to: self).excludes(token, isExclusive: isExclusive) else { return }
+        // A daemon inherits the token of a lock that was released long ago.
+        if let stale = await staleTokenError() { throw stale }
         var error = HoldfastError(
             isBounded ? .timedOut : .failedPrecondition, .notApplied,
             "this task already holds \(name), and would wait for itself. Acquire it once, around both uses.")
         error.isLockBusy = isBounded
         throw error
     }
-}
 
-extension HoldfastClient {
     /// A restored cluster has a new ID at the old addresses, and must still reject the old tokens.
     fileprivate func hasOtherCluster(than other: ClientRuntime) async throws(HoldfastError) -> Bool {
         guard Set(configuration.endpoints).isDisjoint(with: other.configuration.endpoints), other.clusterID != 0 else {
