@@ -33,10 +33,10 @@ private func bytes(_ text: String) -> [UInt8] { Array(text.utf8) }
         for lease in leases { add(.grantLease(LeaseID(lease), TimeToLive(seconds: 9_000))) }
     }
 
-    private mutating func acquire(_ name: String, lease: Int64) throws {
+    private mutating func acquire(_ name: String, lease: Int64, delay: UInt64 = 0) throws {
         let queue = try #require(FencedLockQueue(bytes(name)))
         let request = FencedLockRequest(
-            queue, .exclusive, lease: LeaseID(lease), mayWait: true, delayMilliseconds: 0, label: [])
+            queue, .exclusive, lease: LeaseID(lease), mayWait: true, delayMilliseconds: delay, label: [])
         add(.registry(.hold(.acquire(request)), nil))
     }
 
@@ -94,6 +94,17 @@ private func bytes(_ text: String) -> [UInt8] { Array(text.utf8) }
         logIn(reading: [KeyRange(key: bytes("a/2"), end: bytes("b")), KeyRange(key: bytes("c"))])
         #expect(try keys() == ["a/ 2", "c"] && keys("b/").isEmpty && locks().map(\.name) == [bytes("a/lock")])
         #expect(try all { ($0.leases($1).leases, $0.leases($1).next) }.map(\.id) == [1])
+    }
+
+    @Test mutating func `a lock that only a delay keeps taken is listed once, until the delay ends`() throws {
+        grant(1...2)
+        let names = (100..<350).map { "job/\($0)" }
+        for (index, name) in names.enumerated() { try acquire(name, lease: index % 3 == 0 ? 1 : 2, delay: 5_000) }
+        add(.revokeLease(LeaseID(2)))
+        #expect(try locks().map(\.name) == names.map(bytes))
+        #expect(try locks().allSatisfy { ($0.length == 0) == ($0.delayedMilliseconds == 5_000) })
+        put(["a", "b", "c", "d", "e"])
+        #expect(try locks().count == 84)
     }
 
     private func queues() throws -> [String] {

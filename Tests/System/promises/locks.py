@@ -2,10 +2,10 @@
 
 import sys
 
-from holdfast_client import Client, LockLost
+from holdfast_client import Client, LockLost, Settings
 from shell import Shell
 
-from harness import Lab, encode, expect, wait_until
+from harness import Lab, encode, expect, rejection, wait_until
 
 LOCK = "holdfast lock --ttl 600"
 
@@ -119,6 +119,7 @@ def test_delay_after_loss(lab: Lab) -> None:
     outer.stop()
     for name in ["sick", "inner", "outer"]:
         sh.fails(f"{LOCK} {name} --wait 0s -- true", "held by another", 75)
+        expect("it is listed", "a delay, for" in sh(f"holdfast lock --list {name}"))
 
 
 def test_exit_after_loss(lab: Lab) -> None:

@@ -96,13 +96,15 @@ public struct ListedLock: DescribedMessage {
     public var length: UInt64 = 0
     /// The first of them, in queue order.
     public var entries: [ListedLockEntry] = []
+    /// For how long a minimum time or a lock delay keeps it taken. Such a lock is listed without entries too.
+    public var delayedMilliseconds: UInt64 = 0
 
     public init() {}
 
     public static let name = "holdfast.v1.ListedLock"
     public static let fields: MessageFields<Self> = [
         .bytes(1, "name", \.name), .bool(2, "etcd", \.etcd), .uint64(3, "length", \.length),
-        .messages(4, "entries", \.entries),
+        .messages(4, "entries", \.entries), .uint64(5, "delayed_milliseconds", \.delayedMilliseconds),
     ]
 }
 

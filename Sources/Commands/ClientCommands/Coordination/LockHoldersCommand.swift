@@ -37,7 +37,8 @@ struct LockHoldersCommand: ClientCommand {
                 "since": entry.sinceUnixSeconds == 0 ? nil : .unsigned(entry.sinceUnixSeconds),
             ])
         }
-        var lines = !listing.locks.isEmpty ? table.lines : delay > 0 ? Lines() : Lines("lock \(name) is free")
+        var lines =
+            listing.locks.contains { $0.length > 0 } ? table.lines : delay > 0 ? Lines() : Lines("lock \(name) is free")
         if delay > 0 {
             lines.add(
                 "a minimum time, or the lock delay of a former holder, keeps \(name) taken for \((delay + 999) / 1_000) s more"

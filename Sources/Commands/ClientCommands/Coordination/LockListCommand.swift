@@ -28,7 +28,9 @@ struct LockListCommand: ClientCommand {
             return [
                 context.notation.text(key: lock.name), Self.mode(of: lock), "\(lock.length)",
                 holder.map { "\($0.token)" } ?? "-", since == 0 ? "-" : TopCommand.age(of: since, at: now),
-                String(decoding: VisibleText.key(holder?.label ?? []), as: UTF8.self),
+                holder == nil && lock.delayedMilliseconds > 0
+                    ? "a delay, for \((lock.delayedMilliseconds + 999) / 1_000) s more"
+                    : String(decoding: VisibleText.key(holder?.label ?? []), as: UTF8.self),
             ]
         }
         let table = TextTable(["name", "mode", "in queue", "token", "held for", "holder"], rows)
@@ -38,6 +40,7 @@ struct LockListCommand: ClientCommand {
                 "name": .text(String(decoding: lock.name, as: UTF8.self)), "mode": .text(Self.mode(of: lock)),
                 "length": .unsigned(lock.length), "token": holder.map { .number($0.token) },
                 "label": holder.map { .text(String(decoding: $0.label, as: UTF8.self)) },
+                "delayed_ms": lock.delayedMilliseconds > 0 ? .unsigned(lock.delayedMilliseconds) : nil,
             ])
         }
         try context.show(

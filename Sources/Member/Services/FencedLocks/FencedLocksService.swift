@@ -176,11 +176,17 @@ final class FencedLocksService: Service {
             }
             return place
         }
-        let timeOfDay = state.history.unixNanoseconds(at: state.time)
-        let end =
-            queue.delays(in: state.view, at: state.time).map { $0.end(at: state.time, timeOfDay: timeOfDay) }.max() ?? 0
-        response.delayedMilliseconds = (end - min(end, state.time) + 999_999) / 1_000_000
+        response.delayedMilliseconds = queue.delayedMilliseconds(in: state, at: state.time)
         call.respond(response.encoded())
+    }
+}
+
+extension FencedLockQueue {
+    /// For how long the minimum times and lock delays of former holders still keep the lock taken.
+    func delayedMilliseconds(in state: CoordinationState, at time: UInt64) -> UInt64 {
+        let timeOfDay = state.history.unixNanoseconds(at: time)
+        let end = delays(in: state.view, at: time).map { $0.end(at: time, timeOfDay: timeOfDay) }.max() ?? 0
+        return (end - min(end, time) + 999_999) / 1_000_000
     }
 }
 

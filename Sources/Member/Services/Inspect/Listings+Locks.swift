@@ -16,7 +16,7 @@ extension Listings {
         var listing = LockListing()
         listing.header = header
         listing.incomplete = !request.exact && state.leases.attached.leases.count > Self.examinedMax
-        let fenced = names(below: FencedLockQueue.places, endingWith: 0, request)
+        let fenced = fencedNames(request)
         let etcd = (request.exact ? [request.name] : etcdLockNames()).filter { name in
             name.starts(with: request.name) && !KeyRange.precedes(name + [0], request.from)
                 && (fenced.next.isEmpty || KeyRange.precedes(name + [0], fenced.next))
@@ -31,8 +31,28 @@ extension Listings {
             }
             if areEtcd.contains(name) { listing.locks.append(lock(EtcdLockQueue(name), isAlone: request.exact)) }
         }
-        listing.locks.removeAll { $0.length == 0 }
+        listing.locks.removeAll { $0.length == 0 && $0.delayedMilliseconds == 0 }
         return listing
+    }
+
+    /// The locks that have entries or delays.
+    private func fencedNames(_ request: InspectRequest) -> (names: [[UInt8]], next: [UInt8]) {
+        var (found, next) = names(below: FencedLockQueue.places, endingWith: 0, request)
+        let first = FencedLockQueue.delays + request.name
+        // A position is a name and a zero byte.
+        let start = FencedLockQueue.delays + request.from.prefix { $0 != 0 }
+        let wanted = (request.exact ? KeyRange(key: first, end: first + [0]) : .prefix(first)).overlap(.from(start))
+        let records = wanted.flatMap { try? view.range(RangeQuery($0, limit: Int64(Self.examinedMax) + 1)) }?.keyValues
+        for (index, queue) in (records ?? []).compactMap({ FencedLockQueue(delayKey: $0.key) }).enumerated() {
+            guard next.isEmpty || KeyRange.precedes(queue.name + [0], next) else { break }
+            guard index < Self.examinedMax else {
+                next = queue.name + [0]
+                found.removeAll { !KeyRange.precedes($0, queue.name) }
+                break
+            }
+            if queue.delayedMilliseconds(in: state, at: now) > 0, mayRead(queue.range) { found.append(queue.name) }
+        }
+        return (found, next)
     }
 
     /// These locks are ordinary keys. Clients name them `NAME/LEASE`, and attach them to that lease.
@@ -52,6 +72,7 @@ extension Listings {
     private func lock(_ queue: FencedLockQueue, isAlone: Bool) -> ListedLock {
         var lock = ListedLock()
         (lock.name, lock.length) = (queue.name, UInt64(view.count(queue.range)))
+        lock.delayedMilliseconds = queue.delayedMilliseconds(in: state, at: now)
         let places = queue.places(in: view, atMost: isAlone ? Self.entriesMax : Self.entriesInList)
         let holders = queue.holders(among: places, in: view, at: state.time).count
         lock.entries = places.enumerated().map { position, place in
