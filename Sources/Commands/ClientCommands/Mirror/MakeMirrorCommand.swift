@@ -7,10 +7,10 @@ struct MakeMirrorCommand: ClientCommand {
     private static let revision = Flag<MakeMirrorCopy.Start>(
         "rev",
         FlagValueType(placeholder: "N", allowed: "a revision, or the value that an earlier run has printed") { text in
-            let parts = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
-            let histories = parts.dropFirst().first.flatMap { UInt32($0, radix: 16) }
+            let parts = text.split(separator: ":", omittingEmptySubsequences: false)
+            let histories = parts.dropFirst().compactMap { UInt32($0, radix: 16) }
             guard let number = FlagValueType<Int>.number(in: 0...Int.max).read(String(parts[0])),
-                parts.count == 1 || histories != nil
+                parts.count == 1 || (parts.count == 3 && histories.count == 2)
             else { return nil }
             return MakeMirrorCopy.Start(revision: Int64(number), histories: histories)
         },

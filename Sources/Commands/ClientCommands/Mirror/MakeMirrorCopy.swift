@@ -1,15 +1,15 @@
-internal import Bytes
 internal import Holdfast
 internal import Synchronization
 
 /// Copies keys from one cluster to another: first all existing ones, then every change.
 final class MakeMirrorCopy: Sendable {
-    /// The value of `--rev`: a revision, and after a colon a hash of the histories of both clusters.
+    /// The value of `--rev`: a revision, and after colons the ends of the history IDs of source and destination.
     struct Start: Sendable, CustomStringConvertible {
         var revision: Int64
-        var histories: UInt32?
+        /// 0 for a cluster that names no history: etcd, and Holdfast below feature level 5.
+        var histories: [UInt32] = []
 
-        var description: String { "\(revision)" + (histories.map { ":" + String($0, radix: 16) } ?? "") }
+        var description: String { "\(revision)" + histories.map { ":" + String($0, radix: 16) }.joined() }
     }
 
     private static let pageKeys = 256
@@ -48,11 +48,9 @@ final class MakeMirrorCopy: Sendable {
         var next = first
         do {
             let known = (source: try await source.history() ?? 0, target: try await target.history() ?? 0)
-            var hash = StableHash()
-            for history in [known.source, known.target] { hash.add(history) }
-            next.histories = UInt32(truncatingIfNeeded: hash.value)
-            guard first.histories == nil || first.histories == next.histories else {
-                throw Self.replaced("the source or the destination")
+            next.histories = [known.source, known.target].map { UInt32(truncatingIfNeeded: $0) }
+            for (index, earlier) in first.histories.enumerated() where ![0, next.histories[index]].contains(earlier) {
+                throw Self.replaced(index == 0 ? "the source" : "the destination")
             }
             targetHistory.store(known.target, ordering: .relaxed)
             let start = if let done { done } else { try await copyAll() }
