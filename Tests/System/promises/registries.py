@@ -230,3 +230,15 @@ def test_reset_of_subscriber(lab: Lab) -> None:
     sh("holdfast topic reset t c --to oldest; holdfast topic publish t 4")
     reader.wait_for_output("was reset")
     expect("all come again", sh("holdfast topic subscribe t --consumer c --no-follow").split(), list("1234"))
+
+
+def test_reset_of_one_partition(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh("holdfast topic configure t; seq 5 | holdfast topic publish t --lines")
+    program = "sh -c 'echo $HOLDFAST_OFFSET >>began; exec sleep 600'"
+    sh.start("group", f"holdfast topic consume t g --group --partitions 2 --ttl 600 -- {program}")
+    sh.until("grep 1 began && grep 2 began")
+    for offset in [3, 5]:
+        sh(f"holdfast topic reset t g/1-of-2 --to {offset}")
+        sh.until(f"grep {offset} began")
+    expect("the other partition is not interrupted", sh("sort began").split(), list("1235"))

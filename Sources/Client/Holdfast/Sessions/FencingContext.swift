@@ -56,6 +56,10 @@ struct FencingContext: Sendable {
         }
     }
 
+    func raiseCommitToken(of consumer: String, in topic: String, to token: Int64) {
+        commits?.byConsumer.withLock { $0[[topic, consumer]] = max($0[[topic, consumer]] ?? 0, token) }
+    }
+
     /// Whether all sessions are still valid.
     var isAlive: Bool { sessions.allSatisfy(\.isAlive) }
 

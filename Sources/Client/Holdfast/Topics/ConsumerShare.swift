@@ -16,12 +16,32 @@ package struct ConsumerShare: Sendable {
     var isOwn: @Sendable (Message) -> Bool = { _ in true }
     var backlog = OffsetCommitter.Backlog()
 
+    /// Runs `body`, and again after each `topic reset`. A new session would interrupt the other partitions of this process too.
+    func runAfterEachReset(_ body: (ConsumerShare) async throws -> Void) async throws {
+        while true {
+            do {
+                return try await body(self)
+            } catch let error as HoldfastError where error.code == .staleToken {
+                // If the partition is still this one's after the read, the token is not that of a later owner.
+                guard let stored = newerToken(among: try await topic.description().consumers) else { throw error }
+                _ = try await topic.client.transaction { (_: inout Transaction) in }
+                // A concurrent reset may carry the stored token too.
+                FencingContext.current.raiseCommitToken(of: consumer, in: topic.name, to: stored + 1)
+            }
+        }
+    }
+
+    private func newerToken(among positions: [ConsumerPosition]) -> Int64? {
+        let own = FencingContext.current.commitToken(of: consumer, in: topic.name) ?? token.number
+        return positions.first { $0.consumer.utf8.elementsEqual(consumer.utf8) && $0.token > own }?.token
+    }
+
     /// Returns once `topic reset` has replaced this process's token, which only its next commit would show. Nil if the task is cancelled.
     private func reset() async -> HoldfastError? {
         var pause = Duration.seconds(2)
         while (try? await topic.client.pause(for: pause)) != nil {
             guard let positions = try? await topic.description().consumers else { continue }
-            if positions.contains(where: { $0.consumer.utf8.elementsEqual(consumer.utf8) && $0.token > token.number }) {
+            if newerToken(among: positions) != nil {
                 return HoldfastError(.staleToken, .notApplied, "consumer \(consumer) was reset")
             }
             // Each partition of a group reads the positions of all.

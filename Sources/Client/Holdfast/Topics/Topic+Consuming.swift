@@ -88,7 +88,7 @@ extension Topic {
                     if let key { hash.add(key(message).bytes) }
                     return (key == nil ? UInt64(message.offset) : hash.value) % UInt64(partitions) == partition.number
                 }
-                try await body(share)
+                try await share.runAfterEachReset(body)
             }
         }
     }

@@ -71,7 +71,7 @@ extension Topic {
         return changes
     }
 
-    /// A process that starts again after the reset of one partition stores new tokens for all of its partitions.
+    /// Another process may have taken over since the read, and stored its token.
     private func overwrite(_ request: CommitRequest) async throws(HoldfastError) {
         var (request, retries) = (request, 8)
         while true {
