@@ -23,6 +23,12 @@ def wait_for_share(sh: Shell, name: str, count: int) -> None:
     sh.until(f"[ $(holdfast partition table g -w json | grep -o '\"owner\": *\"{name}\"' | wc -l) = {count} ]")
 
 
+def test_balance_replaces_the_assignor(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh("holdfast partition configure g --partitions 4 --assignor manual")
+    expect("it says so", "replaces --assignor manual" in sh("holdfast partition configure g --balance load 2>&1"))
+
+
 def start_group(lab: Lab) -> Shell:
     sh = Shell(lab.member().start())
     sh("holdfast partition configure g --partitions 4")

@@ -111,6 +111,10 @@ struct PartitionConfigureCommand: ClientCommand {
             let before = settings
             try change(&settings)
             try await group.configure(settings, replacingThoseOf: known)
+            if settings.balance == .load, before.assignor != .sticky {
+                context.note(
+                    "--balance load replaces --assignor \(before.assignor): give that again with --balance count")
+            }
             context.noteDropped(from: before.draining, by: settings.draining, "drained")
             context.noteDropped(from: before.cordoned, by: settings.cordoned, "cordoned")
             let pinned = [before, settings].map { $0.pins.flatMap(\.partitions).map { "\($0)" } }
