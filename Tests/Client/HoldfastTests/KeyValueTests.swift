@@ -30,6 +30,20 @@ import TimeTestKit
         }
     }
 
+    @Test(arguments: 1...3) func `pages below a prefix have the empty key and the zero byte once`(size: Int)
+        async throws
+    {
+        try await withTestServer { root in
+            let (client, keys) = (root.withPrefix("app/"), [Key(""), Key([0]), Key([0, 0]), Key("a")])
+            for key in keys { try await client.put(key, "") }
+            var read: [Key] = []
+            for try await page in try await client.pages(of: .all, keysPerPage: size) { read += page.map(\.key) }
+            #expect(read == keys && keys.allSatisfy(KeyRange.all.contains))
+            try await root.put(Key([0]), "")
+            #expect(try await root.list(KeyRange.all.after(""), limit: 1).content.map(\.key) == [Key([0])])
+        }
+    }
+
     @Test func `a transaction does one list or the other`() async throws {
         try await withTestServer { client in
             let first = try await client.transaction {

@@ -202,3 +202,21 @@ def test_mirror_with_small_limits(lab: Lab) -> None:
     mirror.wait_for_output("and following")
     sh("holdfast del 0 --prefix")
     sh.until(f"holdfast mirror status --to {second.endpoint} | grep 'At revision 92'")
+
+
+def test_make_mirror_splits_a_large_transaction(lab: Lab) -> None:
+    sh, second = Shell(lab.member().start()), lab.member("--max-request-bytes", "131072").start()
+    for number in range(8):
+        sh.member.put(f"{number}", "x" * 50_000)
+    sh.start("copy", f"holdfast make-mirror {second.endpoint}")
+    wait_until("all keys arrive", lambda: len(second.keys()) == 8)
+
+
+def test_relay_of_the_largest_message(lab: Lab) -> None:
+    flags = ["--max-request-bytes", "131072"]
+    sh, second = Shell(lab.member(*flags).start()), lab.member(*flags).start()
+    sh("holdfast topic configure t")
+    sh("for n in $(seq 131072 -8 130000); do head -c $n /dev/zero | holdfast topic publish t && exit; done; false")
+    relay = f"holdfast relay t --from {sh.member.endpoint} --to {second.endpoint}"
+    sh.start("relay", relay)
+    sh(f"timeout 60 {relay} --wait-for 1")

@@ -58,6 +58,17 @@ def test_cancelled_drain(lab: Lab) -> None:
     expect("no move is left", sh("holdfast partition table g"), before)
 
 
+def test_removed_pin(lab: Lab) -> None:
+    sh = start_group(lab)
+    sh("holdfast partition configure g --approval rebalancing --pause")
+    before = sh("holdfast partition table g")
+    sh("holdfast partition configure g --pins 0-3=a")
+    sh("holdfast partition approve g $(holdfast partition plan g | awk '/^To approve/ {print $NF}')")
+    expect("moves wait for the end of the pause", sh("holdfast partition table g") != before)
+    sh("holdfast partition configure g --pins ''")
+    expect("no move is left", sh("holdfast partition table g"), before)
+
+
 def test_group_without_positions(lab: Lab) -> None:
     sh = Shell(lab.member().start())
     sh("holdfast topic configure t")
