@@ -87,15 +87,15 @@ final class MigrationService: Service {
         let (data, remedy) =
             mirror == nil
             ? ("keys and their history", "raise it, or compact the source") : ("keys", "raise it at the second site")
-        // Deletions always pass: they are the way back below a limit.
-        let bytes = step.versions.reduce(0) {
-            $1.keyValue.version == 0 ? $0 : $0 + $1.keyValue.key.count + $1.keyValue.value.count
-        }
+        // Deletions are not counted, so that a full copy can shrink.
+        let puts = step.versions.lazy.map(\.keyValue).filter { $0.version != 0 }
+        let bytes = puts.reduce(0) { $0 + $1.key.count + $1.value.count }
+        let growth = 2 * (bytes + Self.keyOverheadBytes * puts.count)
         if bytes > 0, !member.quota.hasRoom(for: bytes, in: copy) {
             throw RequestError(.resourceExhausted, "holdfast: the \(data) exceed --quota-backend-bytes; \(remedy)")
         }
         if bytes > 0,
-            member.isPeerOutOfMemory || member.memory.admission(ofGrowth: 2 * bytes, compacts: false) == .noSpace
+            member.isPeerOutOfMemory || member.memory.admission(ofGrowth: growth, compacts: false) == .noSpace
         {
             throw RequestError(.resourceExhausted, "holdfast: the \(data) exceed the member's memory limit; \(remedy)")
         }
