@@ -43,6 +43,43 @@ import TimeTestKit
         }
     }
 
+    @Test(arguments: ["lock", "try", "election", "partition", "barrier", "item"])
+    func `what another task holds with a session is cancelled when that ends`(kind: String) async throws {
+        try await TestServer.run { server in
+            try await server.withClient { client in
+                try await client.queue("q").put("item")
+                try await client.partitions(of: "g").configure(PartitionSettings(partitions: 1))
+                let began = Gate()
+                @Sendable func work() async throws {
+                    began.open()
+                    try await Task.sleep(for: .forever)
+                }
+                let other = try await client.withSession(timeToLive: .seconds(600)) { session in
+                    let other = Task.onOwnThread {
+                        switch kind {
+                        case "lock": try await session.withLock("a") { _ in try await work() }
+                        case "try": _ = try await session.tryLock("a") { _ in try await work() }
+                        case "election":
+                            try await session.withLeadership(of: "e", announcing: "") { _ in try await work() }
+                        case "barrier": try await session.withDoubleBarrier(count: 1, at: "b", work)
+                        case "item": try await client.queue("q").workOnce(in: session) { _ in try await work() }
+                        default:
+                            try await session.withPartitions(of: client.partitions(of: "g"), as: PartitionMember("m")) {
+                                _ in
+                                try await work()
+                            }
+                        }
+                    }
+                    try await began.wait()
+                    // So it cannot learn from the cluster that its entry is gone.
+                    server.delayResponses(by: .forever)
+                    return other
+                }
+                #expect(try await failure { try await other.value }?.code == .sessionExpired)
+            }
+        }
+    }
+
     @Test func `a session, its calls and its watches leave a silent member behind a load balancer`() async throws {
         try await TestServer.run { server in
             let balancer = try Line(to: server.endpoint)

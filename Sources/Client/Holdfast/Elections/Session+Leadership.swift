@@ -14,6 +14,13 @@ extension Session {
         of election: Key, announcing value: Value, isolation: isolated (any Actor)? = #isolation,
         _ body: (Leadership) async throws -> Result
     ) async throws -> Result {
+        try await whileAlive { try await lead(election, announcing: value, body) }
+    }
+
+    private func lead<Result>(
+        _ election: Key, announcing value: Value, isolation: isolated (any Actor)? = #isolation,
+        _ body: (Leadership) async throws -> Result
+    ) async throws -> Result {
         let name = "election \(election)"
         try names.take(name)
         defer { names.release(name) }

@@ -26,8 +26,10 @@ extension Session {
     ) async throws -> Result {
         try names.take("lock \(name)")
         defer { names.release("lock \(name)") }
-        let place = try await enter(name, mode, label, tryOnly: false, isBounded: time != nil)
-        return try await hold(place, mode, waitAtMost: time, body)
+        return try await whileAlive {
+            let place = try await enter(name, mode, label, tryOnly: false, isBounded: time != nil)
+            return try await hold(place, mode, waitAtMost: time, body)
+        }
     }
 
     /// Runs `body` with the lock if the lock is available immediately. Otherwise returns nil.
@@ -44,7 +46,7 @@ extension Session {
             guard error.code == .taken else { throw error }
             return nil
         }
-        return try await hold(place, mode, body)
+        return try await whileAlive { try await hold(place, mode, body) }
     }
 
     /// Holds a lock of etcd's own clients, which is a key, even if the cluster has fenced locks.

@@ -23,8 +23,10 @@ extension Session {
         let name = "the name \(owner.name) in group \(group.name)"
         try names.take(name)
         defer { names.release(name) }
-        try await self.work(
-            in: group, as: owner, number: try await join(joining(group, owner), group, waitsForName: true), work)
+        try await whileAlive {
+            let number = try await join(joining(group, owner), group, waitsForName: true)
+            try await self.work(in: group, as: owner, number: number, work)
+        }
     }
 
     /// Returns the number of the member, which may be that of a successor. Below feature level 6 it asks until the name is free.

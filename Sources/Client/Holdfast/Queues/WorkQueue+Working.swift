@@ -74,7 +74,7 @@ extension WorkQueue {
         _ process: (QueueItem) async throws -> Void
     ) async throws -> Bool {
         try await HoldfastClient.$waitsForRate.withValue(true) {
-            try await attempt(in: session, retries, countsCancellation: true, process)
+            try await session.whileAlive { try await attempt(in: session, retries, countsCancellation: true, process) }
         }
     }
 

@@ -12,6 +12,12 @@ extension Session {
     public func withDoubleBarrier<Result>(
         count: Int, at name: Key, isolation: isolated (any Actor)? = #isolation, _ body: () async throws -> Result
     ) async throws -> Result {
+        try await whileAlive { try await passDoubleBarrier(count: count, at: name, body) }
+    }
+
+    private func passDoubleBarrier<Result>(
+        count: Int, at name: Key, isolation: isolated (any Actor)? = #isolation, _ body: () async throws -> Result
+    ) async throws -> Result {
         func key(_ rest: String) -> Key { Key(name.bytes + "/\(rest)".utf8) }
         let (all, start, places) = (KeyRange.prefix(key("")), key("start"), key("places/"))
         let place = key("places/\(lease)")

@@ -31,8 +31,11 @@ extension HoldfastClient {
             throw HoldfastError(.invalidArgument, .notApplied, "a lock delay can be up to ten minutes")
         }
         let session = try await lease.begin().with(lockDelay: lockDelay)
-        let result = await FencingContext.$current.withValue(FencingContext.current.adding(session.clock)) {
-            await run({ try await body(session) }, until: { await session.clock.waitForLoss() })
+        let result: Result<Success, any Error>
+        do {
+            result = .success(try await session.whileAlive { try await body(session) })
+        } catch {
+            result = .failure(error)
         }
         await lease.end(session)
         return try result.get()

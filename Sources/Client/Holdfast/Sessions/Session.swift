@@ -5,6 +5,8 @@ internal import Synchronization
 /// Get one with ``HoldfastClient/withSession(timeToLive:lockDelay:isolation:_:)``. The task of its body is cancelled before the lease can have expired on any member:
 /// the time counts from when the last successful renewal was *sent*. From then on, every request of that task, and of tasks that it started,
 /// fails with ``HoldfastError/Code/sessionExpired`` before anything is sent, even if the whole process was paused in the meantime.
+///
+/// Other tasks can use the session too. What they hold with it is cancelled in the same way, and also when the session ends.
 public struct Session: Sendable {
     public let lease: LeaseID
     /// The requested TTL. The cluster keeps the lease at least this long after a renewal.
@@ -55,6 +57,16 @@ public struct Session: Sendable {
         var session = self
         session.client = client.withoutPrefix
         return session
+    }
+
+    /// Runs `body`, and cancels it when the session is lost or ends. Each public call that holds something goes through here,
+    /// because its task need not be a child of the session's own.
+    func whileAlive<Success>(
+        isolation: isolated (any Actor)? = #isolation, _ body: () async throws -> Success
+    ) async throws -> Success {
+        try await FencingContext.$current.withValue(FencingContext.current.adding(clock)) {
+            try await client.run(body, until: { await clock.waitForLoss() }).get()
+        }
     }
 
     /// How long the session stays valid if no further renewal succeeds.

@@ -6,15 +6,15 @@ internal import Synchronization
 final class SessionClock: Sendable {
     private struct Loss {
         var reason: HoldfastError?
-        var isOver = false
         /// Why the cluster has rejected a renewal since the last one that succeeded.
         var rejection: String?
-        var waiting: CheckedContinuation<HoldfastError?, Never>?
+        var waiting: [Int: CheckedContinuation<HoldfastError?, Never>] = [:]
     }
 
     private let time: SessionTime
     private let end = Atomic<UInt64>(0)
     private let loss = Mutex(Loss())
+    private let lastWaiter = Atomic(0)
 
     init(_ time: SessionTime) { self.time = time }
 
@@ -52,26 +52,28 @@ final class SessionClock: Sendable {
     /// Ends the session. A reason means that it was lost; nil means that its owner ended it.
     func stop(_ reason: HoldfastError? = nil) {
         end.store(0, ordering: .releasing)
-        let waiting = loss.withLock { loss in
-            if !loss.isOver { (loss.reason, loss.isOver) = (reason, true) }
-            return loss.waiting.take()
+        let (waiting, reason) = loss.withLock { loss in
+            loss.reason = loss.reason ?? reason ?? HoldfastError(.sessionExpired, .notApplied, "the session has ended")
+            defer { loss.waiting = [:] }
+            return (loss.waiting, loss.reason)
         }
-        waiting?.resume(returning: reason)
+        for (_, waiter) in waiting.sorted(by: { $0.key < $1.key }) { waiter.resume(returning: reason) }
     }
 
-    /// Waits until the session is lost, and returns the reason; nil if the session ended normally or the task is cancelled. For one task.
+    /// Waits until the session is lost or has ended, and returns the reason; nil if the task is cancelled.
     func waitForLoss() async -> HoldfastError? {
-        await withTaskCancellationHandler {
+        let waiter = lastWaiter.add(1, ordering: .relaxed).newValue
+        return await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in
                 let (isOver, reason) = loss.withLock { loss in
-                    let isOver = loss.isOver || Task.isCancelled
-                    if !isOver { loss.waiting = continuation }
+                    let isOver = loss.reason != nil || Task.isCancelled
+                    if !isOver { loss.waiting[waiter] = continuation }
                     return (isOver, loss.reason)
                 }
                 if isOver { continuation.resume(returning: reason) }
             }
         } onCancel: {
-            loss.withLock { $0.waiting.take() }?.resume(returning: nil)
+            loss.withLock { $0.waiting.removeValue(forKey: waiter) }?.resume(returning: nil)
         }
     }
 }
