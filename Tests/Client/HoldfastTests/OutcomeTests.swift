@@ -36,6 +36,39 @@ import TimeTestKit
         }
     }
 
+    /// The scheduler decides whether a write is cancelled while it is in flight, so it is tried until some were.
+    private func outcomes(_ client: HoldfastClient, of write: @escaping @Sendable (Int) async throws -> Void)
+        async throws -> [Int: RequestOutcome]
+    {
+        var outcomes: [Int: RequestOutcome] = [:]
+        for number in 0... {
+            guard outcomes.count < 10 else { break }
+            let task = Task.onOwnThread { try await write(number) }
+            try await Task.sleep(for: .microseconds(40 * (number % 100)))
+            task.cancel()
+            guard case .failure(let error as HoldfastError) = await task.result, error.outcome == .unknown else {
+                continue
+            }
+            outcomes[number] = try await client.outcome(of: try #require(error.request))
+        }
+        return outcomes
+    }
+
+    @Test func `a comparison that has lost is not applied, also in a queue's worker`() async throws {
+        try await withTestServer { client in
+            try await client.queue("q").put("item")
+            let isComplete = try await client.withSession(timeToLive: .seconds(600)) { session in
+                try await client.queue("q").workOnce(in: session) { _ in
+                    let found = try await outcomes(client) { _ in
+                        _ = try await client.compareAndSet("k", expected: .value("other"), to: "v")
+                    }
+                    #expect(Set(found.values) == [.notApplied])
+                }
+            }
+            #expect(isComplete)
+        }
+    }
+
     @Test func `an unreachable endpoint is named in time, and nothing is applied`() async throws {
         try await retryWithLongerTimes(from: .milliseconds(250)) { timeout in
             var configuration = try HoldfastClient.Configuration(endpoints: ["127.0.0.1:1", "127.0.0.1:2"])

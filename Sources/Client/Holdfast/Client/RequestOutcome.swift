@@ -42,13 +42,21 @@ extension RequestReport {
         self.init(outcome: .applied(Revision(response.revision)), result: response.result)
         // That is also the type for a change of a registry whose transaction has failed.
         guard response.responseType == "etcdserverpb.TxnResponse",
-            let transaction = try? TxnResponse(decoding: response.result, limits: .response), !transaction.succeeded
+            let transaction = try? TxnResponse(decoding: response.result, limits: .response), transaction.hasFailed
         else { return }
         #if Mutations
             if hasMutation(.failedComparisonCountsAsApplied) { return }
         #endif
         failedAt = Revision(response.revision)
         if ResponseOp(response: .txn(transaction)).changes == 0 { outcome = .notApplied }
+    }
+}
+
+extension TxnResponse {
+    /// The write of a queue's worker is nested in a transaction that guards it.
+    fileprivate var hasFailed: Bool {
+        guard succeeded, responses.count == 1, case .txn(let guarded) = responses[0].response else { return !succeeded }
+        return guarded.hasFailed
     }
 }
 

@@ -203,8 +203,7 @@ public final class TransactionScope: Sendable {
         request.transaction = transaction.encoded()
         let response: PublishResponse = try await client.write(.topicsPublish, request)
         guard response.offset > 0 else {
-            // An empty write fails if the task has lost what it holds.
-            if !guards.isEmpty { _ = try await client.write(.kvTxn, TxnRequest()) }
+            if !guards.isEmpty, let loss = await client.staleTokenError() { throw loss }
             return false
         }
         client.runtime.saw(response.header?.revision ?? 0)
