@@ -69,6 +69,17 @@ import TimeTestKit
         }
     }
 
+    @Test func `an item is in its queue if the outcome says so`() async throws {
+        try await withTestServer { client in
+            let found = try await outcomes(client) {
+                try await client.queue("q\($0)").put("item", id: RequestID("item \($0)"))
+            }
+            for (number, outcome) in found {
+                #expect(try await client.queue("q\(number)").status().waiting == (outcome == .notApplied ? 0 : 1))
+            }
+        }
+    }
+
     @Test func `an unreachable endpoint is named in time, and nothing is applied`() async throws {
         try await retryWithLongerTimes(from: .milliseconds(250)) { timeout in
             var configuration = try HoldfastClient.Configuration(endpoints: ["127.0.0.1:1", "127.0.0.1:2"])

@@ -35,13 +35,25 @@ public struct WorkQueue: Sendable {
     /// Adds the item only once, however often it is sent with this ID.
     public func put(_ value: Value, id: RequestID) async throws(HoldfastError) {
         try checkName()
+        let (time, random) = try await firstID(of: id)
+        try await client.put(Key(items.bytes + Self.newID(at: time, random)), value, id: id)
+    }
+
+    /// The parts of the ID of the first item that a request adds. They are the same each time that it is repeated.
+    func firstID(of id: RequestID) async throws(HoldfastError) -> (time: UInt64, random: UInt64) {
         let name = SHA256.of(Array(id.text.utf8)).bytes.prefix(16).reduce(into: (UInt64(0), UInt64(0))) { name, byte in
             name = (name.1, name.0 << 8 | UInt64(byte))
         }
         var timeID = RequestID("holdfast/queue/\(Self.digits(name.0))\(Self.digits(name.1))")
         timeID.createdAt = id.createdAt
-        let time = try await timeOfFirstRequest(timeID)
-        try await client.put(Key(items.bytes + Self.newID(at: time, name.0)), value, id: id)
+        do throws(HoldfastError) {
+            return (try await timeOfFirstRequest(timeID), name.0)
+        } catch {
+            // The caller would take the outcome of that request for the outcome of its own.
+            var error = error
+            error.request = id
+            throw error
+        }
     }
 
     /// The key of an item begins with the time, and a repeated request must have the same key. So the time is stored first, as the result
