@@ -259,7 +259,7 @@ public final class QueueItem: Sendable {
             }
         #endif
         transaction.then(build)
-        for queue in transaction.queues { try queue.check(isOf: client) }
+        for item in transaction.items { try item.queue.check(isOf: client) }
         let response: TxnResponse = try await client.write(.kvTxn, transaction.request, isFinal: isFinal)
         return response.succeeded
     }

@@ -142,8 +142,26 @@ extension WorkQueue {
 extension Transaction.Operations {
     /// Adds an item to a queue of the same client, together with the other operations.
     public mutating func put(_ value: some ValueConvertible, into queue: WorkQueue) {
-        queues.append(queue)
-        put(queue.newKey(), value.asValue)
+        let key = queue.newKey()
+        items.append((queue, key))
+        put(key, value.asValue)
+    }
+}
+
+extension Transaction {
+    /// Gives the new items keys that follow from the request ID, so that a repeated transaction has the same contents.
+    mutating func nameItems(after id: RequestID) async throws(HoldfastError) {
+        guard let (time, random) = try await items.first?.queue.firstID(of: id) else { return }
+        var keys: [[UInt8]: [UInt8]] = [:]
+        for (index, item) in items.enumerated() {
+            keys[item.key.bytes] = item.queue.items.bytes + WorkQueue.newID(at: time + UInt64(index), random)
+        }
+        func renamed(_ operation: RequestOp) -> RequestOp {
+            guard case .put(var put) = operation.request, let key = keys[put.key] else { return operation }
+            put.key = key
+            return RequestOp(request: .put(put))
+        }
+        (request.success, request.failure) = (request.success.map(renamed), request.failure.map(renamed))
     }
 }
 

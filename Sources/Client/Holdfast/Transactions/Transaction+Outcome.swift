@@ -41,7 +41,8 @@ extension HoldfastClient {
     ) async throws(HoldfastError) -> Transaction.Outcome {
         var transaction = Transaction()
         build(&transaction)
-        for queue in transaction.queues { try queue.check(isOf: self) }
+        for item in transaction.items { try item.queue.check(isOf: self) }
+        if let id { try await transaction.nameItems(after: id) }
         let response: TxnResponse = try await write(.kvTxn, transaction.request, id: id)
         let (revision, responses) = (revision(response.header), response.responses.map(Transaction.Response.init))
         return response.succeeded ? .succeeded(revision, responses) : .otherwise(revision, responses)

@@ -14,8 +14,12 @@ import TimeTestKit
                     let put = try await client.put("order", "paid", id: RequestID("order 17 ü"))
                     let added = try await client.transaction(id: RequestID("form")) {
                         $0.when(.missing("form"))
-                        $0.then { $0.put("form", "sent") }
+                        $0.then {
+                            $0.put("form", "sent")
+                            for item in ["first", "second"] { $0.put(item, into: client.queue("forms")) }
+                        }
                     }
+                    #expect(try await client.list(.prefix("forms/")).content.map(\.value) == ["first", "second"])
                     #expect(added.isSuccess)
                     let offset = try await client.topic("events").publish("paid", id: RequestID("event"))
                     guard
