@@ -65,7 +65,7 @@ public struct NamePolicy: Hashable, Sendable {
         message.reserved = reserved
         message.claimsMax = UInt64(clamping: claimsMax ?? 0)
         message.claimsPerOwnerMax = UInt64(clamping: claimsPerOwnerMax ?? 0)
-        message.quarantineMilliseconds = quarantine.nanoseconds / 1_000_000
+        message.quarantineMilliseconds = quarantine.wholeMilliseconds
         message.hidesOwners = hidesOwners
         message.ownersAreUsers = ownersAreUsers
         message.indexesOwners = indexesOwners

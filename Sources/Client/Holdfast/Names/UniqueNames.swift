@@ -43,7 +43,7 @@ public struct UniqueNames: Sendable {
     ) async throws(HoldfastError) -> ClaimOutcome {
         var change = change(.claim, value, owner)
         change.lease = lease?.number ?? 0
-        change.milliseconds = (time ?? .zero).nanoseconds / 1_000_000
+        change.milliseconds = try Self.milliseconds(lasting: time)
         (change.metadata, change.replacesMetadata) = (metadata?.bytes ?? [], metadata?.bytes.isEmpty == true)
         do throws(HoldfastError) {
             guard let claim = try await make(change, id: id) else {
@@ -67,8 +67,17 @@ public struct UniqueNames: Sendable {
     ) async throws(HoldfastError) -> Claim? {
         var change = change(.confirm, value, owner)
         change.lease = lease?.number ?? 0
-        change.milliseconds = (time ?? .zero).nanoseconds / 1_000_000
+        change.milliseconds = try Self.milliseconds(lasting: time)
         return try await make(change)
+    }
+
+    /// In a request, 0 makes the claim permanent.
+    private static func milliseconds(lasting time: Duration?) throws(HoldfastError) -> UInt64 {
+        guard let time else { return 0 }
+        guard time > .zero else {
+            throw HoldfastError(.invalidArgument, .notApplied, "a claim cannot last \(time); nil makes it permanent")
+        }
+        return max(time.wholeMilliseconds, 1)
     }
 
     /// Releases a value.

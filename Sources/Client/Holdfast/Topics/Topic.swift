@@ -81,7 +81,7 @@ public struct Topic: Sendable {
         request.topic = name
         request.messages = UInt64(retention.messages ?? 0)
         request.bytes = UInt64(retention.bytes ?? 0)
-        request.milliseconds = (retention.age ?? .zero).nanoseconds / 1_000_000
+        request.milliseconds = (retention.age ?? .zero).wholeMilliseconds
         return request
     }
 

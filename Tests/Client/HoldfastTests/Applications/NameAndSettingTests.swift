@@ -5,6 +5,22 @@ import TimeTestKit
 
 /// Programs that share a cluster with other programs, and with an operator.
 @Suite(.ownThread, .ownTime(.seconds(600))) struct NameAndSettingTests {
+    @Test func `a reservation without time left does not become permanent`() async throws {
+        try await withTestServer { client in
+            let names = client.uniqueNames(in: "users")
+            try await names.createIfMissing(NamePolicy())
+            for time in [Duration.zero, .seconds(-1)] {
+                let claiming = try await failure { _ = try await names.claim("ann", for: "1", lasting: time) }
+                let confirming = try await failure { try await names.confirm("ann", of: "1", lasting: time) }
+                #expect([claiming?.code, confirming?.code] == [.invalidArgument, .invalidArgument])
+            }
+            _ = try await names.claim("ann", for: "1", lasting: .microseconds(900))
+            try await eventually {
+                if case .granted = try await names.claim("ann", for: "2") { true } else { false }
+            }
+        }
+    }
+
     @Test func `elections, barriers and queues with related names are separate`() async throws {
         try await withTestServer { client in
             try await client.withSession(timeToLive: .seconds(3_600)) { session in
