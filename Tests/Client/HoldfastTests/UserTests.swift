@@ -5,6 +5,21 @@ import Testing
 import TimeTestKit
 
 @Suite(.ownThread, .ownTime(.seconds(600))) struct UserTests {
+    @Test func `a client with a prefix grants nothing outside it`() async throws {
+        try await withTestServer { root in
+            let tenant = root.withPrefix("a/").users
+            try await tenant.addRole("role")
+            for range in [KeyRange.all, "key", .prefix("p/")] {
+                try await tenant.grantPermission(.read, on: range, to: "role")
+            }
+            try await root.users.grantPermission(.read, on: .prefix("b/"), to: "role")
+            try await tenant.revokePermission(on: "key", from: "role")
+            #expect(try await tenant.permissions(of: "role").map(\.range) == [.all, .prefix("p/")])
+            let stored = try await root.users.permissions(of: "role").map(\.range)
+            #expect(stored == [.prefix("a/"), .prefix("a/p/"), .prefix("b/")])
+        }
+    }
+
     @Test func `a client logs in by itself, and again when its token has ended`() async throws {
         try await TestServer.run { server in
             try await server.withClient { anonymous in

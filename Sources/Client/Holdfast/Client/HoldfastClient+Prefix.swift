@@ -4,7 +4,7 @@ internal import Protobuf
 extension HoldfastClient {
     /// A client that sees only the keys below a prefix, and sees them without it. It shares the connections of this client.
     ///
-    /// The prefix also applies to locks, elections, queues, counters, barriers and change feeds. Topics, unique names, partitions and fences have
+    /// The prefix also applies to locks, elections, queues, counters, barriers, change feeds and the ranges of permissions. Topics, unique names, partitions and fences have
     /// names of their own, which it does not change. It separates programs that cooperate; only permissions keep a program out of other keys.
     public func withPrefix(_ prefix: String) -> HoldfastClient {
         var client = self
@@ -25,6 +25,20 @@ extension HoldfastClient {
         var (start, end) = (range.start, range.end)
         if !prefix.isEmpty { KeyPrefix(prefix).add(to: &start, &end) }
         return KeyRange(start: start, end: end)
+    }
+
+    /// The part of a range of the store that this client sees; nil if there is none.
+    func relative(_ range: KeyRange) -> KeyRange? {
+        guard !prefix.isEmpty else { return range }
+        let first = Key(prefix)
+        func inside(_ key: Key) -> Key? {
+            key.bytes.starts(with: first.bytes) ? Key(Array(key.bytes.dropFirst(first.bytes.count))) : nil
+        }
+        if case .key(let key) = range.form { return inside(key).map { .key($0) } }
+        guard let start = inside(max(Key(range.start), first)) else { return nil }
+        guard case .range(let keys) = range.form else { return .from(start) }
+        guard keys.upperBound > max(keys.lowerBound, first) else { return nil }
+        return inside(keys.upperBound).map { .range(start..<$0) } ?? .from(start)
     }
 
     func addingPrefix<Request: ProtobufMessage>(to request: Request) -> Request {

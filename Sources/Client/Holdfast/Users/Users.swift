@@ -62,6 +62,7 @@ public struct Users: Sendable {
 
     /// Allows all users with a role to read or write keys.
     public func grantPermission(_ access: Access, on range: KeyRange, to role: String) async throws(HoldfastError) {
+        let range = client.absolute(range)
         let permission = EtcdAPI.Permission(kind: access.kind, key: range.start, rangeEnd: range.end)
         _ = try await client.write(
             .roleGrantPermission, AuthRoleGrantPermissionRequest(name: role, permission: permission))
@@ -69,6 +70,7 @@ public struct Users: Sendable {
 
     /// Removes the permission for exactly this range from a role.
     public func revokePermission(on range: KeyRange, from role: String) async throws(HoldfastError) {
+        let range = client.absolute(range)
         let request = AuthRoleRevokePermissionRequest(role: role, key: range.start, rangeEnd: range.end)
         _ = try await client.write(.roleRevokePermission, request)
     }
@@ -135,7 +137,12 @@ extension Users {
     /// Returns the permissions of a role. The role `root` can do everything, whatever this returns.
     public func permissions(of role: String) async throws(HoldfastError) -> [Permission] {
         let response: AuthRoleGetResponse = try await client.read(.roleGet, AuthRoleGetRequest(role: role))
-        return response.permissions.map(Permission.init)
+        return response.permissions.compactMap { message in
+            var permission = Permission(message)
+            guard let range = client.relative(permission.range) else { return nil }
+            permission.range = range
+            return permission
+        }
     }
 
     /// Returns whether authentication is enabled, and a number that rises with each change of users and roles.
