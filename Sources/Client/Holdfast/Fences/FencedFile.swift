@@ -98,7 +98,8 @@ public struct FencedFile: Sendable {
             guard error.errno == .noSuchFile else { throw error }
             return 0
         }
-        guard let number = Int64(String(decoding: bytes, as: UTF8.self)) else {
+        guard let number = Int64(String(decoding: bytes.reversed().drop { $0 <= 0x20 }.reversed(), as: UTF8.self))
+        else {
             throw HoldfastError(
                 .failed, .notApplied,
                 """
