@@ -19,6 +19,8 @@
 
 // PROCESSES_MAX is the kernel's PID_MAX_LIMIT. Only the pages that are used take memory.
 enum { NAME_BYTES_MAX = 16, PROCESSES_MAX = 4 * 1024 * 1024, PASSES_MAX = 1000 };
+// PF_FORKNOEXEC of linux/sched.h.
+enum { FORKED_WITHOUT_EXEC = 0x40 };
 
 static int has_mark(int proc, const char *name, const char *mark) {
     char path[NAME_BYTES_MAX + sizeof "/environ"], bytes[4096];
@@ -74,11 +76,14 @@ int clinux_marked_processes(
     return count;
 }
 
-int clinux_is_session_wrapper(const char *name) {
+static const char guard_name[] = "program-guard";
+
+int clinux_keeps_other_session(const char *parent_name, const char *child_name, int is_fork) {
+    if (is_fork && strcmp(child_name, guard_name) != 0) return 1;
     static const char *const wrappers[] = {
         "su", "runuser", "sudo", "doas", "script", "setsid", "dumb-init", "bwrap", "sshpass", "expect"};
     for (size_t i = 0; i < sizeof wrappers / sizeof wrappers[0]; i++) {
-        if (strcmp(name, wrappers[i]) == 0) return 1;
+        if (strcmp(parent_name, wrappers[i]) == 0) return 1;
     }
     return 0;
 }
@@ -88,7 +93,7 @@ int clinux_is_session_wrapper(const char *name) {
 // What the guard knows about a process ID, which is also the ID of a group and of a session.
 struct process {
     int32_t parent, group, session;
-    char is_wrapper, is_zombie, is_doomed, is_doomed_group, is_doomed_session;
+    char name[NAME_BYTES_MAX], is_fork, is_zombie, is_doomed, is_doomed_group, is_doomed_session;
 };
 
 struct table {
@@ -104,7 +109,7 @@ static int32_t next_number(const char **text) {
     return number <= PROCESSES_MAX ? number : 0;
 }
 
-// Reads `PID (NAME) STATE PARENT GROUP SESSION` (proc_pid_stat(5)). Returns 0 if the process is gone.
+// Reads `PID (NAME) STATE PARENT GROUP SESSION TERMINAL FOREGROUND FLAGS` (proc_pid_stat(5)). Returns 0 if the process is gone.
 static int read_process(int proc, const char *name, struct process *process) {
     char path[NAME_BYTES_MAX + sizeof "/stat"], line[256] = "";
     int file = openat(proc, strcat(strcpy(path, name), "/stat"), O_RDONLY | O_CLOEXEC);
@@ -115,10 +120,14 @@ static int read_process(int proc, const char *name, struct process *process) {
     if (start == NULL || end == NULL || end + 4 >= line + count) return 0;
     *end = 0;
     const char *numbers = end + 4;
-    process->is_wrapper = (char)clinux_is_session_wrapper(start + 1);
+    strncpy(process->name, start + 1, sizeof process->name - 1);
     process->parent = next_number(&numbers);
     process->group = next_number(&numbers);
     process->session = next_number(&numbers);
+    for (int spaces = 0; spaces < 2 && *numbers != 0; numbers++) spaces += *numbers == ' ';
+    uint32_t flags = 0;
+    for (; *numbers >= '0' && *numbers <= '9'; numbers++) flags = flags * 10 + (uint32_t)(*numbers - '0');
+    process->is_fork = (flags & FORKED_WITHOUT_EXEC) != 0;
     process->is_zombie = end[2] == 'Z';
     return 1;
 }
@@ -150,7 +159,8 @@ static int kill_doomed(struct table *table, int32_t spared_group, int32_t spared
             struct process *process = &table->by_pid[table->running[i]];
             struct process *parent = &table->by_pid[process->parent], *group = &table->by_pid[process->group];
             struct process *session = &table->by_pid[process->session];
-            int is_child = parent->is_doomed && (parent->session == process->session || parent->is_wrapper);
+            int is_child = parent->is_doomed && (parent->session == process->session ||
+                                                 clinux_keeps_other_session(parent->name, process->name, process->is_fork));
             if (!process->is_doomed && (is_child || group->is_doomed_group || session->is_doomed_session)) {
                 has_grown = process->is_doomed = 1;
             }
@@ -271,7 +281,7 @@ int32_t clinux_start_guard(const char *mark, int *socket) {
     sigfillset(&all);
     sigprocmask(SIG_SETMASK, &all, NULL);
     setsid();
-    rename_this_process("program-guard");
+    rename_this_process(guard_name);
     dup2(ends[0], 0);
     close_all_but_input();
     send(0, "", 1, MSG_NOSIGNAL);

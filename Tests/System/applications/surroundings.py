@@ -269,6 +269,21 @@ def test_daemon_stays(lab: Lab) -> None:
         os.kill(daemon, signal.SIGKILL)
 
 
+def test_forked_worker_is_no_daemon(lab: Lab) -> None:
+    member = lab.member().start()
+    Path("server.py").write_text("""import os, time
+if os.fork() == 0:
+    os.setsid()
+    os.system(f"echo {os.getpid()} >pid")
+time.sleep(600)
+""")
+    for number in [signal.SIGTERM, signal.SIGKILL]:
+        holder = lab.start("holder", *command(member, f"lock job{number}", "python3", "server.py"))
+        worker = take_pid()
+        holder.stop(number)
+        wait_for_state(worker, "Z", f"it ends at {number.name}")
+
+
 def test_nested_commands(lab: Lab) -> None:
     member = lab.member().start()
     run(*command(member, "queue put mail item"))

@@ -186,8 +186,8 @@ int32_t clinux_await_end(int32_t pid);
 // Returns their number, at most `found_max`. It allocates nothing, so a child may call it after fork.
 int clinux_marked_processes(
     int32_t session, const char *mark, const int32_t *skipped, int skipped_count, int32_t *found, int found_max);
-// Whether a program of this name runs its command in a new session and waits for it, as `su -c` does. That command is no daemon.
-int clinux_is_session_wrapper(const char *name);
+// Whether a child in a new session is no daemon: its parent waits for it, as `su -c` does, or has only forked it, as PostgreSQL does.
+int clinux_keeps_other_session(const char *parent_name, const char *child_name, int is_fork);
 // Forks a process that waits until `socket` is closed. It then kills the processes of this session that have the mark, the owners of the
 // descriptors that it has got, and what those have started.
 int32_t clinux_start_guard(const char *mark, int *socket);

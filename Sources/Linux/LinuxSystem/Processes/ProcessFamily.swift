@@ -2,7 +2,7 @@ internal import CLinux
 internal import Glibc
 
 /// A child of this process, and the processes that it has started, except daemons: those begin a session of their own.
-/// What `su -c` or `sudo` runs in a new session is no daemon.
+/// What `su -c` or `sudo` runs in a new session is no daemon, and neither is a forked worker whose parent still runs.
 ///
 /// They are found anew for each signal: by their parents, their groups, the ``ProcessMark``, and because they were found before.
 public struct ProcessFamily: Sendable {

@@ -4,6 +4,8 @@ internal import CLinux
 public struct ProcessStatistics: Hashable, Sendable {
     /// The first 15 bytes of the program's file name, unless the process has changed that.
     public var name = ""
+    /// Whether it still runs the program of its parent: it was forked, and has not called `exec`.
+    public var isFork = false
     /// R running, S sleeping, D waiting for a disk, T stopped, Z zombie.
     public var state: Character
     public var parent: Int32
@@ -59,6 +61,8 @@ public struct ProcessStatistics: Hashable, Sendable {
             state: state, parent: parent, group: group, session: session, userNanoseconds: user &* tick,
             systemNanoseconds: system &* tick,
             residentBytes: pages &* Int(clinux_page_size()), threads: threads, startedAt: start &* tick)
+        // PF_FORKNOEXEC of linux/sched.h.
+        statistics.isFork = (UInt32(fields[6]) ?? 0) & 0x40 != 0
         statistics.name = String(text[..<nameEnd].drop { $0 != "(" }.dropFirst())
         return statistics
     }

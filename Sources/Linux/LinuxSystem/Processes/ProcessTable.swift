@@ -2,7 +2,7 @@ internal import CLinux
 internal import Glibc
 internal import Synchronization
 
-/// The running processes of this session, and of the sessions that `su` and its like have begun from it.
+/// The running processes of this session, and of the sessions that their children have begun.
 struct ProcessTable: Sendable {
     /// A larger table is used again for a while: to read it for each of hundreds of programs would delay their signals.
     private static let freshCountMax = 32
@@ -29,7 +29,7 @@ struct ProcessTable: Sendable {
         }
     }
 
-    /// - Parameter sessions: those found earlier, whose `su` may have ended.
+    /// - Parameter sessions: those found earlier, whose parents may have ended.
     private init(_ mark: ProcessMark?, sessions: Set<Int32>) {
         markName = mark?.name
         let own = getsid(0)
@@ -45,7 +45,7 @@ struct ProcessTable: Sendable {
                 children[process.parent, default: []].append(pid)
                 groups[process.group, default: []].append(pid)
                 if process.session != own { otherSessions[process.session, default: []].append(pid) }
-                if process.isSessionWrapper { next += Self.children(of: pid).map { getsid($0) }.filter { $0 > 0 } }
+                next += Self.children(of: pid).map { getsid($0) }.filter { $0 > 0 }
             }
         }
         marked = mark?.processesByValue(atMost: processes.count + 1) ?? [:]
@@ -77,8 +77,8 @@ struct ProcessTable: Sendable {
 }
 
 extension ProcessStatistics {
-    fileprivate var isSessionWrapper: Bool { clinux_is_session_wrapper(name) != 0 }
-
     /// Whether its child is no daemon.
-    func keeps(_ child: ProcessStatistics) -> Bool { child.session == session || isSessionWrapper }
+    func keeps(_ child: ProcessStatistics) -> Bool {
+        child.session == session || clinux_keeps_other_session(name, child.name, child.isFork ? 1 : 0) != 0
+    }
 }
