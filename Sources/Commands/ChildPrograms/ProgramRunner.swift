@@ -186,7 +186,10 @@ package final class ProgramRunner: Sendable {
         } onExit: { [self] in
             report(.programExited)
         }
-        if ending.interruption is HoldfastError || Holding.current?.isLost == true { launcher.reportLoss() }
+        if ending.wasKilled, settings.kind == .once { session?.keepLockDelay() }
+        if ending.wasKilled || ending.interruption is HoldfastError || Holding.current?.isLost == true {
+            launcher.reportLoss()
+        }
         return ending
     }
 

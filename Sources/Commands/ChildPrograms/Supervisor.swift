@@ -15,6 +15,8 @@ package struct Supervisor: Sendable {
         package var code: Int32
         /// Why the supervisor has stopped the program: a cancellation, or a lack of renewals. Nil if it has ended by itself.
         package var interruption: (any Error)?
+        /// Whether the program or one of its children got SIGKILL.
+        package var wasKilled = false
     }
 
     package static let defaultGrace = Duration.seconds(10)
@@ -76,6 +78,7 @@ package struct Supervisor: Sendable {
                 ending = Ending(code: part.code ?? ending.code, interruption: part.interruption ?? ending.interruption)
                 if end.hasHappened { group.cancelAll() }
             }
+            ending.wasKilled = end.wasKilled.load(ordering: .acquiring)
             return ending
         }
     }

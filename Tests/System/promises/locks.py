@@ -1,6 +1,8 @@
 """Locks and their programs, with unusual neighbours and mistakes on the command line."""
 
+import json
 import sys
+from pathlib import Path
 
 from holdfast_client import Client, LockLost, Settings
 from shell import Shell
@@ -130,3 +132,12 @@ def test_exit_after_loss(lab: Lab) -> None:
                 sys.exit(0)
         except (LockLost, SystemExit) as error:
             expect("it is no success", type(error), LockLost)
+
+
+def test_delay_after_killed_child(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    Path("worker").write_text("trap '' TERM; echo holds; exec sleep 600\n")
+    holder = sh.start("holder", f"{LOCK} printer --lock-delay 10m --grace 1s -- sh -c 'sh worker; echo done'")
+    holder.wait_for_output("holds")
+    holder.stop()
+    sh.fails(f"{LOCK} printer --wait 0s -- true", "held by another", 75)
