@@ -111,7 +111,8 @@ extension ProgramRunner {
                 }
                 let isOwnLoss = await client.isOwnLoss(error)
                 let isOutage = (isOwnLoss || error.kind == .unavailable) && (last != nil || deadline != nil)
-                guard isOutage || error.isQuota || (hasWaitedBefore && error.isPassing), !error.isLockBusy,
+                guard isOutage || error.isQuota || ((last != nil || hasWaitedBefore) && error.isPassing),
+                    !error.isLockBusy,
                     deadline.map({ .now < $0 }) ?? true
                 else { throw error }
                 if !hasWaitedBefore { note("waiting again for \(resource): \(error.message)") }

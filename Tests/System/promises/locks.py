@@ -141,3 +141,18 @@ def test_delay_after_killed_child(lab: Lab) -> None:
     holder.wait_for_output("holds")
     holder.stop()
     sh.fails(f"{LOCK} printer --wait 0s -- true", "held by another", 75)
+
+
+def test_failover_with_delay_in_full_store(lab: Lab) -> None:
+    sh = Shell(lab.member("--quota-backend-bytes", "4000000").start())
+    line = "holdfast elect e value --ttl 600 --lock-delay 1s -- sh -c 'echo leads; exec sleep 600'"
+    leader = sh.start("leader", line)
+    leader.wait_for_output("leads")
+    standby = sh.start("standby", line)
+    sh.until("holdfast lock --who e | grep waits")
+    wait_until("the store is full", lambda: "space exceeded" in rejection(sh.member.put, "big", "v" * 900_000))
+    sh.until("holdfast alarm list | grep NOSPACE")
+    leader.stop()
+    standby.wait_for_output("waiting again")
+    sh("holdfast del big")
+    standby.wait_for_output("leads")
