@@ -156,3 +156,15 @@ def test_failover_with_delay_in_full_store(lab: Lab) -> None:
     standby.wait_for_output("waiting again")
     sh("holdfast del big")
     standby.wait_for_output("leads")
+
+
+def test_who_beside_data(lab: Lab) -> None:
+    def holders() -> list[str]:
+        entries = json.loads(sh("holdfast lock --who report -w json"))["entries"]
+        return [str(entry["token"]) for entry in entries if entry["held"]]
+
+    sh = Shell(lab.member().start())
+    sh(f"{LOCK} report -- holdfast put report/state final")
+    expect("a free lock has no holder", holders(), [])
+    token = sh.start("holder", f"{LOCK} --etcd report").wait_for_output(r"(\d+)\n")[1]
+    expect("it names the holder of etcd's lock", holders(), [token])

@@ -52,6 +52,6 @@ struct LockListCommand: ClientCommand {
     /// The candidates of an election have values, and the keys of etcd's locks have none.
     private static func mode(of lock: ListedLock) -> String {
         guard lock.etcd else { return lock.entries.first?.mode ?? "-" }
-        return lock.entries.contains { !$0.label.isEmpty } ? "election" : "etcd"
+        return lock.entries.contains { !$0.label.isEmpty && $0.lease != 0 } ? "election" : "etcd"
     }
 }

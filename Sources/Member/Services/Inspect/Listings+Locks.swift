@@ -108,9 +108,11 @@ extension Listings {
         guard lock.length <= (isAlone ? Self.sortedMax : Self.sortedInList), let found = try? view.range(query) else {
             return lock
         }
+        // As for fencing tokens, other keys below the name hold nothing.
+        let holder = found.keyValues.firstIndex { $0.lease != .none && $0.key == queue.key(of: $0.lease) }
         lock.entries = found.keyValues.enumerated().map { position, key in
             var entry = ListedLockEntry()
-            (entry.token, entry.held, entry.mode) = (key.created.number, position == 0, "exclusive")
+            (entry.token, entry.held, entry.mode) = (key.created.number, position == holder, "exclusive")
             (entry.label, entry.lease) = (Array(key.value.prefix(Self.labelBytes)), key.lease.rawValue)
             entry.sinceUnixSeconds = times[key.created]
             guard entry.held else { return entry }
