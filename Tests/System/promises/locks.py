@@ -168,3 +168,12 @@ def test_who_beside_data(lab: Lab) -> None:
     expect("a free lock has no holder", holders(), [])
     token = sh.start("holder", f"{LOCK} --etcd report").wait_for_output(r"(\d+)\n")[1]
     expect("it names the holder of etcd's lock", holders(), [token])
+
+
+def test_release_in_an_outage(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    holder = sh.start("holder", f"{LOCK} a --timeout 5s -- sh -c 'echo holds; until [ -e end ]; do sleep 0.1; done'")
+    holder.wait_for_output("holds")
+    sh.member.kill()
+    Path("end").touch()
+    expect("it says that the lock stays", (holder.exit_code(), "until the TTL" in holder.output()), (0, True))

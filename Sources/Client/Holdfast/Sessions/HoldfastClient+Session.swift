@@ -191,7 +191,7 @@ struct SessionLease: Sendable {
 
     /// Revokes the lease, so that other clients do not have to wait until it expires.
     func end(_ session: Session) async {
-        let wasAlive = session.clock.isAlive
+        let (wasAlive, unreleased) = (session.clock.isAlive, session.cleanups.subjects)
         client.runtime.giveBack(session.lease)
         #if Mutations
             if !wasAlive, hasMutation(.lostSessionIsNotRevoked) { return }
@@ -204,6 +204,11 @@ struct SessionLease: Sendable {
         } catch {
             // Otherwise the lease expires by itself.
             if error.isPassing { client.runtime.revokeLater(session.lease) }
+            for subject in unreleased where error.code != .notFound {
+                client.configuration.log(
+                    .warning, "not released yet: if this process exits first, others wait until the TTL has passed",
+                    ["of": subject, "reason": error.message])
+            }
         }
     }
 }

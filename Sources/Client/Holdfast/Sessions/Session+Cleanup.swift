@@ -26,6 +26,8 @@ extension Session {
 
         fileprivate let pending = Mutex<[String: Pending]>([:])
 
+        var subjects: [String] { pending.withLock { $0.keys.sorted() } }
+
         fileprivate subscript(subject: String) -> Pending? { pending.withLock { $0[subject] } }
     }
 
