@@ -177,3 +177,7 @@ def test_release_in_an_outage(lab: Lab) -> None:
     sh.member.kill()
     Path("end").touch()
     expect("it says that the lock stays", (holder.exit_code(), "until the TTL" in holder.output()), (0, True))
+
+
+def test_program_that_is_not_executable(lab: Lab) -> None:
+    Shell(lab.member().start()).fails(f"echo true >job; {LOCK} a -- ./job", "not an executable file")

@@ -51,7 +51,7 @@ final class RunningChild: SupervisedProcess {
     ) throws(CommandError) {
         let name = command.first ?? ""
         guard let path = ProgramPath.find(name, in: context.environment) else {
-            throw CommandError("program not found: \(UsageError.quoted(name))")
+            throw CommandError(missingProgram: name)
         }
         var environment = context.environment
         // Client commands that the child runs then use the same cluster.
@@ -197,5 +197,12 @@ final class RunningChild: SupervisedProcess {
         case .exited(let code): ExitCode(rawValue: code)
         case .killed(let signal): ExitCode(rawValue: 128 + signal.rawValue)
         }
+    }
+}
+
+extension CommandError {
+    init(missingProgram name: String) {
+        let exists = name.contains("/") && access(name, F_OK) == 0
+        self.init("\(exists ? "not an executable file" : "program not found"): \(UsageError.quoted(name))")
     }
 }

@@ -55,7 +55,7 @@ struct SupervisedProgram: Sendable {
     func checkExists(in context: CommandContext) throws(CommandError) {
         guard context.launcher == nil, let name = command.first, ProgramPath.find(name, in: context.environment) == nil
         else { return }
-        throw CommandError("program not found: \(UsageError.quoted(name))")
+        throw CommandError(missingProgram: name)
     }
 
     /// For a standby, which would fail only when it is needed. It goes on waiting, because its program may come with the failover.
