@@ -181,3 +181,8 @@ def test_release_in_an_outage(lab: Lab) -> None:
 
 def test_program_that_is_not_executable(lab: Lab) -> None:
     Shell(lab.member().start()).fails(f"echo true >job; {LOCK} a -- ./job", "not an executable file")
+
+
+def test_output_variable(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    expect("it runs", sh("ETCDCTL_WRITE_OUT=json holdfast service register web a:1 --ttl 600 -- echo ran"), "ran")

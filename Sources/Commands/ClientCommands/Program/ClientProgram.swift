@@ -49,8 +49,14 @@ public struct ClientProgram: Sendable {
             case .help(let path): return .ended(help(path))
             case .program(let run, let arguments): return .ended(ExitCode(rawValue: run(arguments, environment)))
             case .local(let command): return .ended(carryOut(command))
-            case .run(let make, let line):
+            case .run(let make, var line):
                 let command = try make(line)
+                // A variable is exported for all commands.
+                if !command.formats.contains(line.options.format),
+                    line.flags[ClientOptions.format.name]?.isVariable == true
+                {
+                    line.options.format = .simple
+                }
                 guard command.formats.contains(line.options.format) else {
                     let names = command.formats.map(\.rawValue).joined(separator: ", ")
                     throw line.problem("--write-out \(line.options.format.rawValue) is not supported: use \(names)")
@@ -59,7 +65,7 @@ public struct ClientProgram: Sendable {
                 for note in line.notes { context.note("warning: \(note)") }
                 if try line.has(ClientOptions.isVerbose) { for setting in line.settings { context.note(setting) } }
                 let runsPrograms = (command as? any SupervisingCommand)?.runsPrograms == true
-                return .pending({ await carryOut(command, line, context) }, runsPrograms: runsPrograms)
+                return .pending({ [line] in await carryOut(command, line, context) }, runsPrograms: runsPrograms)
             }
         } catch {
             let bytes = Array("\(error.message)\n".utf8)
