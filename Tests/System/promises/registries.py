@@ -259,3 +259,17 @@ def test_reset_of_one_partition(lab: Lab) -> None:
         sh(f"holdfast topic reset t g/1-of-2 --to {offset}")
         sh.until(f"grep {offset} began")
     expect("the other partition is not interrupted", sh("sort began").split(), list("1235"))
+
+
+def test_reset_on_busy_topic(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    publish = "seq 128 | holdfast topic publish t --lines"
+    relay = f"holdfast relay t --into copy --to {sh.member.endpoint}"
+    sh(f"holdfast topic configure t --messages 2000; {relay} --reset oldest; holdfast topic publish t a")
+    sh(f"holdfast topic subscribe t --consumer c --no-follow; seq 3000 | holdfast topic publish t --lines; {publish}")
+    sh.fails("holdfast topic consume t c -- true", "To continue with the oldest message: holdfast topic reset t c")
+    sh.fails(relay, "--reset continue")
+    sh(f"holdfast topic reset t c; {relay} --reset continue; {publish}")
+    sh.start("consumer", "holdfast topic consume t c --batch 1000 -- sh -c 'cat >>seen'")
+    sh.start("relay", relay).wait_for_output("are skipped too")
+    sh.until("[ $(wc -l <seen) = 2000 ] && holdfast topic info copy | grep '^2,\\?000 '")

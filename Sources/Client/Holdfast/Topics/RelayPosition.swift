@@ -23,6 +23,8 @@ struct RelayPosition: Equatable, Sendable {
     private(set) var gapStart: Int64?
     /// The end of the source topic at the last reset. A gap before it is from a restore that was known then.
     private var knownEnd: Int64
+    /// Set by a reset to the oldest message, which the next publish may delete. The first message that takes effect ends it.
+    var startsAtOldest = false
 
     init(at offset: Int64, of status: TopicStatus, history: UInt64, after old: RelayPosition? = nil) {
         (topic, target, self.history) = (Self.escaped(status.name), old?.target ?? "", history)
@@ -47,7 +49,7 @@ struct RelayPosition: Equatable, Sendable {
         else { return nil }
         (self.topic, self.target, self.history) = (topic, target, history)
         (self.next, self.since, self.knownEnd) = (next, since, knownEnd)
-        gapStart = offset("gap")
+        (gapStart, startsAtOldest) = (offset("gap"), field("start") == "oldest")
         dataID = field("data").flatMap { UInt64($0, radix: 16) } ?? 0
     }
 
@@ -55,6 +57,7 @@ struct RelayPosition: Equatable, Sendable {
         Value(
             "next=\(next) since=\(since) known-end=\(knownEnd) history=\(String(history, radix: 16)) topic=\(topic) into=\(target)"
                 + (gapStart.map { " gap=\($0)" } ?? "") + (dataID == 0 ? "" : " data=\(String(dataID, radix: 16))")
+                + (startsAtOldest ? " start=oldest" : "")
         )
     }
 
@@ -88,7 +91,7 @@ struct RelayPosition: Equatable, Sendable {
             guard message.offset <= knownEnd else { return false }
             (gapStart, since) = (gapStart ?? next, message.offset)
         }
-        next = message.offset + 1
+        (next, startsAtOldest) = (message.offset + 1, false)
         if history == 0 { history = current }
         return true
     }

@@ -100,10 +100,10 @@ extension Topic {
     @discardableResult
     package func storePosition(of consumer: String, storesToken: Bool = false) async throws(HoldfastError) -> Bool {
         let status = try await status()
-        guard status.position(of: consumer) == nil else {
+        if let position = status.position(of: consumer) {
             // A commit of a lower offset does not move the position.
             if storesToken { try await commit(0, of: consumer) }
-            return true
+            return position > 0
         }
         if status.messages == 0 { try await commit(status.nextOffset, of: consumer) }
         return status.messages == 0

@@ -56,16 +56,22 @@ extension Topic {
                     .offsetGone, .notApplied,
                     "offset \(offset) of topic \(name) was deleted; the oldest is \(topic.first)")
             }
-            guard offset != position.offset || forgets else { continue }
+            guard offset != position.offset || forgets, start != nil || position.offset != 0 || forgets else {
+                continue
+            }
+            // The next publish may delete the oldest message, so the consumer looks for it when it starts.
+            let isOldest =
+                offset == topic.first && topic.messages > 0 && start != .offset(offset)
+                && TopicStatus(topic).retention != Retention()
             var commit = CommitRequest()
-            (commit.topic, commit.consumer, commit.offset) = (name, position.consumer, offset)
+            (commit.topic, commit.consumer, commit.offset) = (name, position.consumer, isOldest ? 0 : offset)
             // The stored token keeps earlier holders rejected. The next one also makes a process that runs start again, at the new position.
             let evicts = try await isRunning(position) != false && !forgets
             (commit.change, commit.token) = (
-                forgets ? .forget : start == nil ? .advance : .reset, position.token + (evicts ? 1 : 0)
+                forgets ? .forget : start == nil && !isOldest ? .advance : .reset, position.token + (evicts ? 1 : 0)
             )
             try await overwrite(commit)
-            changes.append((position.consumer, position.offset, offset))
+            changes.append((position.consumer, position.offset == 0 ? topic.first : position.offset, offset))
             progress(changes.count)
         }
         return changes

@@ -160,7 +160,13 @@ extension TopicRelay {
             )
         }
         if position.differs(from: history) || position.next > status.nextOffset { throw restoredError(position) }
-        if position.next < status.firstOffset, try await !isInGap(position.next, status) {
+        if position.next < status.firstOffset, position.startsAtOldest {
+            destination.configuration.log(
+                .warning, "more messages were deleted since the reset of a relay, and are skipped too",
+                ["relay": name, "from": "\(position.next)", "before": "\(status.firstOffset)"])
+            position = RelayPosition(at: status.firstOffset, of: status, history: history, after: position)
+            position.startsAtOldest = true
+        } else if position.next < status.firstOffset, try await !isInGap(position.next, status) {
             guard try await stored() == known else { throw Self.restart("another process has moved the position") }
             throw HoldfastError(
                 .offsetGone, .notApplied,

@@ -80,6 +80,8 @@ public struct TopicRelay: Sendable {
                 var position = RelayPosition(at: offset, of: status, history: history, after: old)
                 position.dataID = try await sourceTime().dataID
                 if start != nil, old?.differs(from: history) == true { position.forgetApplied() }
+                let skipsDeleted = start == .oldest || (start == nil && offset != old?.next)
+                position.startsAtOldest = skipsDeleted && status.messages > 0 && status.retention != Topic.Retention()
                 scope.put(key, position.value)
                 return offset
             }

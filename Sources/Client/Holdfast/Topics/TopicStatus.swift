@@ -16,7 +16,7 @@ public struct TopicStatus: Hashable, Sendable {
     public var consumers: [String: Int64]
     private let positions: [[UInt8]: Int64]
 
-    /// Tells names apart by their bytes, as the cluster does and a dictionary of strings does not.
+    /// Tells names apart by their bytes, as the cluster does and a dictionary of strings does not. 0 stands for the oldest message.
     package func position(of consumer: String) -> Int64? { positions[Array(consumer.utf8)] }
 
     init(_ message: TopicDescription) {
@@ -25,7 +25,9 @@ public struct TopicStatus: Hashable, Sendable {
         messages = Int(message.messages)
         bytes = Int(clamping: message.bytes)
         retention = Topic.Retention(message.retention ?? ConfigureTopicRequest())
-        consumers = Dictionary(message.consumers.map { ($0.consumer, $0.offset) }) { _, last in last }
+        consumers = Dictionary(message.consumers.map { ($0.consumer, $0.offset == 0 ? message.first : $0.offset) }) {
+            _, last in last
+        }
         positions = Dictionary(message.consumers.map { (Array($0.consumer.utf8), $0.offset) }) { _, last in last }
     }
 }
