@@ -1,8 +1,10 @@
 """Names, partitions and consumers, where two of their rules meet."""
 
+import json
+
 from shell import Shell
 
-from harness import Lab, expect
+from harness import Lab, expect, wait_until
 
 
 def test_lease_of_another_owner(lab: Lab) -> None:
@@ -273,3 +275,32 @@ def test_reset_on_busy_topic(lab: Lab) -> None:
     sh.start("consumer", "holdfast topic consume t c --batch 1000 -- sh -c 'cat >>seen'")
     sh.start("relay", relay).wait_for_output("are skipped too")
     sh.until("[ $(wc -l <seen) = 2000 ] && holdfast topic info copy | grep '^2,\\?000 '")
+
+
+def end_during_outage(sh: Shell, command: str) -> None:
+    """The program succeeds while the cluster is down for longer than --timeout, and for much less than --ttl."""
+    job = "echo run >>runs; until [ -e go ]; do sleep 0.1; done"
+    sh.start("worker", f"holdfast {command} --ttl 600 --timeout 2s -- sh -c '{job}'")
+    sh.until("[ -e runs ]")
+    sh.member.kill()
+    sh("touch go; ! holdfast get a --timeout 4s")
+    sh.member.start()
+
+
+def test_item_ends_during_outage(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh("holdfast queue put q a")
+    end_during_outage(sh, "queue work q --attempts 1")
+    sh.until("holdfast queue status q | grep '0 waiting, 0 taken'")
+    expect("the item is complete", sh("holdfast queue status q"), "0 waiting, 0 taken, 0 failed")
+
+
+def test_batch_of_feed_ends_during_outage(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    first = sh.start("first", "holdfast feed follow f d -- true")
+    sh.until("holdfast feed list | grep -w f")
+    first.stop()
+    revision = sh.member.put("d")
+    end_during_outage(sh, "feed follow f d")
+    wait_until("it commits", lambda: json.loads(sh("holdfast feed list -w json"))["feeds"][0]["position"] >= revision)
+    expect("the program ran once", sh("cat runs"), "run")

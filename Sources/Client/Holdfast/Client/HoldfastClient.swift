@@ -132,7 +132,7 @@ extension HoldfastClient {
         let guarded = id == nil ? grants.transaction(guarding: message) : nil
         var request = CallRequest(
             method: guarded == nil ? method : .kvTxn, message: guarded?.encoded() ?? message.encoded(),
-            timeout: timeout ?? configuration.requestTimeout)
+            timeout: timeout ?? max(configuration.requestTimeout, Self.recordsWork ? grants.remaining : .zero))
         (request.isWrite, request.isFenced) = (true, true)
         request.takesID = takesID && !isIdempotent && method.effect == .conditionalWrite
         request.isRepeatable = isIdempotent
@@ -160,6 +160,19 @@ extension HoldfastClient {
         _ body: () async throws -> Success
     ) async rethrows -> Success {
         try await $waitsForRate.withValue(true) { try await $isRateWaitOver.withValue(isOver) { try await body() } }
+    }
+
+    @TaskLocal private static var recordsWork = false
+
+    /// Runs `body` with writes that wait for as long as the session is valid. If they gave up in a short outage, finished work would be done again.
+    static func recordingWork(
+        isolation: isolated (any Actor)? = #isolation, _ body: () async throws(HoldfastError) -> Void
+    ) async throws(HoldfastError) {
+        let error: HoldfastError? = await $recordsWork.withValue(!Task.isCancelled) {
+            do throws(HoldfastError) { try await body() } catch { return error }
+            return nil
+        }
+        if let error { throw error }
     }
 
     @TaskLocal private static var finishesRequests = false

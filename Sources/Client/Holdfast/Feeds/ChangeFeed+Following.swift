@@ -103,7 +103,9 @@ extension ChangeFeed {
         var backoff = Backoff(from: .milliseconds(500))
         for attempt in 1... {
             do throws(HoldfastError) {
-                return try await HoldfastClient.finishingRequests(isFinal, commit)
+                return try await HoldfastClient.recordingWork { () throws(HoldfastError) in
+                    try await HoldfastClient.finishingRequests(isFinal, commit)
+                }
             } catch {
                 guard error.kind == .limit, error.isPassing else { throw error }
                 if attempt == 1 {

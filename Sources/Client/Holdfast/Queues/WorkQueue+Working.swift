@@ -112,7 +112,9 @@ extension WorkQueue {
         }
         do throws(HoldfastError) {
             // Also after a cancellation: the work is done.
-            if !item.isComplete { try await item.complete(isFinal: true) { _ in } }
+            try await HoldfastClient.recordingWork { () throws(HoldfastError) in
+                if !item.isComplete { try await item.complete(isFinal: true) { _ in } }
+            }
             return true
         } catch {
             await item.release(in: session)
@@ -123,7 +125,7 @@ extension WorkQueue {
     /// If the failure cannot be recorded, the item comes back without its delay.
     private func fail(_ item: QueueItem, _ reason: String, _ retries: Retries, in session: Session) async throws {
         do throws(HoldfastError) {
-            try await item.fail(reason, retries)
+            try await HoldfastClient.recordingWork { () throws(HoldfastError) in try await item.fail(reason, retries) }
         } catch {
             await item.release(in: session)
             throw error

@@ -60,6 +60,9 @@ struct FencingContext: Sendable {
         commits?.byConsumer.withLock { $0[[topic, consumer]] = max($0[[topic, consumer]] ?? 0, token) }
     }
 
+    /// For how long all sessions are certain to be valid; zero if there are none.
+    var remaining: Duration { sessions.map(\.remaining).min() ?? .zero }
+
     /// Whether all sessions are still valid.
     var isAlive: Bool { sessions.allSatisfy(\.isAlive) }
 
