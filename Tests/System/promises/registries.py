@@ -304,3 +304,11 @@ def test_batch_of_feed_ends_during_outage(lab: Lab) -> None:
     end_during_outage(sh, "feed follow f d")
     wait_until("it commits", lambda: json.loads(sh("holdfast feed list -w json"))["feeds"][0]["position"] >= revision)
     expect("the program ran once", sh("cat runs"), "run")
+
+
+def test_subscriber_under_older_lock(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    read = "holdfast topic subscribe t --consumer c --no-follow"
+    sh("holdfast topic configure t; holdfast topic publish t 1")
+    newer = f"env -u HOLDFAST_FENCE holdfast lock b --ttl 600 -- {read}"
+    expect("it commits", sh(f"holdfast lock a --ttl 600 -- sh -ec '{newer}; holdfast topic publish t 2 >/dev/null; {read}'"), "1\n2")

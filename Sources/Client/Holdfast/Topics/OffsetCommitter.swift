@@ -39,7 +39,7 @@ package final class OffsetCommitter: Sendable {
     /// Has an element when a backlog has begun.
     private let skipping = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
     private let backlog: Backlog
-    /// For a task without a fencing token of its own.
+    /// That of an earlier process whose position this one continues.
     private let token: Int64
 
     init(_ topic: Topic, _ consumer: String, _ backlog: Backlog, token: Int64) {

@@ -113,7 +113,7 @@ public struct Topic: Sendable {
     }
 
     /// - Parameters:
-    ///   - token: for a task that has none.
+    ///   - token: for a task that has none, or a lower one.
     ///   - isFinal: whether the request continues when the task is cancelled.
     ///   - floor: the commit fails if the position was reset below this. For a reader that no token stops.
     func commit(_ offset: Int64, of consumer: String, token: Int64, isFinal: Bool, floor: Int64? = nil)
@@ -123,7 +123,8 @@ public struct Topic: Sendable {
         request.topic = name
         request.consumer = consumer
         request.offset = offset
-        request.token = try await FencingContext.current.known(to: client).commitToken(of: consumer, in: name) ?? token
+        let own = try await FencingContext.current.known(to: client).commitToken(of: consumer, in: name)
+        request.token = max(own ?? 0, token)
         guard let floor else { return _ = try await client.write(.topicsCommit, request, isFinal: isFinal) }
         try await HoldfastClient.finishingRequests(isFinal) { () throws(HoldfastError) in
             try await commit(request, unlessBelow: floor)
