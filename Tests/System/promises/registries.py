@@ -312,3 +312,13 @@ def test_subscriber_under_older_lock(lab: Lab) -> None:
     sh("holdfast topic configure t; holdfast topic publish t 1")
     newer = f"env -u HOLDFAST_FENCE holdfast lock b --ttl 600 -- {read}"
     expect("it commits", sh(f"holdfast lock a --ttl 600 -- sh -ec '{newer}; holdfast topic publish t 2 >/dev/null; {read}'"), "1\n2")
+
+
+def test_outcome_of_printed_ids(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh("holdfast put a 1 --request-id pay-17")
+    client = sh.member.call("/holdfast/v1/operations/open")["client"]
+    header = f"Grpc-Metadata-Holdfast-Request-Id: c/{client}/1"
+    sh(f"""curl -fsS -H '{header}' {sh.member.url}/v3/kv/put -d '{{"key":"YQ=="}}'""")
+    for printed, revision in [("u/pay-17", 2), (f"c/{client}/1", 3)]:
+        expect(printed, sh(f"holdfast outcome {printed}"), f"applied at revision {revision}")

@@ -9,13 +9,14 @@ struct OutcomeCommand: ClientCommand {
             Prints "applied at revision N", "not applied" or "unknown"; the exit code is 0 only for the first. A write that was rejected, or changed nothing because
             a comparison failed, is "not applied", with the reason. After "not applied in the last 12 hours" the ID can no longer be used; the cluster may have forgotten
             an older write. To make sure that a write happens, send it again with the same ID instead. An ID belongs to the user who sent it.
+            It may also have a form that errors and the audit log print: u/NAME or c/CLIENT/SEQUENCE.
             """,
         examples: [.init("outcome order-17", "after `put --request-id order-17` was interrupted")]
     ) { line throws(UsageError) in
         guard let id = FlagValueType.requestID.read(line.words[0]) else {
             throw line.problem("ID: use \(FlagValueType.requestID.allowed)")
         }
-        return OutcomeCommand(id: id)
+        return OutcomeCommand(id: id, printed: RequestID(description: line.words[0]))
     }
 
     static let flag = Flag(
@@ -23,9 +24,22 @@ struct OutcomeCommand: ClientCommand {
         "a name for this write: for 12 hours, repeating it changes nothing and prints the first result")
 
     let id: RequestID
+    /// The same argument as an ID that an error or the audit log has printed, such as `c/7/1`.
+    let printed: RequestID?
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let report = try await context.withClient { try await $0.report(on: id) }
+        let report = try await context.withClient { client in
+            let report = try await client.report(on: id)
+            guard let printed, report.outcome == .notApplied, report.rejection == nil, report.failedAt == nil else {
+                return report
+            }
+            do throws(HoldfastError) {
+                return try await client.report(on: printed)
+            } catch {
+                guard error.kind == .invalid else { throw error }
+                return report
+            }
+        }
         let (state, revision): (String, Revision?) =
             switch report.outcome {
             case .applied(let revision): ("applied", revision)
