@@ -107,6 +107,9 @@ struct RelayCommand: ClientCommand {
                 case .exists: "See --name and --into, and `holdfast topic reset --forget`."
                 case .invalidArgument where error.message.contains("the message at offset"):
                     "Raise --max-request-bytes in the destination, or skip the message: run this command once with --reset and the next offset."
+                case .permissionDenied:
+                    "A relay needs `role grant-permission ROLE readwrite --consume \(ShellWord.quoted(topic))` in the source. In the destination it needs readwrite "
+                        + "for the key \(ShellWord.quoted("holdfast/relays/\(name)")) and for --topic \(ShellWord.quoted(target))."
                 case .invalidArgument: "See --name and --into."
                 default: "The messages up to its position are copied; the next run continues there."
                 }
