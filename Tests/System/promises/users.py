@@ -5,7 +5,7 @@ from pathlib import Path
 
 from shell import Shell
 
-from harness import Lab, encode, expect, rejection, run
+from harness import Lab, encode, expect, rejection, run, wait_until
 from harness.api import Endpoint
 from harness.certificates import Authority
 
@@ -143,3 +143,13 @@ def test_gap_in_audit(lab: Lab) -> None:
     sh = Shell(lab.member().start())
     sh("for verb in configure disable configure; do holdfast audit $verb a/; holdfast put a/key $verb; done")
     sh("holdfast audit a/key --exact 2>&1 | grep 'writes may be missing'")
+
+
+def test_reads_of_a_nearly_full_store(lab: Lab) -> None:
+    sh = Shell(lab.member("--memory-limit", "128Mi").start())
+    for number in range(95):
+        wait_until("it fits", lambda key=f"a/{number}": rejection(sh.member.put, key, "v" * 400_000) == "accepted")
+    error = sh("holdfast get a/ --prefix 2>&1 >all || true")
+    expect(f"a large read succeeds, or is told to read less: {error}", not error or "exhausted" in error)
+    sh.start("feed", "holdfast feed follow f a/ --prefix --ttl 600 -- sh -c 'cut -c1-60 >>seen'")
+    sh.until(f"grep {encode('a/94')} seen")

@@ -47,8 +47,10 @@ final class LargeResponses {
     private static let stepsPerTurn = 4
     /// How many waiting connections one turn checks for room.
     private static let checksPerTurn = 64
-    /// How long a response waits for memory that no other response holds, and how long it keeps an old state while memory is critical.
+    /// How long a response keeps an old state while memory is critical.
     private static let patience: Duration = .seconds(5)
+    /// How long it waits for memory that no other response holds. The client must get the error within its usual timeout, to ask for less.
+    private static let patienceAlone: Duration = .seconds(2)
 
     private unowned let member: ServiceHost
     private var byCall: [RequestID: Response] = [:]
@@ -123,9 +125,14 @@ final class LargeResponses {
         let othersHoldMemory = memory.responseBytes + memory.reserved > 1 << 20
         for id in byCall.keys.sorted() {
             guard let response = byCall[id], response.reserved == nil else { continue }
-            let since = memory.isCritical ? response.since : othersHoldMemory ? nil : response.waitsForMemorySince
-            guard let since, since + Self.patience <= limit else { continue }
-            fail(response, .unavailable, Self.noMemoryNow)
+            if memory.isCritical {
+                if response.since + Self.patience <= limit { fail(response, .unavailable, Self.noMemoryNow) }
+            } else if !othersHoldMemory, let since = response.waitsForMemorySince, since + Self.patienceAlone <= limit {
+                fail(
+                    response, .resourceExhausted,
+                    "this member has no memory for so large a response now, so read less at once if you can; retry later"
+                )
+            }
         }
     }
 
