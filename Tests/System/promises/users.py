@@ -153,3 +153,22 @@ def test_reads_of_a_nearly_full_store(lab: Lab) -> None:
     expect(f"a large read succeeds, or is told to read less: {error}", not error or "exhausted" in error)
     sh.start("feed", "holdfast feed follow f a/ --prefix --ttl 600 -- sh -c 'cut -c1-60 >>seen'")
     sh.until(f"grep {encode('a/94')} seen")
+
+
+def test_password_beside_certificate_when_authentication_begins(lab: Lab) -> None:
+    authority = Authority(lab.folder, "ca")
+    server = authority.issue("server")
+    authority.issue("root")
+    flags = ["--cert-file", server.file, "--key-file", server.key, "--trusted-ca-file", authority.file,
+             "--client-cert-auth", "--bcrypt-cost", "4"]
+    sh = Shell(lab.cluster(1, flags=flags, tls=authority.client_context(server)).start()[0])
+    sh.variables |= {"HOLDFAST_CACERT": "ca.crt", "HOLDFAST_CERT": "root.crt", "HOLDFAST_CERT_KEY": "root.key"}
+    sh.add_user("ann")
+    sh("holdfast topic configure t; mkfifo lines")
+    publisher = sh.start("publisher", "holdfast topic publish t --lines --user ann:pw <lines")
+    with open("lines", "w", encoding="utf-8") as lines:
+        print("first", file=lines, flush=True)
+        sh.until("holdfast topic subscribe t --from oldest --no-follow | grep first")
+        sh("echo pw | holdfast auth enable --add-root")
+        print("second", file=lines)
+    expect("it acts as ann", (publisher.exit_code(), "permission denied" in publisher.output()), (1, True))

@@ -50,6 +50,7 @@ final class Engine {
         } catch {
             throw HoldfastError(.invalidArgument, .notApplied, "TLS cannot be used: \(error)")
         }
+        login.hasCertificate = configuration.tls.certificateFile != nil
         router = CallRouter(endpoints: configuration.endpoints.count, seed: SystemRandom.seed())
         channels = Array(repeating: nil, count: configuration.endpoints.count)
         loop.onEndOfTurn { [unowned self] in endTurn() }

@@ -24,6 +24,12 @@ struct Login {
     /// A new token can be invalid by the time of the retry: users changed again, or the retry went to an etcd member that restarted.
     static let renewalsMax = 10
 
+    /// Sent while authentication is off. Without a token, calls would run as the user of the certificate once it is enabled.
+    private static let placeholder = "none"
+
+    /// Whether the client has a certificate too.
+    var hasCertificate = false
+
     private var state = State.unknown
     private var waiting: [PendingCall] = []
     private var isPasswordRejected = false
@@ -72,7 +78,8 @@ struct Login {
             (state, self.token) = token.isEmpty ? (.unneeded, nil) : (.known, token)
             return waiting.map { ($0, nil) }
         case .failure(let error) where error.message == EtcdError.authNotEnabled.message:
-            (state, token) = (.unneeded, nil)
+            // Older releases of etcd reject the placeholder, which leads to another login.
+            (state, token) = (.unneeded, hasCertificate && token != Self.placeholder ? Self.placeholder : nil)
             return waiting.map { ($0, nil) }
         case .failure(let error):
             (state, isPasswordRejected) = (.unknown, error.isWrongPassword)
