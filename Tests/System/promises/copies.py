@@ -220,3 +220,15 @@ def test_relay_of_the_largest_message(lab: Lab) -> None:
     relay = f"holdfast relay t --from {sh.member.endpoint} --to {second.endpoint}"
     sh.start("relay", relay)
     sh(f"timeout 60 {relay} --wait-for 1")
+
+
+def test_login_at_mirror(lab: Lab) -> None:
+    sh, second = (Shell(lab.member("--bcrypt-cost", "4").start()) for _ in range(2))
+    for site in [sh, second]:
+        site.log_in_as_root()
+    sh.add_user("app", "readwrite a")
+    line = f"holdfast mirror start --from {sh.member.endpoint} --to {second.member.endpoint} --dest-user root:pw"
+    sh.start("mirror", line).wait_for_output("and following")
+    for _ in range(8):
+        sh(f"holdfast put a b --user app:pw --endpoints {second.member.endpoint},{sh.member.endpoint}")
+    second.fails("holdfast endpoint status --user root:wrong", "invalid user ID or password")

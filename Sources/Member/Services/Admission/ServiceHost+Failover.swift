@@ -21,6 +21,14 @@ extension ServiceHost {
         throw declination
     }
 
+    /// A mirror and the target of a migration have other users than the cluster that serves. A client may have the endpoints of both.
+    func loginError(_ error: EtcdError, _ call: Call) -> RequestError {
+        guard isMigrating, call.hasConditions, call.number(of: Self.failoverField) == 1 else {
+            return RequestError(error)
+        }
+        return RequestError(.unavailable, Failover.unablePrefix + "its cluster serves no clients yet: \(error.message)")
+    }
+
     @inline(never)
     private var declination: RequestError {
         guard let impairment = node.impairment, condition.unmet.isDisjoint(with: .ownData) else {

@@ -54,7 +54,7 @@ extension AuthService {
             return .hash(salt: SystemRandom.bytes(BcryptHash.saltBytes), cost)
         }
         let auth = member.node.state.auth
-        guard auth.isEnabled else { throw RequestError(EtcdError.authNotEnabled) }
+        guard auth.isEnabled else { throw member.loginError(.authNotEnabled, call) }
         guard let user = auth[name] else { return .check(nil, else: cost, at: auth.revision) }
         switch user.credential {
         case .noPassword: throw RequestError.passwordForNoPasswordUser
@@ -105,7 +105,7 @@ extension AuthService {
             case (.login, .checked(false, let revision)):
                 guard member.node.state.auth.revision == revision else { return checkAgain(job.task, call) }
                 failures.note(call.peer.origin, now: member.loop.now)
-                throw RequestError(EtcdError.authenticationFailed)
+                throw member.loginError(.authenticationFailed, call)
             case (.login, .hashed), (.addUser, .checked), (.changePassword, .checked):
                 throw member.unexpected("a password was hashed instead of checked, or the reverse")
             }
