@@ -232,3 +232,14 @@ def test_login_at_mirror(lab: Lab) -> None:
     for _ in range(8):
         sh(f"holdfast put a b --user app:pw --endpoints {second.member.endpoint},{sh.member.endpoint}")
     second.fails("holdfast endpoint status --user root:wrong", "invalid user ID or password")
+
+
+def test_outcome_after_takeover(lab: Lab) -> None:
+    first, sh = Shell(lab.member().start()), Shell(lab.member().start())
+    first("holdfast put a once --request-id order-1")
+    mirror = sh.start("mirror", f"holdfast mirror start --from {first.member.endpoint} --to {sh.member.endpoint}")
+    mirror.wait_for_output("and following")
+    mirror.stop()
+    sh(f"holdfast mirror takeover --force --to {sh.member.endpoint}; holdfast put b once --request-id order-2")
+    expect("it does not deny the write", (sh.member.get("a"), sh("! holdfast outcome order-1")), ("once", "unknown"))
+    expect("it knows its own", sh("holdfast outcome order-2").split()[0], "applied")

@@ -80,6 +80,8 @@ public enum Feature: CaseIterable, Sendable {
     case transactionsOfCommitsRunOnce
     /// HashKV leaves out the registries, whose compactions its response does not show.
     case hashWithoutRegistries
+    /// For a day after a takeover, the outcome of a request ID that the cluster does not have is unknown.
+    case outcomesAfterTakeover
 
     /// The feature level that introduced it. It never changes after a release.
     @inlinable
@@ -94,7 +96,7 @@ public enum Feature: CaseIterable, Sendable {
         case .delayPerHolder, .partitionSuccessors, .nameRules, .replacementByLoad, .exactQuotas,
             .revisionForCompaction, .raisedAuthRevision, .reclaimKeys, .checkpointsOfCopies, .dataBelowLocks,
             .leasesOfOwners, .promptRetention, .hashWithoutRegistries, .transactionsOfCommitsRunOnce, .semaphoresWait,
-            .dataID, .healthReports, .auditRules, .shortQueueIDs:
+            .dataID, .healthReports, .auditRules, .shortQueueIDs, .outcomesAfterTakeover:
             6
         }
     }
