@@ -38,8 +38,10 @@ final class Attempt {
             return migrator.report(.resuming(complete))
         }
         migrator.report(.downloading)
-        let (view, auth) = try await source.snapshot()
-        self.auth = auth
+        let snapshot = try await source.snapshot()
+        let view = snapshot.view
+        auth = snapshot.auth
+        if snapshot.hasRegistries { migrator.report(.leavesOutRegistries) }
         try await send(.restart(compacted: view.compacted))
         var versions = VersionsByRevision(view)
         while !versions.prepare(budget: 1 << 16) { try Task.checkCancellation() }

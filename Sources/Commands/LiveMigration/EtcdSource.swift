@@ -61,13 +61,14 @@ package struct EtcdSource: MigrationSource {
         return request
     }
 
-    package func snapshot() async throws -> (view: StoreView, auth: AuthStore) {
+    package func snapshot() async throws -> SourceSnapshot {
         var bytes: [UInt8] = []
         do {
             _ = try await refreshMembers()
             try await client.downloadSnapshot { bytes += $0 }
-            let state = try BackupFile(FileContents(bytes)).state
-            return (state.view, state.auth)
+            let file = try BackupFile(FileContents(bytes))
+            let hasRegistries = file.source != .holdfast && file.source != .etcd(.none)
+            return SourceSnapshot(view: file.state.view, auth: file.state.auth, hasRegistries: hasRegistries)
         } catch let error as HoldfastError {
             throw ClusterFailure.source(error)
         } catch let error as BackupFileError {

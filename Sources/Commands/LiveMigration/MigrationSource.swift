@@ -6,7 +6,7 @@ public protocol MigrationSource: Sendable {
     func position() async throws -> (cluster: UInt64, revision: Revision)
 
     /// Downloads a snapshot. It may be from a member that lags.
-    func snapshot() async throws -> (view: StoreView, auth: AuthStore)
+    func snapshot() async throws -> SourceSnapshot
 
     /// Whether reads at this revision are rejected.
     func isCompacted(_ revision: Revision) async throws -> Bool
@@ -52,4 +52,15 @@ public protocol MigrationTarget: Sendable {
     func apply(_ command: MigrationCommand) async throws -> MigrationStatus
 
     func digest(from key: [UInt8]) async throws -> RangeDigest
+}
+
+public struct SourceSnapshot: Sendable {
+    public var view: StoreView
+    public var auth: AuthStore
+    /// Whether etcd was restored from a backup of Holdfast. The file then has topics and other data that etcd does not serve.
+    public var hasRegistries: Bool
+
+    public init(view: StoreView, auth: AuthStore, hasRegistries: Bool = false) {
+        (self.view, self.auth, self.hasRegistries) = (view, auth, hasRegistries)
+    }
 }

@@ -119,10 +119,10 @@ private struct Source: MigrationSource {
         try await clusters.call { (Clusters.sourceID, $0.source.revision) }
     }
 
-    func snapshot() async throws -> (view: StoreView, auth: AuthStore) {
+    func snapshot() async throws -> SourceSnapshot {
         try await clusters.call { state in
             state.snapshots += 1
-            return (state.source.view, state.source.auth)
+            return SourceSnapshot(view: state.source.view, auth: state.source.auth)
         }
     }
 

@@ -243,3 +243,11 @@ def test_outcome_after_takeover(lab: Lab) -> None:
     sh(f"holdfast mirror takeover --force --to {sh.member.endpoint}; holdfast put b once --request-id order-2")
     expect("it does not deny the write", (sh.member.get("a"), sh("! holdfast outcome order-1")), ("once", "unknown"))
     expect("it knows its own", sh("holdfast outcome order-2").split()[0], "applied")
+
+
+def test_migrate_after_return_to_etcd(lab: Lab) -> None:
+    sh, etcd, new = Shell(lab.member().start()), lab.member(server=programs.etcd_3_5()), lab.member().start()
+    sh("holdfast unique configure n; holdfast unique claim n ann first; holdfast snapshot save holdfast.db")
+    etcd.restore("holdfast.db")
+    etcd.start()
+    expect("it warns", "are not migrated" in sh(f"holdfast migrate --from {etcd.endpoint} --to {new.endpoint} 2>&1"))

@@ -94,6 +94,11 @@ enum EtcdImport {
             // What etcd wrote after a crash of this process would be lost when the next start completes the import.
             MemberFolder.keepEtcdOut(ofDataDirectory: settings.dataDirectory)
         }
+        if case .etcd(.dropped) = stored.contents.source {
+            log.warn(
+                "left out the topics, unique names and partitions of an earlier Holdfast cluster, because etcd has written since; `holdfast snapshot restore --keep-registries` restores them from the old files",
+                [:])
+        }
         log.warn(
             "imported the data of etcd; its files are kept, and lack all later writes",
             [
