@@ -49,11 +49,10 @@ extension ArchiveFolder {
     }
 
     /// The files that may continue the log after this index. Of idle files in a row, the last says all.
-    private func logs(after index: UInt64) throws(ArchiveError) -> [LogFile] {
-        let all = try logs()
-        let start = all.last { $0.first <= index }?.first ?? 0
-        return all.indices.filter { place in
-            let (file, next) = (all[place], all.dropFirst(place + 1).first)
+    private static func logs(after index: UInt64, among all: ArraySlice<LogFile>) -> some Sequence<LogFile> {
+        let start = all.prefix { $0.first <= index }.last?.first ?? 0
+        return all.indices.lazy.filter { place in
+            let (file, next) = (all[place], all[(place + 1)...].first)
             guard let closed = file.closed else { return file.first >= start }
             return (closed.last > index || (closed.last == index && file.isIdle))
                 && !(file.isIdle && next?.isIdle == true && next?.first == file.first)
@@ -62,9 +61,14 @@ extension ArchiveFolder {
 
     /// Calls `goesOn` with the chunks that continue the log after `index` without a gap, until it returns false.
     /// The first chunk may begin earlier.
-    func chunks(after index: UInt64, _ goesOn: (LogChunk) throws(ArchiveError) -> Bool) throws(ArchiveError) {
+    ///
+    /// - Parameter listed: the log files, for a caller that has listed them already.
+    func chunks(
+        after index: UInt64, among listed: ArraySlice<LogFile>? = nil, _ goesOn: (LogChunk) throws(ArchiveError) -> Bool
+    ) throws(ArchiveError) {
+        let all = if let listed { listed } else { try logs()[...] }
         var reached = index
-        for log in try logs(after: index) {
+        for log in Self.logs(after: index, among: all) {
             guard log.follows(reached), try read(log, advancing: &reached, goesOn) else { return }
         }
     }
@@ -72,7 +76,7 @@ extension ArchiveFolder {
     /// The index of the last entry that the newest backup and the log after it contain; nil if there is no backup.
     public func end() throws(ArchiveError) -> UInt64? {
         guard var end = try backups().last?.index else { return nil }
-        for log in try logs(after: end) where log.follows(end) {
+        for log in Self.logs(after: end, among: try logs()[...]) where log.follows(end) {
             if let closed = log.closed {
                 end = max(end, closed.last)
             } else if try !read(log, advancing: &end, { _ in true }) {

@@ -27,8 +27,11 @@ public struct RestorableRange: Hashable, Sendable {
         var ranges: [RestorableRange] = []
         for folder in try ArchiveFolder.all(at: path, identities: identities) {
             let backups = try folder.backups()
+            var logs = try folder.logs()[...]
             for (position, backup) in backups.enumerated() {
-                ranges.append(try RestorableRange(backup, in: folder, before: backups.dropFirst(position + 1).first))
+                logs = logs.drop { ($0.closed?.last ?? .max) < backup.index }
+                let next = backups.dropFirst(position + 1).first
+                ranges.append(try RestorableRange(backup, in: folder, logs, before: next))
             }
         }
         guard !ranges.isEmpty else {
@@ -38,7 +41,10 @@ public struct RestorableRange: Hashable, Sendable {
         return ranges.sorted { ($0.backup.unixSeconds, $0.path) < ($1.backup.unixSeconds, $1.path) }
     }
 
-    private init(_ backup: ArchiveFolder.Backup, in folder: ArchiveFolder, before next: ArchiveFolder.Backup?)
+    private init(
+        _ backup: ArchiveFolder.Backup, in folder: ArchiveFolder, _ logs: ArraySlice<ArchiveFolder.LogFile>,
+        before next: ArchiveFolder.Backup?
+    )
         throws(ArchiveError)
     {
         (self.folder, self.backup, lastUnixMilliseconds) = (folder, backup, backup.unixSeconds * 1_000)
@@ -53,7 +59,7 @@ public struct RestorableRange: Hashable, Sendable {
         (clusterID, revision) = (reader.header?.clusterID, reader.header?.revision.number)
         var (lastRevision, lastTime, reachesNext) = (revision, lastUnixMilliseconds, false)
         do throws(ArchiveError) {
-            try folder.chunks(after: backup.index) { chunk in
+            try folder.chunks(after: backup.index, among: logs) { chunk in
                 let time = chunk.entries.last.map(chunk.unixNanoseconds(of:)) ?? chunk.unixNanoseconds
                 (lastRevision, lastTime) = (chunk.revision, max(lastTime, Int64(time / 1_000_000)))
                 reachesNext = next.map { chunk.lastIndex >= $0.index && lastTime >= $0.unixSeconds * 1_000 } ?? false

@@ -1,7 +1,9 @@
 """Mirrors, relays, restores and migrations whose two sides no longer fit together."""
 
+import json
 import shutil
 import signal
+from pathlib import Path
 
 from holdfast_client import Client, HistoryGone
 from shell import Shell
@@ -251,3 +253,15 @@ def test_migrate_after_return_to_etcd(lab: Lab) -> None:
     etcd.restore("holdfast.db")
     etcd.start()
     expect("it warns", "are not migrated" in sh(f"holdfast migrate --from {etcd.endpoint} --to {new.endpoint} 2>&1"))
+
+
+def test_folder_is_listed_a_few_times(lab: Lab) -> None:
+    """A bucket has thousands of log files for each day, so one listing for each backup takes quadratic time."""
+    sh = Shell(lab.member("--backup-directory", lab.folder / "backups", "--backup-log-interval", "1s").start())
+    sh.member.process.wait_for_output("backup verified")
+    sh.member.stop()
+    backup = next(Path("backups").glob("*/*.backup"))
+    for day in range(1, 29):
+        backup.with_name(f"2020-01-{day:02}{backup.name[10:]}").hardlink_to(backup)
+    sh("strace -f -y -o calls -e trace=getdents64 holdfast snapshot list backups")
+    expect("fewer listings than backups", int(sh(f"grep -c '{backup.parent.name}.*= 0$' calls")) < 10)
