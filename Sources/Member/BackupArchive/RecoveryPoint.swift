@@ -40,8 +40,7 @@ public struct RecoveryPoint: Sendable {
     {
         let all = try RestorableRange.all(at: path, identities: identities)
         let covering = all.filter { $0.begins(before: target) && $0.reaches(target, among: all) }
-        // A time belongs to the history that ran then, but each history has its own revision with this number.
-        let candidates = if case .time = target { covering } else { all }
+        let candidates = candidates(for: target, covering: covering, among: all)
         guard Set(candidates.compactMap(\.clusterID)).count <= 1 else {
             throw ArchiveError("\(path) has backups of several clusters: name the folder of one member instead")
         }
@@ -63,6 +62,16 @@ public struct RecoveryPoint: Sendable {
             ?? ArchiveError(
                 "\(path): no backup with its log covers this moment. `holdfast snapshot list` shows what can be restored"
             )
+    }
+
+    /// The backups of the histories that the target may mean. A time belongs to the history that ran then, and a raised revision to only one.
+    /// But each history that began anew has its own revision with a lower number.
+    private static func candidates(for target: Target, covering: [RestorableRange], among all: [RestorableRange])
+        -> [RestorableRange]
+    {
+        let raisedMin: Int64 = 1 << 40
+        guard case .revision(let wanted) = target, wanted < raisedMin else { return covering }
+        return all.filter { $0.revision ?? 0 < raisedMin }
     }
 
     /// A cluster that lost its data and was started with its usual flags has the same ID, and uses the same directory.

@@ -265,3 +265,17 @@ def test_folder_is_listed_a_few_times(lab: Lab) -> None:
         backup.with_name(f"2020-01-{day:02}{backup.name[10:]}").hardlink_to(backup)
     sh("strace -f -y -o calls -e trace=getdents64 holdfast snapshot list backups")
     expect("fewer listings than backups", int(sh(f"grep -c '{backup.parent.name}.*= 0$' calls")) < 10)
+
+
+def test_revision_after_a_restore(lab: Lab) -> None:
+    sh = Shell(lab.member("--backup-directory", lab.folder / "backups").start())
+    sh.member.process.wait_for_output("backup verified")
+    old = sh.member.put("old")
+    sh("holdfast snapshot save old.db")
+    sh.member.stop()
+    shutil.rmtree(sh.member.directory)
+    sh.member.restore("old.db")
+    sh.member.start()
+    sh.until("[ $(ls backups/*/*.backup | cut -d/ -f2 | uniq | wc -l) = 2 ]")
+    for revision in [sh.member.put("new"), old]:
+        sh.until(f"holdfast snapshot restore backups --to-revision {revision} --single-member --data-dir {revision}")
