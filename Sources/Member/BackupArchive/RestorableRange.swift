@@ -18,6 +18,9 @@ public struct RestorableRange: Hashable, Sendable {
     /// Set if the backup, or the rest of its log, needs a key that was not given, or the backup cannot be read.
     public private(set) var keyError: ArchiveError?
 
+    /// The last moment that can be restored.
+    public var listedEndUnixMilliseconds: Int64 { lastUnixMilliseconds - 1 }
+
     public var path: String { "\(folder.path)/\(backup.name)" }
 
     func open() throws -> AgeReader { try folder.open(backup.name) }

@@ -279,3 +279,14 @@ def test_revision_after_a_restore(lab: Lab) -> None:
     sh.until("[ $(ls backups/*/*.backup | cut -d/ -f2 | uniq | wc -l) = 2 ]")
     for revision in [sh.member.put("new"), old]:
         sh.until(f"holdfast snapshot restore backups --to-revision {revision} --single-member --data-dir {revision}")
+
+
+def test_last_listed_time(lab: Lab) -> None:
+    sh = Shell(lab.member("--backup-directory", lab.folder / "backups").start())
+    sh.member.process.wait_for_output("backup verified")
+    revision = sh.member.put("last")
+    sh.member.stop()
+    row = json.loads(sh("holdfast snapshot list backups -w json"))[-1]
+    restored = lab.member()
+    restored.restore("backups", "--to-time", row["last_time"])
+    expect("the time restores its row", (row["last_revision"], restored.start().get("last")), (revision, "value"))

@@ -12,7 +12,7 @@ struct BackupList {
         BackupSummary.table(
             ["BACKUP", "REVISION", "SIZE", "LOG UP TO"],
             ranges.map { range in
-                let end = "\(Self.time(range.lastUnixMilliseconds - 1)), revision \(range.lastRevision ?? 0)"
+                let end = "\(Self.time(range.listedEndUnixMilliseconds)), revision \(range.lastRevision ?? 0)"
                 let hasLog =
                     range.lastUnixMilliseconds > range.backup.unixSeconds * 1_000
                     || range.lastRevision != range.revision
@@ -31,7 +31,7 @@ struct BackupList {
             .members([
                 "path": .text(range.path), "time": .text(Self.time(range.backup.unixSeconds * 1_000)),
                 "revision": range.revision.map { .number($0) }, "bytes": .number(range.backup.bytes),
-                "last_time": .text(Self.time(range.lastUnixMilliseconds - 1)),
+                "last_time": .text(Self.time(range.listedEndUnixMilliseconds)),
                 "last_revision": range.lastRevision.map { .number($0) },
                 "reaches_next": .flag(range.reachesNext),
                 "key_error": range.keyError.map { .text($0.message) },
