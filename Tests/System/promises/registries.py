@@ -322,3 +322,14 @@ def test_outcome_of_printed_ids(lab: Lab) -> None:
     sh(f"""curl -fsS -H '{header}' {sh.member.url}/v3/kv/put -d '{{"key":"YQ=="}}'""")
     for printed, revision in [("u/pay-17", 2), (f"c/{client}/1", 3)]:
         expect(printed, sh(f"holdfast outcome {printed}"), f"applied at revision {revision}")
+
+
+def test_hexadecimal_flags(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh("holdfast partition configure g --boundaries 40,80,c0 --hex")
+    table = sh.member.call("/holdfast/v1/partitions/table", group="g")
+    expect("one byte each", table["settings"]["boundaries"], ["QA==", "gA==", "wA=="])
+    explain = "holdfast partition explain g --key"
+    expect("616263 is abc", sh(f"{explain} 616263 --hex"), sh(f"{explain} abc"))
+    sh.start("a", "holdfast partition join g a --ttl 600 --metadata 6162 --hex -- sleep 600")
+    sh.until("holdfast partition members g --hex | grep -w 6162")

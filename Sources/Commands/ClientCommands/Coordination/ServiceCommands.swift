@@ -27,7 +27,7 @@ enum ServiceCommands {
             ) { line throws(UsageError) in
                 guard !line.words[1].isEmpty else { throw line.problem("ADDRESS is empty") }
                 return ServiceRegisterCommand(
-                    key: Key(try folder(line) + line.words[1]), value: Value(try line.value(of: metadata) ?? ""),
+                    key: Key(try folder(line) + line.words[1]), value: Value(try line.bytes(of: metadata) ?? []),
                     keepsRunning: try line.has(keepsRunning), program: try SupervisedProgram(line, .once))
             },
             CommandEntry(

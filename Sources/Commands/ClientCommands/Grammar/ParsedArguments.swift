@@ -29,8 +29,12 @@ struct ParsedArguments: Sendable {
     func word(_ position: Int) -> String? { position < words.count ? words[position] : nil }
 
     /// An argument as bytes: its UTF-8 text, or decoded according to `--hex` or `--base64`.
-    func bytes(_ position: Int) throws(UsageError) -> [UInt8] {
-        let text = word(position) ?? ""
+    func bytes(_ position: Int) throws(UsageError) -> [UInt8] { try bytes(word(position) ?? "") }
+
+    /// The same for a flag whose value is a key or a value.
+    func bytes(of flag: Flag<String>) throws(UsageError) -> [UInt8]? { try value(of: flag).map(bytes) }
+
+    func bytes(_ text: String) throws(UsageError) -> [UInt8] {
         guard let bytes = options.notation.read(text) else {
             throw problem("\(UsageError.quoted(text)) is not valid \(options.notation.rawValue)")
         }

@@ -45,13 +45,13 @@ struct MakeMirrorCommand: ClientCommand {
     private let newPrefix: Key
 
     init(_ line: ParsedArguments) throws(UsageError) {
-        let prefix = Key(try line.value(of: Self.prefix) ?? "")
+        let prefix = Key(try line.bytes(of: Self.prefix) ?? [])
         self.prefix = prefix
         start = try line.value(of: Self.revision) ?? MakeMirrorCopy.Start(revision: 0)
         operationsMax = try line.value(of: Self.operationsMax) ?? 128
         try line.reject([Self.newPrefix, Self.hasNoPrefix])
         let isRemoved = try line.has(Self.hasNoPrefix)
-        newPrefix = isRemoved ? Key("") : try line.value(of: Self.newPrefix).map { Key($0) } ?? prefix
+        newPrefix = isRemoved ? Key("") : try line.bytes(of: Self.newPrefix).map { Key($0) } ?? prefix
         guard let endpoints = ClientOptions.endpoints.kind.read(line.words[0]) else {
             throw line.problem("\(UsageError.quoted(line.words[0])): use \(ClientOptions.endpoints.kind.allowed)")
         }

@@ -28,7 +28,7 @@ struct MirrorCommand: ClientCommand {
                 .init("mirror start --from 10.0.0.1:2379 --to 10.1.0.1:2379", "run it as a service at the second site")
             ) { line throws(UsageError) in
                 var options = MirrorOptions()
-                options.prefix = Array((try line.value(of: prefix) ?? "").utf8)
+                options.prefix = try line.bytes(of: prefix) ?? []
                 options.allowsNoAuthentication = try line.has(allowsNoAuthentication)
                 return .start(options)
             },

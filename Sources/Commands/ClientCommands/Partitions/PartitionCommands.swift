@@ -71,7 +71,7 @@ struct PartitionExplainCommand: ClientCommand {
             .init("partition explain orders --key customer/42", "the owner of a key"),
         ]
     ) { line throws(UsageError) in
-        let wanted = try line.value(of: key)
+        let wanted = try line.bytes(of: key)
         let partition = line.word(1).flatMap { Int($0) }
         guard (partition == nil) != (wanted == nil), line.words.count == 1 || partition.map({ $0 >= 0 }) == true else {
             throw line.problem("use the number of a partition, or --key KEY")

@@ -64,7 +64,7 @@ struct PartitionConfigureCommand: ClientCommand {
 
     init(_ line: ParsedArguments) throws(UsageError) {
         group = line.words[0]
-        let boundaries = try line.value(of: Self.boundaries)
+        let boundaries = try line.value(of: Self.boundaries)?.map { text throws(UsageError) in try line.bytes(text) }
         count = try line.value(of: Self.partitions) ?? boundaries.map { $0.count + 1 }
         let (assignor, approval) = (try line.value(of: Self.assignor), try line.value(of: Self.approval))
         let (movesMax, isPaused) = (try line.value(of: Self.movesMax), try line.value(of: Self.isPaused))

@@ -50,7 +50,7 @@ struct PartitionJoinCommand: SupervisingCommand {
         rejoinTime = try line.value(of: Self.rejoin) ?? min(program.timeToLive, .seconds(10))
         guard rejoinTime <= .seconds(3_600) else { throw line.problem("--rejoin can be at most 1h") }
         member = PartitionMember(
-            line.words[1], metadata: Value(try line.value(of: Self.metadata) ?? ""),
+            line.words[1], metadata: Value(try line.bytes(of: Self.metadata) ?? []),
             zone: try line.value(of: Self.zone) ?? "",
             weight: try line.value(of: Self.weight) ?? 1)
     }

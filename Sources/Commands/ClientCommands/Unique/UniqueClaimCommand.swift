@@ -43,7 +43,7 @@ struct UniqueClaimCommand: ClientCommand {
         time = try line.value(of: Self.time)
         lease = try line.value(of: PutCommand.lease) ?? nil
         mustConfirm = try line.has(Self.mustConfirm)
-        metadata = try line.value(of: Self.metadata).map { Value($0) }
+        metadata = try line.bytes(of: Self.metadata).map { Value($0) }
     }
 
     func run(in context: CommandContext) async throws -> ExitCode {
