@@ -333,3 +333,7 @@ def test_hexadecimal_flags(lab: Lab) -> None:
     expect("616263 is abc", sh(f"{explain} 616263 --hex"), sh(f"{explain} abc"))
     sh.start("a", "holdfast partition join g a --ttl 600 --metadata 6162 --hex -- sleep 600")
     sh.until("holdfast partition members g --hex | grep -w 6162")
+
+
+def test_reserved_words_with_crlf(lab: Lab) -> None:
+    Shell(lab.member().start()).fails(r"holdfast unique configure u --reserved $'admin\r\nroot\r'", "line breaks")

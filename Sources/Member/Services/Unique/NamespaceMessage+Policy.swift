@@ -13,7 +13,9 @@ extension NamespaceMessage {
         allowed = String(decoding: namespace.policy.allowed, as: UTF8.self)
         bytesMin = UInt32(namespace.policy.bytesMin)
         bytesMax = UInt32(namespace.policy.bytesMax)
-        reserved = String(decoding: namespace.policy.reserved, as: UTF8.self).split(separator: "\n").map(String.init)
+        reserved = namespace.policy.reserved.split(separator: UInt8(ascii: "\n")).map {
+            String(decoding: $0, as: UTF8.self)
+        }
         claimsMax = namespace.claimsMax
         claimsPerOwnerMax = namespace.claimsPerOwnerMax
         quarantineMilliseconds = namespace.quarantineMilliseconds
@@ -50,7 +52,8 @@ extension NamespaceMessage {
             "quarantine_milliseconds must be at most \(UniqueLimits.millisecondsMax)")
         let words = reserved.joined(separator: "\n")
         try require(
-            words.utf8.count <= UniqueLimits.reservedBytesMax && !reserved.contains { $0.isEmpty || $0.contains("\n") },
+            words.utf8.count <= UniqueLimits.reservedBytesMax
+                && !reserved.contains { $0.isEmpty || $0.utf8.contains(where: "\r\n".utf8.contains) },
             "reserved words must not be empty or contain line breaks, and can have \(UniqueLimits.reservedBytesMax) bytes together"
         )
         let policy = NamingPolicy(
