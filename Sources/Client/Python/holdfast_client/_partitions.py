@@ -114,7 +114,7 @@ class _Member:
         self._running: dict[int, Partition] = {}
         #: The epoch in which each partition was last released. The table shows that later.
         self._released: dict[int, int] = {}
-        self._report_due, self._are_all_cancelled = 0.0, False
+        self._reported_at, self._are_all_cancelled = -math.inf, False
         self._goes_on: Callable[[], bool] = lambda: False
         #: What the work has raised.
         self.errors: list[BaseException] = []
@@ -295,11 +295,11 @@ class _Member:
 
     async def _report(self) -> None:
         client = self._client
-        if not self._table or client._runtime.now() < self._report_due:
+        if not self._table or client._runtime.now() < self._reported_at + self._table._round / 3:
             return
         loads = [partition._load for partition in self._running.values() if partition._load]
         for first in range(0, len(loads), _LOADS_REPORTED_MAX):
-            self._report_due = client._until(self._table._round / 3)
+            self._reported_at = client._runtime.now()
             request = {
                 "group": self._group,
                 "member": self._number,
