@@ -93,6 +93,7 @@ struct PartitionTableText: Sendable {
             )
         }.max { abs($0.excess) < abs($1.excess) }
         guard count > 0, let worst else { return "no member takes partitions" }
+        guard taken > 0 else { return "no partition has an owner" }
         guard abs(worst.excess) >= 1 else {
             return moving > 0 ? "even once \(moving) ha\(moving == 1 ? "s" : "ve") moved" : "even"
         }

@@ -70,9 +70,11 @@ struct UniqueImportCommand: ClientCommand {
             } catch let error as HoldfastError
                 where job.hasWritten && (job.claimed > 0 || error.kind != .permissionDenied)
             {
-                throw CommandError(
+                var stop = CommandError(
                     "\(error.message)\n\(job.done) of \(table.count) rows are done, and more may be. Run the command again to continue."
                 )
+                stop.cause = error
+                throw stop
             }
             return job
         }

@@ -40,7 +40,9 @@ extension PartitionGroup {
         if place.owner == .zero { return "when that is released" }
         return settings.isPaused
             ? "when the group is no longer paused"
-            : "after other partitions, because at most \(settings.movesMax) can move at a time"
+            : settings.movesMax == 0
+                ? "when that member is back"
+                : "after other partitions, because at most \(settings.movesMax) can move at a time"
     }
 
     private static func text(of cause: LoadCause, owner: String) -> String {

@@ -95,7 +95,7 @@ struct StoredReason {
         offset … of topic … is not kept any more, the first is … => offset $1 of topic $2 was deleted, the first one is $3
         the sequence has not so many left => the sequence does not have that many numbers left
         there is such a namespace => the namespace exists already
-        whether claims are found by their owners is settled before anything is claimed => indexes_owners cannot be changed after the first claim
+        whether claims are found by their owners is settled before anything is claimed => indexes_owners cannot be changed after the first claim or block
         claims may have been made since they were looked through => the claims have changed during the check; retry
         there is no namespace … => namespace $1 does not exist
         there is no such namespace => the namespace does not exist
