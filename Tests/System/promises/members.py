@@ -1,8 +1,10 @@
 """Members that move, while others are down."""
 
+import shutil
+
 from shell import Shell
 
-from harness import Lab
+from harness import Lab, attempt, expect, skip, wait_until
 
 
 def test_wrong_peer_url(lab: Lab) -> None:
@@ -38,3 +40,17 @@ def test_wrong_url_keeps_the_quorum(lab: Lab) -> None:
         member.stop()
         member.launch()
     Shell(first).until("holdfast put a c")
+
+
+def test_endpoint_of_another_cluster(lab: Lab) -> None:
+    cluster = lab.cluster(flags=["--bcrypt-cost", "4"]).start()
+    sh, stranger = Shell(cluster[1]), cluster[0]
+    sh.log_in_as_root()
+    sh.variables["HOLDFAST_ENDPOINTS"] = cluster.endpoints
+    stranger.kill()
+    shutil.rmtree(stranger.directory)
+    stranger.launch("--initial-cluster-token", "etcd-cluster", among=[stranger]).wait_until_ready()
+    # A client uses any endpoint if the others are silent for too long, which a busy machine can cause.
+    wait_until("twenty writes in a row reach the cluster", lambda: sh(
+        "holdfast del k --prefix >/dev/null; for n in $(seq 20); do holdfast put k$n v >/dev/null; done; "
+        f"holdfast get k --prefix --keys-only --endpoints {sh.member.endpoint} | grep -c k || true") == "20")

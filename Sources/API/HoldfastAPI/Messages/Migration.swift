@@ -4,10 +4,13 @@ public import Protobuf
 // holdfast.v1.Migration
 
 public struct MigrationStatusRequest: DescribedMessage {
+    /// The member responds at once, with what it knows.
+    public var serializable = false
+
     public init() {}
 
     public static let name = "holdfast.v1.MigrationStatusRequest"
-    public static let fields: MessageFields<Self> = []
+    public static let fields: MessageFields<Self> = [.bool(1, "serializable", \.serializable)]
 }
 
 /// Proposes a command of a migration.

@@ -15,6 +15,8 @@ final class Channel: ConnectionHandler {
         case batch(CallBatch)
         /// A status request of the client itself, to find the leader and to see whether the member serves.
         case probe(sentAt: Instant, found: MemberHealth)
+        /// A request for the ID of the member's cluster.
+        case cluster(found: UInt64?)
     }
 
     let endpoint: EndpointID
@@ -31,6 +33,8 @@ final class Channel: ConnectionHandler {
     private var hasReportedTerm = false
     /// Whether the server has responded in HTTP/2.
     private(set) var isReady = false
+    /// Whether the router may send calls here.
+    var isAdmitted = false
     var peer: SocketAddress { connection.peer }
     /// Whether it is a second connection to the only endpoint, and has no calls yet.
     var isSpare = false
@@ -135,6 +139,26 @@ final class Channel: ConnectionHandler {
         guard let id else { return }
         owners[id] = .probe(sentAt: now, found: .serving)
         markDirty()
+    }
+
+    /// The only call that needs neither a login nor a leader, and names the cluster.
+    func askForCluster() {
+        var (request, metadata) = (MigrationStatusRequest(), Metadata())
+        request.serializable = true
+        // Older members ignore that field.
+        metadata.append("hasleader", "true")
+        let id = grpc.call(
+            method(.migrationStatus), request.encoded(), metadata: metadata,
+            timeoutNanoseconds: engine.configuration.requestTimeout.nanoseconds, now: engine.now.nanoseconds)
+        guard let id else { return }
+        owners[id] = .cluster(found: nil)
+        markDirty()
+    }
+
+    /// Ends the open calls too.
+    func close(_ reason: String) {
+        retire(reason)
+        _ = engine.schedule(after: .zero) { [connection] in connection.close() }
     }
 
     func cancel(_ attempt: PendingCall.Attempt) {
@@ -246,7 +270,7 @@ final class Channel: ConnectionHandler {
             switch event {
             case .ready:
                 isReady = true
-                if isSpare { ask() } else { engine.feed(.connected(endpoint)) }
+                if isSpare { ask() } else { engine.beginAdmission(of: self) }
             case .message(let id, let message): take(message, of: id)
             case .finished(let id, let status, let reach): finished(id, status, reach)
             case .closed(let closure): retire(closure.reason)
@@ -268,6 +292,9 @@ final class Channel: ConnectionHandler {
         switch owners[id] {
         case nil: return
         case .probe(let sentAt, _): owners[id] = .probe(sentAt: sentAt, found: engine.learn(from: message, endpoint))
+        case .cluster:
+            let status = try? MigrationResponse(decoding: message, limits: .response)
+            owners[id] = .cluster(found: status?.state == .copying ? nil : status?.header?.clusterID)
         case .batch(let batch): batch.take(message, end)
         case .call(let call):
             guard let inbox = call.inbox else {
@@ -284,6 +311,7 @@ final class Channel: ConnectionHandler {
         switch owners.removeValue(forKey: id) {
         case nil: return
         case .probe(let sentAt, let found): finishedProbe(sentAt: sentAt, found, status)
+        case .cluster(let found): if closure == nil { engine.identified(self, as: found) }
         case .call(let call): end(call, status, grpc.received, reach)
         case .batch(let batch): finished(batch, status, reach)
         }

@@ -235,7 +235,7 @@ extension Engine {
         _ = beginOwn(request) { [unowned self] result in
             let waiting = login.responded(result)
             // A member with authentication names the leader only to a user.
-            if case .success = result { for case let channel? in channels where channel.isReady { channel.ask() } }
+            if case .success = result { for case let channel? in channels where channel.isAdmitted { channel.ask() } }
             for (call, error) in waiting {
                 if let error { end(call, .failure(error)) } else { pass(call) }
             }

@@ -24,6 +24,12 @@ extension Engine {
         isFeeding = false
     }
 
+    private func disconnected(_ endpoint: EndpointID, reason: String) {
+        feed(.disconnected(endpoint, reason: reason))
+        majority?.disconnected(endpoint)
+        applyVerdicts()
+    }
+
     /// Attempts to connect that fail for the same reason as the one before are not logged.
     private func log(_ input: CallRouter.Input) {
         switch input {
@@ -65,7 +71,7 @@ extension Engine {
         channels[channel.endpoint.index] = nil
         doubt(channel)
         retired.append(channel)
-        feed(.disconnected(channel.endpoint, reason: reason))
+        disconnected(channel.endpoint, reason: reason)
     }
 
     /// Removes a connection that has ended, with all its calls.
@@ -115,7 +121,7 @@ extension Engine {
     /// would otherwise keep a lock of which it never hears.
     func spareWasProbed(_ spare: Channel, serves: Bool) {
         guard serves, let old = channels[0], old.isSuspect else { return spare.closeWhenIdle() }
-        (channels[0], spare.isSpare) = (spare, false)
+        (channels[0], spare.isSpare, spare.isAdmitted) = (spare, false, true)
         retired = retired.filter { $0 !== spare } + [old]
         old.closeWhenIdle()
         feed(.connected(spare.endpoint))
@@ -127,7 +133,7 @@ extension Engine {
     private func connect(_ endpoint: EndpointID, isSpare: Bool = false) {
         let text = configuration.endpoints[endpoint.index]
         guard let destination = Destination(endpoint: text) else {
-            return feed(.disconnected(endpoint, reason: "\(text) is not a valid endpoint: use host:port"))
+            return disconnected(endpoint, reason: "\(text) is not a valid endpoint: use host:port")
         }
         let name = configuration.certificateName(of: text)
         // Use a renewed certificate for new connections. If it is not valid, the old one stays in use.
@@ -152,7 +158,7 @@ extension Engine {
             case .failure(let failure):
                 guard !isSpare else { return }
                 if failure.hasTimeout { connectTimeouts[endpoint] = timeouts + 1 }
-                feed(.disconnected(endpoint, reason: failure.isRefused ? "connection refused" : "\(failure)"))
+                disconnected(endpoint, reason: failure.isRefused ? "connection refused" : "\(failure)")
             }
         }
     }

@@ -17,6 +17,8 @@ final class Engine {
     /// Nil if no endpoint uses TLS.
     let tls: TLSContext?
     var router: CallRouter
+    /// Nil with too few endpoints.
+    var majority: ClusterMajority?
     var channels: [Channel?]
     /// Addresses that accepted a connection but never responded, the latest one last.
     var doubtful: [EndpointID: DoubtfulAddresses] = [:]
@@ -52,6 +54,7 @@ final class Engine {
         }
         login.hasCertificate = configuration.tls.certificateFile != nil
         router = CallRouter(endpoints: configuration.endpoints.count, seed: SystemRandom.seed())
+        majority = ClusterMajority(endpoints: configuration.endpoints.count)
         channels = Array(repeating: nil, count: configuration.endpoints.count)
         loop.onEndOfTurn { [unowned self] in endTurn() }
         feed(.tick)

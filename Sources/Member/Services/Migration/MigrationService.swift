@@ -28,8 +28,9 @@ final class MigrationService: Service {
             Route(.migrationRules) { [self] request, call throws(RequestError) in
                 member.read(call) { [unowned self] in respondWithRules(unless: request.version, call) }
             },
-            Route(.migrationStatus) { [self] _, call throws(RequestError) in
-                member.read(call) { [unowned self] in respond(member.node.state.migration?.status ?? .none, call) }
+            Route(.migrationStatus) { [self] request, call throws(RequestError) in
+                let read = { [unowned self] in respond(member.node.state.migration?.status ?? .none, call) }
+                if request.serializable { read() } else { member.read(call, read) }
             },
         ]
     }

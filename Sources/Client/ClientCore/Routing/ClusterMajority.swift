@@ -1,0 +1,49 @@
+/// Keeps a client from an endpoint that belongs to another cluster than most of its endpoints.
+///
+/// That is typically a member that lost its disk and was started as a new cluster. It would acknowledge writes and grant locks.
+/// Without such a majority every endpoint is used: a client may have the endpoints of two sites.
+public struct ClusterMajority: Sendable {
+    public enum Verdict: Hashable, Sendable {
+        case use
+        /// The endpoints that have not responded yet could still decide against it.
+        case wait
+        /// Most endpoints belong to the cluster with this ID, and this one does not.
+        case reject(majority: UInt64)
+    }
+
+    private enum State { case undecided, identified, disconnected }
+
+    /// The cluster is the last one that the endpoint has named; nil for etcd, and for a cluster that serves no clients.
+    private var endpoints: [(state: State, cluster: UInt64?)]
+
+    /// Nil if there are too few endpoints to outvote one.
+    public init?(endpoints count: Int) {
+        guard count >= 3 else { return nil }
+        endpoints = Array(repeating: (.undecided, nil), count: count)
+    }
+
+    public mutating func connected(_ endpoint: EndpointID) { endpoints[endpoint.index].state = .undecided }
+
+    public mutating func identified(_ endpoint: EndpointID, as cluster: UInt64?) {
+        endpoints[endpoint.index] = (.identified, cluster)
+    }
+
+    public mutating func disconnected(_ endpoint: EndpointID) { endpoints[endpoint.index].state = .disconnected }
+
+    public func verdict(on endpoint: EndpointID) -> Verdict {
+        let own = endpoints[endpoint.index]
+        guard own.state == .identified else { return .wait }
+        guard let cluster = own.cluster else { return .use }
+        let undecided = endpoints.count { $0.state == .undecided }
+        var mostVotes = 0
+        for other in Set(endpoints.compactMap(\.cluster)).sorted() where other != cluster {
+            let voters = endpoints.filter { $0.cluster == other }
+            // A cluster that is gone as a whole may have been restored with fewer members.
+            if voters.count > endpoints.count / 2, voters.contains(where: { $0.state == .identified }) {
+                return .reject(majority: other)
+            }
+            mostVotes = max(mostVotes, voters.count { $0.state != .undecided })
+        }
+        return undecided > 0 && mostVotes + undecided > endpoints.count / 2 ? .wait : .use
+    }
+}

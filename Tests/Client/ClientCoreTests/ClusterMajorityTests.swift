@@ -1,0 +1,32 @@
+import ClientCore
+import Testing
+
+@Suite struct ClusterMajorityTests {
+    /// The verdict on the first endpoint. A digit is the cluster that an endpoint names, `?` one that has not responded,
+    /// `e` one that names none, and `-` one that cannot be reached.
+    @Test(
+        arguments: [
+            ("1??", .wait), ("11?", .use), ("1-?", .use), ("12?", .wait), ("122", .reject(majority: 2)), ("12-", .use),
+            ("?11", .wait), ("e22", .use), ("1ee", .use), ("111222", .use), ("11222", .reject(majority: 2)),
+            ("123", .use),
+        ] as [(String, ClusterMajority.Verdict)])
+    func `only a majority of the endpoints excludes one`(responses: String, verdict: ClusterMajority.Verdict) throws {
+        var majority = try #require(ClusterMajority(endpoints: responses.count))
+        for (index, response) in responses.enumerated() where response != "?" {
+            let endpoint = EndpointID(index: index)
+            majority.identified(endpoint, as: UInt64(String(response)))
+            if response == "-" { majority.disconnected(endpoint) }
+        }
+        #expect(majority.verdict(on: EndpointID(index: 0)) == verdict)
+    }
+
+    @Test func `a majority lasts through a restart, and ends with its last member`() throws {
+        var majority = try #require(ClusterMajority(endpoints: 3))
+        let endpoints = (0..<3).map { EndpointID(index: $0) }
+        for (endpoint, cluster) in zip(endpoints, [1, 2, 2] as [UInt64]) { majority.identified(endpoint, as: cluster) }
+        majority.disconnected(endpoints[1])
+        #expect(majority.verdict(on: endpoints[0]) == .reject(majority: 2))
+        majority.disconnected(endpoints[2])
+        #expect(majority.verdict(on: endpoints[0]) == .use)
+    }
+}
