@@ -54,3 +54,4 @@ def test_endpoint_of_another_cluster(lab: Lab) -> None:
     wait_until("twenty writes in a row reach the cluster", lambda: sh(
         "holdfast del k --prefix >/dev/null; for n in $(seq 20); do holdfast put k$n v >/dev/null; done; "
         f"holdfast get k --prefix --keys-only --endpoints {sh.member.endpoint} | grep -c k || true") == "20")
+    expect("check names it", "belong to different clusters" in sh("! holdfast check"))

@@ -39,7 +39,8 @@ struct CheckCommand: ClientCommand {
             let probes = await probe(context.options.endpoints, context)
             return try show(ClusterDiagnosis(withoutMembers: error, probes: probes), "", context)
         }
-        let visits = await visitUntilLevel(members, context)
+        let (visits, clusters) = await visitUntilLevel(members, context)
+        guard clusters.count <= 1 else { return try show(ClusterDiagnosis(clusters: clusters), "", context) }
         let leader = visits.first { $0.status != nil && $0.status?.leader == $0.member.id }
         let summary = "\(CountText.text(visits.count, "member")), led by \(leader?.name ?? "no member")"
         let overview = leader?.overview ?? visits.compactMap(\.overview).first
@@ -75,20 +76,23 @@ struct CheckCommand: ClientCommand {
         return ExitCode(rawValue: severity.rawValue)
     }
 
+    /// `clusters` has the given endpoints that have responded, by the IDs of their clusters.
+    private typealias Visits = (visits: [ClusterDiagnosis.Visit], clusters: [UInt64: [String]])
+
     /// Queries the members until all have applied the entries that were committed at the first query, or the time limit has passed.
     /// A healthy member needs milliseconds for this.
-    private func visitUntilLevel(_ members: [Member], _ context: CommandContext) async -> [ClusterDiagnosis.Visit] {
-        var visits = await visit(members, context)
+    private func visitUntilLevel(_ members: [Member], _ context: CommandContext) async -> Visits {
+        var (visits, clusters) = await visit(members, context)
         let committed = visits.compactMap(\.status?.committedIndex).max() ?? 0
         func isBehind(_ visit: ClusterDiagnosis.Visit) -> Bool { (visit.status?.appliedIndex ?? committed) < committed }
         // A query takes as long as the slowest member, which is the whole timeout for a member that is down.
         let end = ContinuousClock.now + Self.timeLimit
         while visits.contains(where: isBehind), .now < end {
-            guard (try? await Task.sleep(for: Self.pauseBetweenLooks)) != nil else { return visits }
-            visits = await visit(members, context)
+            guard (try? await Task.sleep(for: Self.pauseBetweenLooks)) != nil else { return (visits, clusters) }
+            (visits, clusters) = await visit(members, context)
         }
         for position in visits.indices where isBehind(visits[position]) { visits[position].missedIndex = committed }
-        return visits
+        return (visits, clusters)
     }
 
     private static let timeLimit: Duration = .seconds(3)
@@ -96,7 +100,7 @@ struct CheckCommand: ClientCommand {
 
     /// Queries the given endpoints first, and then the advertised addresses of the members that did not respond there.
     /// Behind a gateway the advertised addresses may be unreachable.
-    private func visit(_ members: [Member], _ context: CommandContext) async -> [ClusterDiagnosis.Visit] {
+    private func visit(_ members: [Member], _ context: CommandContext) async -> Visits {
         let survey = EndpointSurvey(context: context)
         typealias Found = (status: MemberStatus, overview: ClusterOverview?)
         func ask(_ endpoints: [String]) async -> [EndpointSurvey.Response<Found>] {
@@ -113,7 +117,10 @@ struct CheckCommand: ClientCommand {
             let again = await ask(given.filter { (try? $0.result.get()) != nil }.map(\.endpoint))
             given = again + given.filter { (try? $0.result.get()) == nil }
         }
-        for case .success(let found) in given.map(\.result) {
+        var clusters: [UInt64: [String]] = [:]
+        for response in given {
+            guard case .success(let found) = response.result else { continue }
+            clusters[found.status.cluster, default: []].append(response.endpoint)
             guard let place = members.firstIndex(where: { $0.id == found.status.id }) else { continue }
             (visits[place].result, visits[place].overview) = (.success(found.status), found.overview)
         }
@@ -141,7 +148,7 @@ struct CheckCommand: ClientCommand {
             guard visits[place].report == nil, context.options.user != nil, error.code != .unavailable else { continue }
             visits[place].probe = try? await probe([url], context).first?.result.get()
         }
-        return visits
+        return (visits, clusters)
     }
 
     /// Reads `/health`. It needs no login, which a member without a leader or without disk space cannot give.

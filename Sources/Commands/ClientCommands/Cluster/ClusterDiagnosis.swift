@@ -69,6 +69,16 @@ struct ClusterDiagnosis: Sendable {
         findings = parts.joined().sorted { $0.severity > $1.severity }
     }
 
+    /// For endpoints of several clusters.
+    init(clusters: [UInt64: [String]]) {
+        let parts = clusters.sorted { $0.key < $1.key }
+            .map { "\($0.value.joined(separator: ", ")) in cluster \(String($0.key, radix: 16))" }
+        let text =
+            "the endpoints belong to different clusters: \(parts.joined(separator: "; ")). "
+            + "If a member was started as a new cluster, stop it, and replace it with `holdfast member remove` and `add`."
+        findings = [Finding(severity: .critical, text: text)]
+    }
+
     /// For a cluster whose members cannot be listed, because none responds or the login fails.
     init(withoutMembers error: HoldfastError, probes: [EndpointSurvey.Response<HealthPage>]) {
         let pages = probes.compactMap { try? $0.result.get() }
