@@ -90,7 +90,7 @@ struct ClusterDiagnosis: Sendable {
         let text =
             isServing
             ? "only /health was checked, because the members cannot be listed: \(error.message)"
-            : "no endpoint is healthy, so writes and logins fail. Start the missing members, and check the network and the disks."
+            : "no endpoint is healthy, so writes and logins fail there, and other members cannot be listed. Add their endpoints if they run; otherwise start them, and check the network and the disks."
         findings = [
             Finding(
                 severity: isServing
