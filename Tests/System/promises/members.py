@@ -55,3 +55,20 @@ def test_endpoint_of_another_cluster(lab: Lab) -> None:
         "holdfast del k --prefix >/dev/null; for n in $(seq 20); do holdfast put k$n v >/dev/null; done; "
         f"holdfast get k --prefix --keys-only --endpoints {sh.member.endpoint} | grep -c k || true") == "20")
     expect("check names it", "belong to different clusters" in sh("! holdfast check"))
+
+
+def test_removed_member_with_full_disk_ends(lab: Lab) -> None:
+    cluster = lab.cluster()
+    full = cluster[0]
+    with lab.small_disk(full.directory.name, "200m") as is_mounted:
+        if not is_mounted:
+            return skip("a small disk")
+        sh = Shell(cluster.start()[1])
+        sh.until("holdfast move-leader m1")
+        attempt("dd", "if=/dev/zero", f"of={full.directory}/filler", "bs=1M")
+        # Log segments are allocated ahead.
+        wait_until("the disk is full", lambda: sh.member.put("large", "x" * 1_000_000)
+                   and "no space left" in full.fetch("/readyz/disk_space")[1])
+        sh(f"holdfast member remove {full.name}")
+        wait_until("the removed process ends", lambda: not full.is_running())
+    return None

@@ -209,6 +209,7 @@ extension MemberServer {
         case .removed:
             exitWhenClosed = .removed(id, directory: settings.dataDirectory)
             log.error("this member was removed from the cluster; stopping")
+            limitTimeToClose()
         case .failed(let failure):
             if case .directoryOutdated = failure { markOutdated(host.node.incarnation) }
             process.stop(MemberExit(failure, member: id, directory: process.folder))

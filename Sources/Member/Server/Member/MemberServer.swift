@@ -174,8 +174,12 @@ final class MemberServer {
             return
         }
         step(.close)
-        // A disk that does not respond must not keep the process running.
-        loop.schedule(after: .seconds(5)) { [unowned self] in process.stop(.stopped) }
+        limitTimeToClose()
+    }
+
+    /// A disk that is full or does not respond must not keep the process running.
+    func limitTimeToClose() {
+        loop.schedule(after: .seconds(5)) { [unowned self] in process.stop(exitWhenClosed) }
     }
 
     /// Call this when the loop has ended.
