@@ -72,3 +72,14 @@ def test_removed_member_with_full_disk_ends(lab: Lab) -> None:
         sh(f"holdfast member remove {full.name}")
         wait_until("the removed process ends", lambda: not full.is_running())
     return None
+
+
+def test_wrong_peer_url_without_initial_flags(lab: Lab) -> None:
+    cluster = lab.cluster().start()
+    sh, member = Shell(cluster[0]), cluster[2]
+    member.stop()
+    member.process = lab.start("again", *member.server.command, "--name", member.name, "--data-dir", member.directory,
+                               *member.listeners())
+    member.wait_until_ready()
+    sh.until(f"holdfast member update {member.name} --peer-urls http://127.0.0.1:{lab.member().peer_port}")
+    sh.until("holdfast check | grep 'at its former URL'")

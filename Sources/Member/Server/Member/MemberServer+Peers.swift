@@ -152,6 +152,9 @@ extension MemberServer {
         (address.peerURLs + formerURLs[address.member]).compactMap(process.certificates.place)
     }
 
+    /// The former URLs are forgotten as soon as it is reached at a new one.
+    func reachesOnlyAtFormerURL(_ peer: MemberID) -> Bool { links.version(of: peer) > 0 && !formerURLs[peer].isEmpty }
+
     private func changeFormerURLs(_ change: (inout FormerPeerURLs) -> Void) {
         let before = formerURLs.former
         change(&formerURLs)

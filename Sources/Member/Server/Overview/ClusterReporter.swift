@@ -197,6 +197,11 @@ final class ClusterReporter: MemberPart {
                 "the cluster has recorded \(recorded.joined(separator: ",")), but the member's flags have \(stated.joined(separator: ",")). Restart it at the new address, or correct that with `holdfast member update`."
             report.problems.append(Finding(.warning, Advice.peerURLsPrefix + text))
         }
+        for peer in node.raft.configuration.addresses where member.reachesOnlyAtFormerURL(peer.member) {
+            let text =
+                "it reaches member \(String(peer.member.rawValue, radix: 16)) at its former URL, not at \(peer.peerURLs.joined(separator: ",")). Restart that at the new address, or correct it with `holdfast member update`."
+            report.problems.append(Finding(.warning, Advice.peerURLsPrefix + text))
+        }
         report.backupUnixSeconds = UInt64(clamping: member.backups?.schedule.lastGood ?? 0)
         return report
     }
