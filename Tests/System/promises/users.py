@@ -172,3 +172,11 @@ def test_password_beside_certificate_when_authentication_begins(lab: Lab) -> Non
         sh("echo pw | holdfast auth enable --add-root")
         print("second", file=lines)
     expect("it acts as ann", (publisher.exit_code(), "permission denied" in publisher.output()), (1, True))
+
+
+def test_mistakes_with_users(lab: Lab) -> None:
+    sh = Shell(lab.member("--bcrypt-cost", "4").start())
+    expect("a quota for a typing error", "no user has the name" in sh("holdfast quota set user typo --writes 5"))
+    sh.fails("holdfast user add ann --no-password --new-user-password pw", "--no-password", 2)
+    sh("holdfast user add root:pw; holdfast user grant-role root root")
+    expect("the role root need not be added", "Roles: root" in sh("holdfast user get root --detail"))

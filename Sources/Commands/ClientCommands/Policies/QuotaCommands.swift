@@ -55,11 +55,7 @@ enum QuotaCommands {
                 return ChangeCommand { [request] client in
                     _ = try await client.change(.quotasClear, request)
                     let namesUser = !request.user.isEmpty && !["fences", "sequences"].contains(request.table)
-                    let known: AuthUserListResponse? =
-                        namesUser ? try? await client.ask(.userList, AuthUserListRequest()) : nil
-                    let isUnknown = known?.users.contains(request.user) == false
-                    return "cleared \(request.table)"
-                        + (isUnknown ? ", but no user has the name \(UsageError.quoted(request.user))" : "")
+                    return "cleared \(request.table)" + (namesUser ? await remark(onUser: request.user, client) : "")
                 }
             },
         ])
@@ -75,9 +71,17 @@ enum QuotaCommands {
     }
 
     private static func change(_ quota: TenantQuota, _ done: String) -> ChangeCommand {
-        ChangeCommand("the quota of \(quota.subjectText) is \(done)") {
-            _ = try await $0.change(.quotasSet, quota)
+        ChangeCommand { client in
+            _ = try await client.change(.quotasSet, quota)
+            return "the quota of \(quota.subjectText) is \(done)"
+                + (quota.user.isEmpty ? "" : await remark(onUser: quota.user, client))
         }
+    }
+
+    /// For a typing error. The user may also be added later.
+    private static func remark(onUser name: String, _ client: HoldfastClient) async -> String {
+        let known: AuthUserListResponse? = try? await client.ask(.userList, AuthUserListRequest())
+        return known?.users.contains(name) == false ? ", but no user has the name \(UsageError.quoted(name))" : ""
     }
 }
 

@@ -72,7 +72,14 @@ struct UserGetCommand: ResponseCommand {
             let response: AuthUserGetResponse = try await client.ask(.userGet, AuthUserGetRequest(name: name))
             var permissions: [RolePermissions] = []
             for role in wantsPermissions ? response.roles : [] {
-                let found: AuthRoleGetResponse = try await client.ask(.roleGet, AuthRoleGetRequest(role: role))
+                var found = AuthRoleGetResponse()
+                do throws(HoldfastError) {
+                    found = try await client.ask(.roleGet, AuthRoleGetRequest(role: role))
+                } catch {
+                    // This role can be granted without being added.
+                    guard role == "root", context.dialect == .holdfast, error.message == EtcdError.roleNotFound.message
+                    else { throw error }
+                }
                 permissions.append(RolePermissions(role: role, response: found))
             }
             return (response, permissions)

@@ -18,6 +18,7 @@ struct UserPasswordCommand: ResponseCommand {
             let parts = line.words[0].split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
                 .map(String.init)
             if try line.has(certified) {
+                try line.reject([certified, PasswordInput.text])
                 guard parts.count == 1 else {
                     throw line.problem("--no-password cannot be used with NAME:PASSWORD")
                 }
@@ -58,7 +59,7 @@ struct UserPasswordCommand: ResponseCommand {
 
 /// A user's new password: from the command line, from a prompt on the terminal, or from standard input.
 struct PasswordInput: Sendable {
-    private static let text = Flag(
+    static let text = Flag(
         "new-user-password", .text("PASSWORD"), "new password; process lists show it")
     private static let interactive = Flag(
         "interactive", "ask for the password at the terminal; =false reads it from standard input")
