@@ -273,7 +273,7 @@ def test_reset_on_busy_topic(lab: Lab) -> None:
     sh.fails(relay, "--reset continue")
     sh(f"holdfast topic reset t c; {relay} --reset continue; {publish}")
     sh.start("consumer", "holdfast topic consume t c --batch 1000 -- sh -c 'cat >>seen'")
-    sh.start("relay", relay).wait_for_output("are skipped too")
+    sh.start("relay", relay).wait_for_output("and are skipped")
     sh.until("[ $(wc -l <seen) = 2000 ] && holdfast topic info copy | grep '^2,\\?000 '")
 
 
@@ -337,3 +337,14 @@ def test_hexadecimal_flags(lab: Lab) -> None:
 
 def test_reserved_words_with_crlf(lab: Lab) -> None:
     Shell(lab.member().start()).fails(r"holdfast unique configure u --reserved $'admin\r\nroot\r'", "line breaks")
+
+
+def test_new_relay_of_a_busy_topic(lab: Lab) -> None:
+    sh, second = Shell(lab.member().start()), Shell(lab.member("--max-request-bytes", "131072").start())
+    relay = f"holdfast relay t --to {second.member.endpoint}"
+    sh("holdfast topic configure t --messages 10; head -c 200000 /dev/zero | holdfast topic publish t")
+    # It has stored its position, and copied nothing.
+    sh.fails(relay, "the message at offset 1")
+    sh("for n in 1 2; do seq 16 | holdfast topic publish t --lines; done")
+    sh.start("relay", relay).wait_for_output("and are skipped")
+    sh(f"timeout 60 {relay} --wait-for 33")

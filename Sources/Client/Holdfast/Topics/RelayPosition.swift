@@ -23,7 +23,7 @@ struct RelayPosition: Equatable, Sendable {
     private(set) var gapStart: Int64?
     /// The end of the source topic at the last reset. A gap before it is from a restore that was known then.
     private var knownEnd: Int64
-    /// Set by a reset to the oldest message, which the next publish may delete. The first message that takes effect ends it.
+    /// For a new relay, and after a reset to the oldest message, which the next publish may delete. The first message that takes effect ends it.
     var startsAtOldest = false
 
     init(at offset: Int64, of status: TopicStatus, history: UInt64, after old: RelayPosition? = nil) {

@@ -60,9 +60,7 @@ extension Topic {
                 continue
             }
             // The next publish may delete the oldest message, so the consumer looks for it when it starts.
-            let isOldest =
-                offset == topic.first && topic.messages > 0 && start != .offset(offset)
-                && TopicStatus(topic).retention != Retention()
+            let isOldest = offset == topic.first && start != .offset(offset) && TopicStatus(topic).mayDeleteOldest
             var commit = CommitRequest()
             (commit.topic, commit.consumer, commit.offset) = (name, position.consumer, isOldest ? 0 : offset)
             // The stored token keeps earlier holders rejected. The next one also makes a process that runs start again, at the new position.

@@ -149,6 +149,7 @@ extension TopicRelay {
         let (known, dataID) = (try await stored(), try await sourceTime().dataID)
         let (status, history) = try await sourceState()
         var position = known ?? RelayPosition(at: status.firstOffset, of: status, history: history)
+        if known == nil { position.startsAtOldest = status.mayDeleteOldest }
         guard position.claim(for: target) else { throw takenError }
         // The limits that have deleted messages may have been removed since.
         if known == nil, status.position(of: consumer) != nil, try await hasDeletedMessages(status),
@@ -162,7 +163,7 @@ extension TopicRelay {
         if position.differs(from: history) || position.next > status.nextOffset { throw restoredError(position) }
         if position.next < status.firstOffset, position.startsAtOldest {
             destination.configuration.log(
-                .warning, "more messages were deleted since the reset of a relay, and are skipped too",
+                .warning, "the oldest messages were deleted before a relay could begin with them, and are skipped",
                 ["relay": name, "from": "\(position.next)", "before": "\(status.firstOffset)"])
             position = RelayPosition(at: status.firstOffset, of: status, history: history, after: position)
             position.startsAtOldest = true

@@ -81,7 +81,7 @@ public struct TopicRelay: Sendable {
                 position.dataID = try await sourceTime().dataID
                 if start != nil, old?.differs(from: history) == true { position.forgetApplied() }
                 let skipsDeleted = start == .oldest || (start == nil && offset != old?.next)
-                position.startsAtOldest = skipsDeleted && status.messages > 0 && status.retention != Topic.Retention()
+                position.startsAtOldest = skipsDeleted && status.mayDeleteOldest
                 scope.put(key, position.value)
                 return offset
             }

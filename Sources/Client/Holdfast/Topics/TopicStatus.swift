@@ -19,6 +19,9 @@ public struct TopicStatus: Hashable, Sendable {
     /// Tells names apart by their bytes, as the cluster does and a dictionary of strings does not. 0 stands for the oldest message.
     package func position(of consumer: String) -> Int64? { positions[Array(consumer.utf8)] }
 
+    /// Whether ``firstOffset`` may be gone after the next publish, and so cannot stand for the oldest message.
+    var mayDeleteOldest: Bool { messages > 0 && retention != Topic.Retention() }
+
     init(_ message: TopicDescription) {
         name = message.topic
         (firstOffset, nextOffset) = (message.first, message.next)
