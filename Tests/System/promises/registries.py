@@ -348,3 +348,13 @@ def test_new_relay_of_a_busy_topic(lab: Lab) -> None:
     sh("for n in 1 2; do seq 16 | holdfast topic publish t --lines; done")
     sh.start("relay", relay).wait_for_output("and are skipped")
     sh(f"timeout 60 {relay} --wait-for 33")
+
+
+def test_limit_for_a_topic_that_fills_the_store(lab: Lab) -> None:
+    sh = Shell(lab.member("--quota-backend-bytes", "4000000").start())
+    sh("holdfast topic configure t; while head -c 100000 /dev/zero | holdfast topic publish t; do :; done")
+    sh.until("holdfast alarm list | grep NOSPACE")
+    sh.fails("holdfast topic configure other --messages 5", "space exceeded")
+    sh("holdfast topic configure t --messages 5")
+    expect("the newest stay", sh("holdfast topic info t").split()[0], "5")
+    sh.until("holdfast topic publish t again")

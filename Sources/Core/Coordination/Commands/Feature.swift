@@ -64,7 +64,7 @@ public enum Feature: CaseIterable, Sendable {
     case dataBelowLocks
     /// Where owners are users, a lease with a user's claim is closed to other users.
     case leasesOfOwners
-    /// A publish deletes thousands of old messages if the retention asks for that.
+    /// A publish deletes thousands of old messages if the retention asks for that. So does a new retention, also in a full store.
     case promptRetention
     /// Items with IDs of any length can leave a full queue.
     case shortQueueIDs

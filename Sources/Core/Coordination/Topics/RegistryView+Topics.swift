@@ -21,12 +21,18 @@ extension RegistryView {
         }
         let retention = tail.record.retention
         if retention.isBounded, end.isDue(after: tail.end, every: retention.messagesBetweenLooks) {
-            let messages = topic.messages
-            guard let last = lastOutdated(of: messages, retention, end, payloads.count) else { return first }
-            let outdated = KeyRange(key: messages.key, end: topic.key(of: last + 1))
-            changes.append(.deleteRange(DeleteRangeOperation(outdated)))
+            trim(topic, to: retention, end, added: payloads.count, &changes)
         }
         return first
+    }
+
+    /// Adds a change that deletes the oldest messages that exceed the retention.
+    func trim(
+        _ topic: Topic, to retention: TopicRetention, _ end: TopicEnd, added: Int, _ changes: inout [MVCC.Operation]
+    ) {
+        let messages = topic.messages
+        guard let last = lastOutdated(of: messages, retention, end, added) else { return }
+        changes.append(.deleteRange(DeleteRangeOperation(KeyRange(key: messages.key, end: topic.key(of: last + 1)))))
     }
 
     /// The last offset that can be deleted when `added` messages are appended. The number is limited,
@@ -44,7 +50,7 @@ extension RegistryView {
         store.scan(messages) { key, value in
             let head = TopicMessageHead(value)
             let age = end.milliseconds - min(head.milliseconds, end.milliseconds)
-            guard gone < most,
+            guard gone < min(most, count - 1),
                 retention.lets(go: UInt64(count - gone), bytes: end.bytes - head.bytesBefore, age: age)
             else { return false }
             gone += 1

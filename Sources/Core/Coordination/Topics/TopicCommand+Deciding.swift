@@ -31,7 +31,13 @@ extension TopicCommand {
         } else {
             record.first = max(registry.deletedEnd, TopicEnd.floor(at: registry.revision, in: registry.store))
         }
-        return .done([.put(PutOperation(key: topic.recordKey, value: record.value))], .topic(.configured(isNew: isNew)))
+        var changes: [MVCC.Operation] = [.put(PutOperation(key: topic.recordKey, value: record.value))]
+        if registry.featureLevel >= Feature.promptRetention.level, topic != .audit,
+            let tail = TopicTail(of: topic, in: registry.store)
+        {
+            registry.trim(topic, to: retention, tail.end, added: 0, &changes)
+        }
+        return .done(changes, .topic(.configured(isNew: isNew)))
     }
 
     private static func publish(

@@ -39,8 +39,8 @@ extension ServiceHost {
 
     func hasRoom(for bytes: Int) -> Bool { quota.hasRoom(for: bytes, in: node.state.view) }
 
-    /// Whether a worker needs the command to empty its queue.
-    func emptiesQueue(_ command: Command, hasID: Bool = false) -> Bool {
+    /// Whether the command empties a queue or limits a topic.
+    func freesSpace(_ command: Command, hasID: Bool = false) -> Bool {
         node.state.passesNoSpace(command, hasID: hasID)
     }
 

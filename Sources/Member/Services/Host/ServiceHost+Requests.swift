@@ -88,7 +88,9 @@ extension ServiceHost {
         guard Command.isDecodable(encoded[...]) else {
             throw RequestError(.invalidArgument, "holdfast: a field of the request is too long")
         }
-        if command.needsRoom { try checkRoom(for: StoreQuota.putOverheadBytes + encoded.count, of: call) }
+        guard command.needsRoom else { return }
+        let usesReserve = if case .registry(.topic(.configure), _) = command { freesSpace(command) } else { false }
+        try checkRoom(for: StoreQuota.putOverheadBytes + encoded.count, of: call, usesReserve: usesReserve)
     }
 
     /// Runs `body` once the local state contains every write that was acknowledged before: a linearizable read.

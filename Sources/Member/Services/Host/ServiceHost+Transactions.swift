@@ -27,7 +27,7 @@ extension ServiceHost {
         }
         let bytes = StoreQuota.cost(of: transaction)
         if bytes > 0, !hasRoom(for: bytes) {
-            try checkRoom(for: bytes, of: call, usesReserve: emptiesQueue(.transaction(transaction)))
+            try checkRoom(for: bytes, of: call, usesReserve: freesSpace(.transaction(transaction)))
         }
     }
 

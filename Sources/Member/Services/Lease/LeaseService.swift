@@ -49,7 +49,7 @@ final class LeaseService: Service {
         let grant = Command.grantLease(lease, timeToLive)
         try member.checkRoom(
             for: StoreQuota.leaseBytes, of: call,
-            usesReserve: member.emptiesQueue(grant, hasID: call.requestIDField != .absent)
+            usesReserve: member.freesSpace(grant, hasID: call.requestIDField != .absent)
         )
         try checkShare(for: lease, call)
         if member.isAuthEnabled, member.node.state.leases[lease] == nil, let principal = try member.principal(of: call),

@@ -53,7 +53,7 @@ extension ServiceHost {
         case .noSpace where isRetry(call): return 0
         case .noSpace:
             if mayRaiseNoSpace(call, isNearlyFull: isOutOfMemory) { raiseNoSpaceForMemory() }
-            guard memory.hasReserve(for: growth), emptiesQueue(command) else { throw RequestError(EtcdError.noSpace) }
+            guard memory.hasReserve(for: growth), freesSpace(command) else { throw RequestError(EtcdError.noSpace) }
             return growth
         }
     }

@@ -67,6 +67,7 @@ struct TopicModel {
                 return "creates topic \(topic.text) with offsets, messages or consumers of a deleted one"
             }
             (state.retention, state.tolerated) = (retention, state.messages.count)
+            if let finding = Self.dropDeleted(of: topic, &state, view) { return finding }
             topics[topic] = state
         case .publish(_, let payloads):
             expected = .published(first: topics[topic]?.next ?? 0)
@@ -113,6 +114,18 @@ struct TopicModel {
             state.next += 1
         }
         let retention = state.retention
+        if let finding = Self.dropDeleted(of: topic, &state, view) { return finding }
+        state.tolerated = max(state.tolerated, payloads.count)
+        topics[topic] = state
+        let most =
+            max(state.tolerated, Int(clamping: retention.messages))
+            + (retention.messages < 1_024 ? 16 : Self.messagesBeyondRetentionMax)
+        return retention.messages > 0 && state.messages.count > most
+            ? "keeps \(state.messages.count) messages with \(retention)" : nil
+    }
+
+    private static func dropDeleted(of topic: Topic, _ state: inout State, _ view: StoreView) -> String? {
+        let retention = state.retention
         while let oldest = state.messages.first, view.get(topic.key(of: oldest.offset)) == nil {
             let (bytes, age) = (
                 state.messages.reduce(0) { $0 + $1.bytes },
@@ -122,18 +135,12 @@ struct TopicModel {
                 (UInt64(state.messages.count), retention.messages), (bytes, retention.bytes),
                 (age, retention.milliseconds),
             ]
-            guard limits.contains(where: { $1 > 0 && $0 > $1 }) else {
+            guard state.messages.count > 1, limits.contains(where: { $1 > 0 && $0 > $1 }) else {
                 return "deletes offset \(oldest.offset) of \(topic.text), which is within \(retention)"
             }
             state.messages.removeFirst()
         }
-        state.tolerated = max(state.tolerated, payloads.count)
-        topics[topic] = state
-        let most =
-            max(state.tolerated, Int(clamping: retention.messages))
-            + (retention.messages < 1_024 ? 16 : Self.messagesBeyondRetentionMax)
-        return retention.messages > 0 && state.messages.count > most
-            ? "keeps \(state.messages.count) messages with \(retention)" : nil
+        return nil
     }
 
     private func compare(_ topic: Topic, _ view: StoreView) -> String? {
