@@ -94,7 +94,9 @@ extension HoldfastClient {
     func perform(_ request: CallRequest, named id: RequestID) async throws(HoldfastError) -> CallResponse {
         guard id.isNamed, (3...130).contains(id.text.utf8.count) else {
             throw HoldfastError(
-                .invalidArgument, .notApplied, "a write needs a RequestID with a name of 1 to 128 bytes")
+                .invalidArgument, .notApplied,
+                "a write needs a RequestID with a name of 1 to 128 bytes; those that are not printable ASCII count three times"
+            )
         }
         var failure = HoldfastError(
             .requestForgotten, .unknown, "request ID \(id) is older than 12 hours: the cluster may have forgotten it")

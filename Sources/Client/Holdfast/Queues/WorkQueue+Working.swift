@@ -139,7 +139,9 @@ extension WorkQueue {
             if item == nil { item = try await waitInLine(session, after: free) }
             guard let item else { continue }
             guard item.attempt > max(1, retries.attempts) else { return item }
-            try await fail(item, "its worker was lost in attempt \(item.attempt - 1)", retries, in: session)
+            try await fail(
+                item, "its worker was lost in attempt \(item.attempt - 1), or allowed more attempts", retries,
+                in: session)
         }
     }
 

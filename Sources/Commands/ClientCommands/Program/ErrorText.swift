@@ -9,7 +9,7 @@ struct ErrorText: CustomStringConvertible {
         var text = error.codeAndMessage
         if let revision = error.restartAt { text += "\nThe oldest revision that is kept is \(revision)." }
         // The message of that code says what happened.
-        if changesData || error.outcome == .unknown, error.code != .applied {
+        if changesData || (error.outcome == .unknown && error.code != .offsetGone), error.code != .applied {
             text +=
                 error.outcome == .notApplied
                 ? "\nNothing was changed." : "\nThe write may have been applied. Check that before you retry."

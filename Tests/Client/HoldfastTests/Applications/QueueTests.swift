@@ -107,7 +107,10 @@ import TimeTestKit
                 try await client.withSession {
                     try await queue.workOnce(in: $0, .init(attempts: 2)) { #expect($0.value == "next") }
                 }
-                #expect(try await queue.failedItems().map(\.reason) == ["its worker was lost in attempt 2"])
+                #expect(
+                    try await queue.failedItems().map(\.reason) == [
+                        "its worker was lost in attempt 2, or allowed more attempts"
+                    ])
                 #expect(try await client.get("late").content == nil)
                 #expect(try await client.get("once").content?.version == 1)
             }
