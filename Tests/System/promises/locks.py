@@ -111,6 +111,7 @@ def test_delay_after_loss(lab: Lab) -> None:
     sh("holdfast del e/ --prefix")
     expect("it stops", leader.exit_code(), 1)
     expect("the next one has to wait", "keeps e taken" in sh("holdfast lock --who e"))
+    expect("the election is listed", "a delay, for" in sh("holdfast lock --list e"))
     sh.fails(f"{LOCK} sick --lock-delay 10m --health false --health-interval 100ms -- sleep 600", "gave up")
     service = "holdfast service register web a:1 --ttl 600 --"
     sh(f"! {LOCK} outer --lock-delay 10m -- {service} false")
@@ -165,7 +166,7 @@ def test_who_beside_data(lab: Lab) -> None:
 
     sh = Shell(lab.member().start())
     sh(f"{LOCK} report -- holdfast put report/state final")
-    expect("a free lock has no holder", holders(), [])
+    expect("a free lock has no holder", (holders(), "is free" in sh("holdfast lock --who report")), ([], True))
     token = sh.start("holder", f"{LOCK} --etcd report").wait_for_output(r"(\d+)\n")[1]
     expect("it names the holder of etcd's lock", holders(), [token])
 
@@ -186,3 +187,12 @@ def test_program_that_is_not_executable(lab: Lab) -> None:
 def test_output_variable(lab: Lab) -> None:
     sh = Shell(lab.member().start())
     expect("it runs", sh("ETCDCTL_WRITE_OUT=json holdfast service register web a:1 --ttl 600 -- echo ran"), "ran")
+
+
+def test_who_without_permission(lab: Lab) -> None:
+    sh = Shell(lab.member("--bcrypt-cost", "4").start())
+    sh.log_in_as_root()
+    sh.add_user("ann", "readwrite report/ --prefix", "readwrite --lock a")
+    sh("holdfast put report/state final")
+    sh.fails("holdfast lock --who report --user ann:pw", "permission denied")
+    expect("it names what it cannot see", "may not read" in sh("holdfast lock --who a --user ann:pw 2>&1"))

@@ -111,8 +111,11 @@ public struct ListedLock: DescribedMessage {
 public struct ListedLockEntry: DescribedMessage {
     public var token: Int64 = 0
     public var held = false
-    /// exclusive, shared, or the number of permits
+    /// exclusive, shared, or the number of permits; or ``otherKey``
     public var mode = ""
+
+    /// The mode of a key below the name of an etcd lock that is not in its queue. etcd's clients wait for it nevertheless.
+    public static let otherKey = "other key"
     /// The start of the label, or of a candidate's value.
     public var label: [UInt8] = []
     public var lease: Int64 = 0

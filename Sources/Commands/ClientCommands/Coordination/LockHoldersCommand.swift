@@ -8,20 +8,35 @@ internal import LinuxSystem
 struct LockHoldersCommand: ClientCommand {
     let name: String
 
+    /// Older members do not mark such keys.
+    private func isOtherKey(_ isEtcd: Bool, _ entry: ListedLockEntry) -> Bool {
+        isEtcd && (entry.lease == 0 || entry.mode == ListedLockEntry.otherKey)
+    }
+
+    private func hasQueue(_ listing: LockListing) -> Bool {
+        listing.locks.contains { lock in lock.length > lock.entries.count { isOtherKey(lock.etcd, $0) } }
+    }
+
     func run(in context: CommandContext) async throws -> ExitCode {
         var request = InspectRequest()
         (request.name, request.exact, request.linearizable) = (Array(name.utf8), true, true)
         let (listing, delay): (LockListing, UInt64) = try await context.withClient { client in
             let listing: LockListing = try await client.inspect(.inspectLocks, request)
             let delays = try await NameDelays(name, client)
-            if listing.locks.isEmpty, delays.found.isEmpty, let denial = delays.denialOfLock { throw denial }
+            if !hasQueue(listing), delays.found.isEmpty {
+                if let denial = delays.denialOfLock { throw denial }
+                if delays.denialOfElection != nil {
+                    context.note(
+                        "this user may not read the lock delay of an election of this name, and perhaps not its leader")
+                }
+            }
             return (listing, delays.found.map(\.milliseconds).max() ?? 0)
         }
         let now = Clocks.realtime() / 1_000_000_000
         let entries = listing.locks.flatMap { lock in lock.entries.map { (isEtcd: lock.etcd, entry: $0) } }
         let rows = entries.map { isEtcd, entry in
             [
-                isEtcd && entry.lease == 0 ? "no lease" : entry.held ? "holds" : "waits",
+                isOtherKey(isEtcd, entry) ? ListedLockEntry.otherKey : entry.held ? "holds" : "waits",
                 entry.sinceUnixSeconds == 0 ? "unknown" : TopCommand.age(of: entry.sinceUnixSeconds, at: now),
                 "\(entry.token)", isEtcd ? "etcd" : entry.mode, "\(LeaseID(entry.lease))",
                 String(decoding: VisibleText.key(entry.label), as: UTF8.self),
@@ -38,7 +53,8 @@ struct LockHoldersCommand: ClientCommand {
             ])
         }
         var lines =
-            listing.locks.contains { $0.length > 0 } ? table.lines : delay > 0 ? Lines() : Lines("lock \(name) is free")
+            listing.locks.contains { $0.length > 0 } ? table.lines : Lines()
+        if !hasQueue(listing), delay == 0 { lines.add("lock \(name) is free") }
         if delay > 0 {
             lines.add(
                 "a minimum time, or the lock delay of a former holder, keeps \(name) taken for \((delay + 999) / 1_000) s more"

@@ -11,10 +11,14 @@ struct LockListCommand: ClientCommand {
     func run(in context: CommandContext) async throws -> ExitCode {
         let (locks, isIncomplete) = try await context.withClient { client in
             var (locks, isIncomplete) = ([ListedLock](), false)
-            try await client.inspectAll(.inspectLocks, beginningWith: prefix) { (page: LockListing) in
-                locks += page.locks
-                isIncomplete = isIncomplete || page.incomplete
-                return page.next
+            // The lock delay of an election belongs to a lock with another name.
+            let ofElections = client.lockName(ofElection: Key(prefix))
+            for prefix in ofElections.hasPrefix(prefix) ? [prefix] : [prefix, ofElections] {
+                try await client.inspectAll(.inspectLocks, beginningWith: prefix) { (page: LockListing) in
+                    locks += page.locks.filter { prefix == self.prefix || $0.delayedMilliseconds > 0 }
+                    isIncomplete = isIncomplete || page.incomplete
+                    return page.next
+                }
             }
             return (locks, isIncomplete)
         }
@@ -44,7 +48,9 @@ struct LockListCommand: ClientCommand {
             ])
         }
         try context.show(
-            locks.isEmpty ? Lines("no lock is held") : table.lines, json: .members(["locks": .array(objects)]),
+            locks.isEmpty
+                ? Lines("no lock is held" + (context.options.user == nil ? "" : " that this user may read"))
+                : table.lines, json: .members(["locks": .array(objects)]),
             table: table)
         return .done
     }
@@ -52,6 +58,6 @@ struct LockListCommand: ClientCommand {
     /// The candidates of an election have values, and the keys of etcd's locks have none.
     private static func mode(of lock: ListedLock) -> String {
         guard lock.etcd else { return lock.entries.first?.mode ?? "-" }
-        return lock.entries.contains { !$0.label.isEmpty && $0.lease != 0 } ? "election" : "etcd"
+        return lock.entries.contains { !$0.label.isEmpty && $0.mode != ListedLockEntry.otherKey } ? "election" : "etcd"
     }
 }

@@ -11,12 +11,12 @@ function lock({ name: encoded, etcd, length = 0, entries = [], delayed_milliseco
   const holders = entries.filter((entry) => entry.held).length;
   const since = (time) => (time ? `${format.time(time)} (${format.duration(1000 * Math.max(now - time, 0))})` : "unknown");
   // The candidates of an election have values, and the keys of etcd's locks have none.
-  const isElection = etcd && entries.some((entry) => entry.label && entry.lease);
+  const isElection = etcd && entries.some((entry) => entry.label && entry.mode !== "other key");
   const kind = isElection ? "election" : etcd ? "lock of etcd's API" : "fenced lock";
   return section([link("locks", { name, exact: 1 }, h("code", {}, format.name(name))), h("span", { class: "muted" }, ` ${kind}`)],
     delay > 0 && hint(`A minimum time, or the lock delay of a former holder, keeps it taken for ${format.duration(delay)} more.`),
     length > 0 && table(`Queue of ${format.name(name)}`, ["State", isElection ? "Announces" : "Process", "Since", "#Token", "Lease", !etcd && "Mode"].filter(Boolean), entries.map((entry, index) => [
-      !entry.lease ? "no lease" : entry.held && mayBeOld ? badge("warning", isElection ? "last known leader" : "last known holder")
+      entry.mode === "other key" ? entry.mode : entry.held && mayBeOld ? badge("warning", isElection ? "last known leader" : "last known holder")
         : entry.held ? badge("ok", isElection ? "leader" : "holds") : `${isElection ? "candidate" : "waits"} (${index - holders + 1})`,
       entry.label ? h("code", {}, format.name(format.bytes(entry.label), true)) : "unknown",
       since(entry.since_unix_seconds), entry.token, h("code", {}, format.hex(entry.lease)), ...(etcd ? [] : [entry.mode]),

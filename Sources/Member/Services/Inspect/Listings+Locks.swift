@@ -109,10 +109,13 @@ extension Listings {
             return lock
         }
         // As for fencing tokens, other keys below the name hold nothing.
-        let holder = found.keyValues.firstIndex { $0.lease != .none && $0.key == queue.key(of: $0.lease) }
+        func isEntry(_ key: MVCC.KeyValue) -> Bool { key.lease != .none && key.key == queue.key(of: key.lease) }
+        let holder = found.keyValues.firstIndex(where: isEntry)
         lock.entries = found.keyValues.enumerated().map { position, key in
             var entry = ListedLockEntry()
-            (entry.token, entry.held, entry.mode) = (key.created.number, position == holder, "exclusive")
+            (entry.token, entry.held, entry.mode) = (
+                key.created.number, position == holder, isEntry(key) ? "exclusive" : ListedLockEntry.otherKey
+            )
             (entry.label, entry.lease) = (Array(key.value.prefix(Self.labelBytes)), key.lease.rawValue)
             entry.sinceUnixSeconds = times[key.created]
             guard entry.held else { return entry }
