@@ -77,7 +77,14 @@ struct LockCommand: SupervisingCommand {
                 for lock in locks.isEmpty ? [command.name] + unseen : locks {
                     var request = KeepLockRequest()
                     request.name = lock
-                    _ = try await client.change(.locksKeep, request)
+                    do throws(HoldfastError) {
+                        _ = try await client.change(.locksKeep, request)
+                    } catch {
+                        guard lock != command.name, delays.denialOfLock != nil || locks.contains(command.name) else {
+                            throw error
+                        }
+                        throw CommandError(error, after: "the lock was cleared", "An election of this name was not.")
+                    }
                 }
             }
         }
