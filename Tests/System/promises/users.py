@@ -163,6 +163,7 @@ def test_password_beside_certificate_when_authentication_begins(lab: Lab) -> Non
              "--client-cert-auth", "--bcrypt-cost", "4"]
     sh = Shell(lab.cluster(1, flags=flags, tls=authority.client_context(server)).start()[0])
     sh.variables |= {"HOLDFAST_CACERT": "ca.crt", "HOLDFAST_CERT": "root.crt", "HOLDFAST_CERT_KEY": "root.key"}
+    sh("holdfast lock a --ttl 600 -- sh -c 'cd /; holdfast put the-program finds-the-certificates'")
     sh.add_user("ann")
     sh("holdfast topic configure t; mkfifo lines")
     publisher = sh.start("publisher", "holdfast topic publish t --lines --user ann:pw <lines")

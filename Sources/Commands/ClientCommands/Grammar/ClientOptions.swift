@@ -1,4 +1,5 @@
 internal import Holdfast
+internal import LinuxSystem
 
 /// The options that all commands share: the endpoints, timeouts, credentials and the output format.
 struct ClientOptions: Hashable, Sendable {
@@ -131,9 +132,15 @@ struct ClientOptions: Hashable, Sendable {
 
     /// The environment variables with which a child process uses the same cluster.
     func variables(beside environment: [String: String]) -> [String: String] {
+        // The child may change its directory.
+        func absolute(_ path: String) -> String {
+            path.hasPrefix("/") ? path : (try? Directory.open(".").absolutePath).map { "\($0)/\(path)" } ?? path
+        }
         var values: [(flag: any FlagDescription, value: String?)] = [
-            (Self.endpoints, endpoints.joined(separator: ",")), (Self.authorities, security.trustedCAFile),
-            (Self.certificate, security.certificateFile), (Self.certificateKey, security.keyFile),
+            (Self.endpoints, endpoints.joined(separator: ",")),
+            (Self.authorities, security.trustedCAFile.map(absolute)),
+            (Self.certificate, security.certificateFile.map(absolute)),
+            (Self.certificateKey, security.keyFile.map(absolute)),
         ]
         if security.skipsCertificateVerification { values.append((Self.skipsCertificateVerification, "true")) }
         // Otherwise the endpoints contain everything that the child needs.
