@@ -35,6 +35,19 @@ import Testing
                 == .changes(response(at: 11, changes: [11]).events, through: 11))
     }
 
+    @Test func `a watch that resumes earlier delivers no revision twice`() {
+        var watch = WatchProgress(key: [1], rangeEnd: [], from: 8, withPrevious: false)
+        watch.resumesEarlier = true
+        guard case .create(let create) = watch.begin().request else {
+            preconditionFailure("a watch begins with create")
+        }
+        #expect(create.startRevision == 7)
+        #expect(watch.take(response(at: 7, changes: [7])) == .nothing)
+        var cancel = response(at: 9)
+        (cancel.canceled, cancel.compactRevision) = (true, 8)
+        #expect(watch.take(cancel) == .compacted(8))
+    }
+
     @Test func `a compaction ends a new watch only if it is after its start`() {
         var watch = watchAtLaggingMember()
         var cancel = response(at: 20)

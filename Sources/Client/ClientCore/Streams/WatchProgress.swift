@@ -35,6 +35,9 @@ public struct WatchProgress: StreamProgress {
     public private(set) var header: ResponseHeader?
     /// False for a server whose response to a progress request can overtake events.
     public var trustsRequestedProgress = true
+    /// For a server that may drop the deletions of the compacted revision without an error, as etcd does (its issue 18089).
+    /// The watch then resumes one revision earlier, so that such a compaction ends it.
+    public var resumesEarlier = false
     private var parts: [Event] = []
 
     public init(key: [UInt8], rangeEnd: [UInt8], from next: Int64, current: Int64 = 0, withPrevious: Bool) {
@@ -52,6 +55,7 @@ public struct WatchProgress: StreamProgress {
         parts = []
         var create = WatchCreateRequest(key: key, rangeEnd: rangeEnd)
         create.startRevision = next
+        if resumesEarlier, next > 1 { (create.startRevision, current) = (next - 1, max(current, next - 1)) }
         create.prevKV = withPrevious
         // Progress notifications advance the position of idle watches. Otherwise compaction could overtake it.
         create.progressNotify = true

@@ -24,7 +24,7 @@ final class WatchReader: Sendable {
         while try await step() != .begun {}
         guard checksHistory, !stream.hasHistory else { return }
         let isOrdered = try await stream.client.whenAvailable(stream.client.etcdOrdersProgress)
-        stream.changeCourse { $0.trustsRequestedProgress = isOrdered }
+        stream.changeCourse { ($0.trustsRequestedProgress, $0.resumesEarlier) = (isOrdered, true) }
     }
 
     var trustsRequestedProgress: Bool { stream.course.trustsRequestedProgress }

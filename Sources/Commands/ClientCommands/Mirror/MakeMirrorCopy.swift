@@ -56,6 +56,10 @@ final class MakeMirrorCopy: Sendable {
             let start = if let done { done } else { try await copyAll() }
             try await checkSource(continues: known.source, through: start)
             done = start
+            // etcd may omit deletions from a watch that begins at the compacted revision. This read then fails.
+            if known.source == 0 {
+                _ = try await source.count(.key(Key(KeyRange.prefix(prefix).bounds.key)), at: start)
+            }
             try await source.withWatch(of: .prefix(prefix), after: start) { changes in
                 while true {
                     guard let batch = try await changes.nextUnlessResumed() else {
