@@ -9,6 +9,7 @@ from holdfast_client import Client, HistoryGone
 from shell import Shell
 
 from harness import Lab, Member, expect, programs, wait_until
+from harness.api import ALL_KEYS, encode
 
 
 def rebuild(member: Member) -> None:
@@ -290,3 +291,14 @@ def test_last_listed_time(lab: Lab) -> None:
     restored = lab.member()
     restored.restore("backups", "--to-time", row["last_time"])
     expect("the time restores its row", (row["last_revision"], restored.start().get("last")), (revision, "value"))
+
+
+def test_make_mirror_of_a_key_twice_in_a_revision(lab: Lab) -> None:
+    etcd, sh = lab.member(server=programs.etcd_3_5()).start(), Shell(lab.member().start())
+    copy = sh.start("copy", f"holdfast make-mirror {sh.member.endpoint} --endpoints {etcd.endpoint}")
+    etcd.put("a", "old")
+    wait_until("it arrives", lambda: sh.member.get("a"))
+    put = {"key": encode("a"), "value": encode("new")}
+    etcd.call("kv/txn", success=[{"request_delete_range": ALL_KEYS}, {"request_put": put}])
+    wait_until("it copies or ends", lambda: sh.member.get("a") == "new" or not copy.is_running())
+    expect("it has the new value", sh.member.get("a"), "new")

@@ -71,7 +71,10 @@ final class MakeMirrorCopy: Sendable {
                     while let first = rest.first {
                         let group = rest.prefix { $0.revision == first.revision }
                         rest = rest.dropFirst(group.count)
-                        try await write(group.map(Operation.init))
+                        // etcd can delete and put a key in one revision, which a transaction may not name twice.
+                        var keys = Set<Key>()
+                        try await write(
+                            group.reversed().filter { keys.insert($0.key).inserted }.reversed().map(Operation.init))
                         done = first.revision
                     }
                     done = max(done ?? batch.revision, batch.revision)
