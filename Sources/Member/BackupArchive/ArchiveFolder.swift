@@ -126,8 +126,13 @@ public struct ArchiveFolder: Hashable, Sendable {
         let start = kept.lastIndex { periods.insert(period($0.unixSeconds)).inserted && periods.count > count }
         let old = start.map { kept[...$0] } ?? []
         kept = kept.dropFirst(old.count)
-        guard let oldest = kept.first else { return 0 }
-        let logs = try logs(before: oldest)
+        guard let oldest = kept.first, let newest = kept.last else { return 0 }
+        // A command that moves files has earlier backups than this folder, and those need the pending log files.
+        let awaited = Set(marksPending && old.isEmpty ? pending().logs : [])
+        let logs = try logs(before: oldest).filter { log in
+            guard awaited.contains(log.name), let end = log.closed?.unixSeconds else { return true }
+            return period(newest.unixSeconds) - period(end) >= count
+        }
         return try ArchiveError.translating {
             let directory = try Directory.open(path)
             return try (old.map(\.name) + logs.map(\.name)).count { name in

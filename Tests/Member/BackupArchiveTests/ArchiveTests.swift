@@ -278,6 +278,19 @@ private final class Archiver {
         #expect(member.restorable == [2, 6, 7, 8, 10, 11, 12])
     }
 
+    @Test func `pending log files stay although their backup was moved away`() throws {
+        member.restart(encryptingTo: nil)
+        for _ in 0..<2 {
+            try member.put(3)
+            try member.save()
+        }
+        try member.put(3)
+        try Directory.open(member.folder.path).remove(try #require(member.folder.backups().first).name)
+        let logs = member.folder.pending().logs
+        #expect(try member.folder.prune(keeping: 48) { $0 } == 0 && member.folder.pending().logs == logs)
+        #expect(try member.folder.prune(keeping: 1) { $0 } > 0)
+    }
+
     @Test func `old files are deleted with their markers, and idle ones extend the last moment`() throws {
         member.restart(encryptingTo: try AgeIdentity())
         for _ in 0..<3 {
