@@ -230,7 +230,8 @@ def test_login_at_mirror(lab: Lab) -> None:
     for site in [sh, second]:
         site.log_in_as_root()
     sh.add_user("app", "readwrite a")
-    line = f"holdfast mirror start --from {sh.member.endpoint} --to {second.member.endpoint} --dest-user root:pw"
+    line = f"holdfast mirror start --from {sh.member.endpoint} --to {second.member.endpoint} --dest-user root"
+    sh.variables["HOLDFAST_DEST_PASSWORD"] = "pw"
     sh.start("mirror", line).wait_for_output("and following")
     for _ in range(8):
         sh(f"holdfast put a b --user app:pw --endpoints {second.member.endpoint},{sh.member.endpoint}")

@@ -8,7 +8,9 @@ struct DestinationCluster: Sendable {
     private static let certificateKey = Flag("dest-key", .text("FILE"), "PEM file with the private key for --dest-cert")
     private static let isPlain = Flag("dest-insecure-transport", "=false: use TLS for the destination")
     private static let user = Flag("dest-user", .text("NAME[:PASSWORD]"), "user of the destination")
-    private static let password = Flag("dest-password", .text("PASSWORD"), "password for --dest-user")
+    private static let password = Flag(
+        "dest-password", .text("PASSWORD"),
+        "password for --dest-user; HOLDFAST_DEST_PASSWORD is safer, because process lists show flags")
     static let flags: [any FlagDescription] = [
         authorities, certificate, certificateKey, isPlain, user, password,
     ]
@@ -43,7 +45,7 @@ struct DestinationCluster: Sendable {
         var options = context.options
         (options.endpoints, options.security, options.user) = (endpoints, security, nil)
         guard let user else { return options }
-        if let password {
+        if let password = password ?? context.environment["HOLDFAST_DEST_PASSWORD"], !password.isEmpty {
             options.user = .init(user, password: password)
             return options
         }
@@ -51,7 +53,7 @@ struct DestinationCluster: Sendable {
             try context.console.readPassword("Destination password of \(user): ")
         }
         guard let secret, !secret.isEmpty else {
-            throw CommandError("missing password of \(user): use --dest-password")
+            throw CommandError("missing password of \(user): set HOLDFAST_DEST_PASSWORD, or use --dest-password")
         }
         options.user = .init(user, password: String(decoding: secret, as: UTF8.self))
         return options
