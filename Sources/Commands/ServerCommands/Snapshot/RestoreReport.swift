@@ -45,7 +45,7 @@ struct RestoreReport {
         case .holdfast, .etcd(.none), .etcd(.current): break
         case .etcd(.dropped(let revision)):
             notes.append(
-                "the file has \(registries) as of revision \(revision.number), and etcd has written since, so they were left out; "
+                "the file has \(registries) as of revision \(revision.number), and etcd has written or raised its revision since, so they were left out; "
                     + "--keep-registries restores them")
         case .etcd(.outdated(let revision)):
             notes.append("\(registries) are as of revision \(revision.number); etcd has written since")

@@ -96,7 +96,7 @@ enum EtcdImport {
         }
         if case .etcd(.dropped) = stored.contents.source {
             log.warn(
-                "left out the topics, unique names and partitions of an earlier Holdfast cluster, because etcd has written since; `holdfast snapshot restore --keep-registries` restores them from the old files",
+                "left out the topics, unique names and partitions of an earlier Holdfast cluster, because etcd has written or raised its revision since; `holdfast snapshot restore --keep-registries` restores them from the old files",
                 [:])
         }
         log.warn(
