@@ -303,3 +303,37 @@ def test_make_mirror_of_a_key_twice_in_a_revision(lab: Lab) -> None:
     etcd.call("kv/txn", success=[{"request_delete_range": ALL_KEYS}, {"request_put": put}])
     wait_until("it copies or ends", lambda: sh.member.get("a") == "new" or not copy.is_running())
     expect("it has the new value", sh.member.get("a"), "new")
+
+
+def test_make_mirror_at_a_compacted_deletion(lab: Lab) -> None:
+    first, sh = lab.member(server=programs.etcd_3_4()).start(), Shell(lab.member().start())
+    sh.variables["HOLDFAST_ENDPOINTS"] = first.endpoint
+    line = f"holdfast make-mirror {sh.member.endpoint}"
+    copy = sh.start("copy", line)
+    for key in ["revoked", "last"]:
+        first.put(key)
+    wait_until("they arrive", lambda: sh.member.get("last"))
+    first.put("followed")
+    wait_until("it follows", lambda: sh.member.get("followed"))
+    copy.stop()
+    start = copy.wait_for_output("--rev [^.]*")[0]
+    sh(f"holdfast del revoked; holdfast compaction --physical {first.revision() + 1}")
+    first.put("later")
+    again = sh.start("again", f"{line} {start}")
+    wait_until("it copies or ends", lambda: sh.member.get("later") or not again.is_running())
+    expect("it says that changes are lost", "are lost" in again.output())
+
+
+def test_watch_resumes_at_a_compacted_deletion(lab: Lab) -> None:
+    etcd = lab.member(server=programs.etcd_3_4()).start()
+    sh = Shell(etcd)
+    etcd.put("k/revoked")
+    watch = sh.start("watch", "holdfast watch k/ --prefix --rev 2")
+    watch.wait_for_output("k/revoked")
+    watch.send_signal(signal.SIGSTOP)
+    etcd.kill()
+    etcd.start()
+    sh("holdfast del k/revoked; holdfast compaction --physical 3; holdfast put k/later 1")
+    watch.send_signal(signal.SIGCONT)
+    wait_until("it goes on or ends", lambda: "k/later" in watch.output() or not watch.is_running())
+    expect("it shows the deletion, or fails", "DELETE" in watch.output() or not watch.is_running())
