@@ -1,8 +1,10 @@
 """Passwords, certificates and limits: none gives more than the operator meant."""
 
+from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
 
+from holdfast_client import Client, Settings
 from shell import Shell
 
 from harness import Lab, encode, expect, rejection, run, wait_until
@@ -181,3 +183,22 @@ def test_mistakes_with_users(lab: Lab) -> None:
     sh.fails("holdfast user add ann --no-password --new-user-password pw", "--no-password", 2)
     sh("holdfast user add root:pw; holdfast user grant-role root root")
     expect("the role root need not be added", "Roles: root" in sh("holdfast user get root --detail"))
+
+
+def test_standby_outlives_its_tokens(lab: Lab) -> None:
+    run("sh", "-c", "umask 077; openssl rand -hex 32 >key")
+    sh = Shell(lab.member("--bcrypt-cost", "4", "--auth-token", "jwt,sign-method=HS256,priv-key=key,ttl=2s").start())
+    sh.log_in_as_root()
+    settings = Settings(sh.member.endpoint, user="root", password="pw", timeout=60)
+
+    def stand_by() -> int:
+        with Client(settings).lock("job", ttl=300) as lock:
+            return lock.token
+
+    with ThreadPoolExecutor() as threads, Client(settings).lock("job", ttl=300) as first:
+        standby, command = threads.submit(stand_by), sh.start("lock", "holdfast lock job --ttl 300 -- true")
+        for _ in range(13):
+            sh("sleep 3")
+            sh.member.stop()
+            sh.member.start()
+    expect("both take over", (standby.result() > first.token, command.exit_code()), (True, 0))

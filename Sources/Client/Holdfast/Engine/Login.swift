@@ -91,9 +91,9 @@ struct Login {
 
     /// Whether a call was rejected only because of its token, and is worth a retry with a new one. The next call then requests the token.
     mutating func mustRenew(after status: Status, _ call: PendingCall) -> Bool {
-        guard Self.isStaleToken(status.message), call.staleTokens < Self.renewalsMax,
-            call.request.method != .authenticate
-        else { return false }
+        guard Self.isStaleToken(status.message), call.request.method != .authenticate else { return false }
+        call.staleRun = (call.attempts == call.staleRun.lastAttempt + 1 ? call.staleRun.count + 1 : 1, call.attempts)
+        guard call.staleRun.count <= Self.renewalsMax else { return false }
         forgetToken(of: call)
         return true
     }

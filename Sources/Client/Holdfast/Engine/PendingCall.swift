@@ -35,6 +35,8 @@ final class PendingCall {
     var token: String?
     /// How often the call was rejected because of its token.
     var staleTokens = 0
+    /// How many of the last attempts were rejected so, and the number of the last. A call that waits for days meets many expired tokens.
+    var staleRun = (count: 0, lastAttempt: 0)
     /// Whether an attempt that the router does not know may have been applied: one before the last such rejection,
     /// or one of another call with the same ID of the application.
     var mayHaveBeenApplied: Bool

@@ -151,6 +151,8 @@ class Cluster:
                 except Unavailable as error:
                     call.trouble = f"{self.configuration.endpoints[retries.member]}: {error.message}"
                     log.debug("retrying %s after %s", call.path, call.trouble)
+                    # A call that waits for days meets an expired token after each restart of a member.
+                    logins = 0
                     await retries.next(deadline)
                 except PermissionDenied as error:
                     logins += 1
