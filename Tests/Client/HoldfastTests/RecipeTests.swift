@@ -1,8 +1,9 @@
-import Holdfast
 import HoldfastTestKit
 import Synchronization
 import Testing
 import TimeTestKit
+
+@testable import Holdfast
 
 @Suite(.ownThread, .ownTime(.seconds(600))) struct RecipeTests {
     @Test func `a barrier blocks all waiters until it is opened`() async throws {
@@ -44,6 +45,18 @@ import TimeTestKit
                 }
                 try await group.waitForAll()
             }
+        }
+    }
+
+    @Test func `a cache that is read again reports the differences`() async throws {
+        try await withTestServer { client in
+            let cache = KeyCache()
+            for key: Key in ["gone", "kept"] { try await client.put(key, "1") }
+            let first = cache.replace(with: try await client.list(.all), of: 7, readAt: 0)
+            try await client.delete("gone")
+            try await client.put("new", "1")
+            let changed = cache.replace(with: try await client.list(.all), of: 7, readAt: 0).map(\.key)
+            #expect(first.isEmpty && changed == ["gone", "new"])
         }
     }
 

@@ -50,7 +50,7 @@ public final class KeyCache: Sendable {
 
     var current: Contents { contents.withLock { $0 } }
 
-    /// Returns the differences if the keys were those of the file, or of another history.
+    /// Returns the differences, unless these are the first keys.
     func replace(with snapshot: Read<[KeyValue]>, of history: UInt64?, readAt time: UInt64) -> [WatchEvent] {
         let keys = Dictionary(snapshot.content.map { ($0.key, $0) }) { _, last in last }
         let old = contents.withLock { contents in
@@ -68,7 +68,7 @@ public final class KeyCache: Sendable {
                 contents.withLock { $0.keys.merge(gone) { new, _ in new } }
             }
         #endif
-        guard old.isFromFile || (old.changes > 0 && old.history != history) else { return [] }
+        guard old.isFromFile || old.changes > 0 else { return [] }
         return old.keys.keys.filter { keys[$0] == nil }.sorted().map {
             .deleted($0, at: snapshot.revision, previous: nil)
         }
