@@ -33,13 +33,16 @@ public struct ChangeFeed: Sendable {
                 stored.written.number == 0 ? "is new" : "has the position of another cluster, or from before a restore"
             throw HoldfastError(.snapshotNeeded, .notApplied, "feed \(name) \(state): start it from a snapshot")
         }
+        var hasBegun = false
         do {
             return try await client.withWatch(of: range, after: position) { events in
+                hasBegun = true
                 async let _ = Self.requestProgress(of: events)
                 return try await body(FeedChanges(self, events, at: stored))
             }
         } catch let error as HoldfastError {
-            throw error.restartAt == nil ? error : behind(error)
+            // Later errors are those of `body`. ``FeedChanges`` converts its own.
+            throw error.restartAt == nil || hasBegun ? error : behind(error)
         }
     }
 
