@@ -263,7 +263,13 @@ class Keys(Sessions):
         )
         # The response to a retry lacks keys that were too large to be stored with the request ID.
         if any(len(keys) < _wire.number(part, "count") for keys, part in zip(result.reads, ranges, strict=True)):
-            branch = "then" if result else "otherwise"
+            branch, operations = ("then", then) if result else ("otherwise", otherwise)
+            if all(isinstance(operation, Get) for operation in operations):
+                reads = []
+                for operation in operations:
+                    keys = {**operation._message()["request_range"], "revision": result.revision}
+                    reads.append(key_values(await self._read("/v3/kv/range", keys, self._check())))
+                return TransactionResult(bool(result), result.revision, reads)
             message = (
                 f"the branch `{branch}` was executed at revision {result.revision}, but the keys that it read are lost"
             )
