@@ -1,6 +1,6 @@
 extension HoldfastClient {
     /// Keeps a key in the store while `body` runs, such as the address of a service. If the key is lost, for example because its session expired,
-    /// it is written again. While another session has the key, this one waits for it.
+    /// it is written again. While another session has the key, this one waits for it. A key without a lease is replaced, and so deleted at the end.
     ///
     /// `body` is not cancelled when the session expires: a service continues while other clients cannot find it.
     ///
