@@ -83,3 +83,23 @@ def test_wrong_peer_url_without_initial_flags(lab: Lab) -> None:
     member.wait_until_ready()
     sh.until(f"holdfast member update {member.name} --peer-urls http://127.0.0.1:{lab.member().peer_port}")
     sh.until("holdfast check | grep 'at its former URL'")
+
+
+def test_learner_missed_the_addition_of_the_leader(lab: Lab) -> None:
+    cluster = lab.cluster().start()
+    sh, join = Shell(cluster[0]), ["--initial-cluster-state", "existing"]
+    learner = cluster.add()
+    sh.until(f"holdfast member add {learner.name} --peer-urls {learner.peer_url} --learner")
+    learner.launch(*join)
+    read = f"holdfast get key --consistency s --timeout 3s --endpoints {learner.endpoint} | grep"
+    sh("holdfast put key old")
+    sh.until(f"{read} old")
+    learner.stop()
+    leader = cluster.add()
+    sh.until(f"holdfast member add {leader.name} --peer-urls {leader.peer_url}")
+    sh.fails(f"holdfast member remove {leader.name}", f"not started, peer URL {leader.peer_url}")
+    leader.launch(*join, "--leader-priority", "2").wait_until_ready()
+    sh.until(f"holdfast move-leader {leader.name}")
+    sh("holdfast put key new")
+    learner.launch()
+    sh.until(f"{read} new")

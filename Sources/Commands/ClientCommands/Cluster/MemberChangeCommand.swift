@@ -80,7 +80,9 @@ struct MemberChangeCommand: ResponseCommand {
         let named = members.filter { $0.name == member && !member.isEmpty }
         let found = named.count == 1 ? named : members.filter { $0.id.description == member.lowercased() }
         guard let id = found.first?.id else {
-            let names = members.map { $0.name.isEmpty ? "\($0.id)" : $0.name }.joined(separator: ", ")
+            let names = members.map {
+                $0.name.isEmpty ? "\($0.id) (not started, peer URL \($0.peerURLs.joined(separator: " ")))" : $0.name
+            }.joined(separator: ", ")
             throw CommandError(
                 "member \(UsageError.quoted(member)) does not exist. Members: \(names)\nNothing was changed.")
         }

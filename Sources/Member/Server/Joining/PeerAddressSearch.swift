@@ -24,6 +24,8 @@ final class PeerAddressSearch: MemberPart {
 
     func note(_ peerURLs: [String], of peer: MemberID) {
         caller = Configuration.Address(member: peer, peerURLs: Array(peerURLs.prefix(Configuration.addressesMax)))
+        // Nothing dials a peer that the log lacks, so no failed attempt would start the search.
+        if !member.knownConfiguration.addresses.contains(where: { $0.member == peer }) { begin() }
     }
 
     /// A peer could not be reached: the others may know its new address.
