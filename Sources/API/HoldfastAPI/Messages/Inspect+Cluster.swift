@@ -95,6 +95,8 @@ public struct MemberOverview: DescribedMessage {
     public var entriesBehind: UInt64 = 0
     /// Missing if the member is unreachable, or runs a release that sends none.
     public var report: MemberReport?
+    /// True for a learner, and for an added member that has not caught up.
+    public var nonVoter = false
 
     public init() {}
 
@@ -102,7 +104,7 @@ public struct MemberOverview: DescribedMessage {
     public static let fields: MessageFields<Self> = [
         .uint64(1, "id", \.id), .string(2, "name", \.name), .strings(3, "client_urls", \.clientURLs),
         .string(4, "version", \.version), .string(5, "role", \.role), .uint64(6, "entries_behind", \.entriesBehind),
-        .message(7, "report", \.report),
+        .message(7, "report", \.report), .bool(8, "non_voter", \.nonVoter),
     ]
 }
 

@@ -126,7 +126,9 @@ struct ClusterDiagnosis: Sendable {
     private static func leadership(_ visits: [Visit], _ reports: [MemberOverview]) -> [Finding] {
         // An added member votes only once it has caught up. In etcd, which has no reports, it counts at once.
         func isJoining(_ member: Member) -> Bool {
-            reports.contains { $0.id == member.id.number && (member.name.isEmpty || $0.role == "learner") }
+            reports.contains {
+                $0.id == member.id.number && (member.name.isEmpty || $0.nonVoter || $0.role == "learner")
+            }
         }
         let voters = visits.filter { !$0.member.isLearner && !isJoining($0.member) }
         let (there, needed) = (voters.count(where: \.runs), voters.count / 2 + 1)

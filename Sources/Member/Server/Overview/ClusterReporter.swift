@@ -127,6 +127,7 @@ final class ClusterReporter: MemberPart {
         // The connection to a process that hangs stays open for a while, but its reports end.
         let isReachable = overview.report != nil || (!sendsReports(member, node) && links.isLinked(to: member))
         let isVoter = node.raft.configuration.isVoter(member)
+        overview.nonVoter = !isVoter
         overview.role =
             if !isReachable {
                 published == nil ? "not started" : "unreachable"
