@@ -16,12 +16,12 @@ enum MemberExit {
 
     /// What to do about a member whose directory can no longer be used.
     static let replacementSteps =
-        "if the other members work without it, remove the member from the cluster and add it again with an empty directory. Keep this directory until the cluster is healthy: it may be the only copy"
+        "if the other members work without it, remove the member from the cluster and add it again with an empty directory and --initial-cluster-state existing. Keep this directory until the cluster is healthy: it may be the only copy"
 
     static func removed(_ member: MemberID, directory: String) -> MemberExit {
         .failed(
             code: 1,
-            "member \(member) was removed from the cluster permanently; delete \(directory) if the other members work and have the data. To bring the member back, add it again with an empty directory"
+            "member \(member) was removed from the cluster permanently; delete \(directory) if the other members work and have the data. To bring the member back, add it again, and start it with an empty directory and --initial-cluster-state existing"
         )
     }
 
