@@ -202,3 +202,11 @@ def test_standby_outlives_its_tokens(lab: Lab) -> None:
             sh.member.stop()
             sh.member.start()
     expect("both take over", (standby.result() > first.token, command.exit_code()), (True, 0))
+
+
+def test_colon_in_a_name(lab: Lab) -> None:
+    sh = Shell(lab.member("--bcrypt-cost", "4").start())
+    sh.log_in_as_root()
+    sh("holdfast user add team:ann --new-user-password pw; holdfast user add system:bob --no-password")
+    expect("the users", {"system:bob", "team:ann"} <= set(sh("holdfast user list").split()))
+    sh("holdfast --user team:ann --password pw user get team:ann")

@@ -122,7 +122,10 @@ struct ClientOptions: Hashable, Sendable {
             }
             return
         }
-        let parts = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
+        // As in etcdctl, the name may contain a colon if both are flags.
+        let isWhole = [Self.user.name, Self.password.name].allSatisfy { line.flags[$0]?.isVariable == false }
+        let parts = text.split(separator: ":", maxSplits: isWhole ? 0 : 1, omittingEmptySubsequences: false).map(
+            String.init)
         if let own = parts.count == 2 ? parts[1] : password {
             user = .init(parts[0], password: own)
         } else {

@@ -15,13 +15,14 @@ struct UserPasswordCommand: ResponseCommand {
                 .init("user add backup --interactive=false < password.txt", "from a script"),
             ]
         ) { line throws(UsageError) in
-            let parts = line.words[0].split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
-                .map(String.init)
+            // As in etcdctl, the name may contain a colon if a flag says what the password is.
+            let isWhole = try line.has(certified) || line.flags[PasswordInput.text.name] != nil
+            let parts = line.words[0].split(
+                separator: ":", maxSplits: isWhole ? 0 : 1, omittingEmptySubsequences: false
+            )
+            .map(String.init)
             if try line.has(certified) {
                 try line.reject([certified, PasswordInput.text])
-                guard parts.count == 1 else {
-                    throw line.problem("--no-password cannot be used with NAME:PASSWORD")
-                }
                 return CallCommand(
                     "User \(parts[0]) created", .userAdd,
                     AuthUserAddRequest(name: parts[0], options: UserAddOptions(noPassword: true)))
