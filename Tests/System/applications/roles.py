@@ -121,7 +121,7 @@ def test_advice(lab: Lab) -> None:
             done = users.app(words)
             if done.returncode == 0:
                 break
-            for advice in re.findall(r"^  holdfast (.*)", done.stderr, re.MULTILINE):
+            for advice in re.findall(r"^  holdfast (.*?)(?: &&)?$", done.stderr, re.MULTILINE):
                 users.root(advice)
         expect(f"{words} works", (done.returncode, done.stderr), (0, ""))
 

@@ -210,3 +210,12 @@ def test_colon_in_a_name(lab: Lab) -> None:
     sh("holdfast user add team:ann --new-user-password pw; holdfast user add system:bob --no-password")
     expect("the users", {"system:bob", "team:ann"} <= set(sh("holdfast user list").split()))
     sh("holdfast --user team:ann --password pw user get team:ann")
+
+
+def test_advice_grants_no_existing_role(lab: Lab) -> None:
+    sh = Shell(lab.member("--bcrypt-cost", "4").start())
+    sh.log_in_as_root()
+    sh("holdfast role add deploy; holdfast role grant-permission deploy readwrite prod/ --prefix")
+    sh("holdfast user add deploy:pw")
+    sh("(HOLDFAST_USER=deploy:pw holdfast get test/a 2>&1 || true) | grep '^  holdfast' >advice; ! bash advice")
+    sh.fails("HOLDFAST_USER=deploy:pw holdfast put prod/a b", "permission denied")

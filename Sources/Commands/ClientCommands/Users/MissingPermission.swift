@@ -31,7 +31,7 @@ extension CommandContext {
         guard let commands, !commands.isEmpty else { return }
         note(
             "A user with the role root can grant the missing permission:"
-                + commands.map { "\n  holdfast \($0)" }.joined())
+                + commands.map { "\n  holdfast \($0)" }.joined(separator: " &&"))
     }
 }
 
