@@ -358,3 +358,9 @@ def test_limit_for_a_topic_that_fills_the_store(lab: Lab) -> None:
     sh("holdfast topic configure t --messages 5")
     expect("the newest stay", sh("holdfast topic info t").split()[0], "5")
     sh.until("holdfast topic publish t again")
+
+
+def test_pin_with_space(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh("holdfast partition configure g --partitions 2 --pins '0=a ,1=b'")
+    expect("names are trimmed", json.loads(sh("holdfast partition show g -w json"))["pins"], "0=a,1=b")

@@ -139,7 +139,7 @@ extension FlagValueType where Value == [PartitionSettings.Pin] {
     fileprivate static let pins = Self(placeholder: "N-N=MEMBER,…", allowed: "a list such as 0-15=worker-1,16=worker-2")
     { text in
         var pins: [PartitionSettings.Pin] = []
-        for part in text.split(separator: ",") {
+        for part in FlagValueType<[String]>.names("").read(text) ?? [] {
             let sides = part.split(separator: "=", maxSplits: 1)
             let numbers = sides.first?.split(separator: "-", omittingEmptySubsequences: false).map { Int($0) } ?? []
             guard sides.count == 2, (1...2).contains(numbers.count), let first = numbers[0],
