@@ -200,6 +200,12 @@ import Testing
         for text in ["-1", "nan", "1,5", "a 1"] { #expect(LoadFiles.Report(Array(text.utf8)) == nil) }
     }
 
+    @Test func `a member without any report does not count as idle`() {
+        let places = [PartitionAssignment(owner: "ann"), .init(owner: "bob")]
+        let text = PartitionLoadText(members: [.init("ann"), .init("bob")], places: places, loads: [0: 40])
+        #expect(String(decoding: text.lines.bytes, as: UTF8.self).contains("the hottest member has 100 %"))
+    }
+
     @Test("the chart of load shows members, partitions and moves")
     func chart() {
         let places = [

@@ -50,7 +50,7 @@ struct PartitionLoadText: Sendable {
             rows[owner].leaving += load
             rows[next].coming += load
         }
-        let open = rows.filter { !closed.contains($0.member.name) }
+        let open = rows.filter { !closed.contains($0.member.name) && !($0.loads.isEmpty && $0.unknown > 0) }
         unit = open.reduce(0) { $0 + $1.load } / Double(max(open.reduce(0) { $0 + $1.member.weight }, 1))
     }
 
