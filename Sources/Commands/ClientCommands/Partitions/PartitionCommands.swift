@@ -113,7 +113,7 @@ enum PartitionDecisionCommands {
             example: "with the ID that `partition plan` prints"),
         entry(
             "rollback", .rollBack, "move partitions back to where they were before a plan", done: "is rolled back",
-            "PLAN is the plan that was approved last; `partition show` prints its ID.",
+            "PLAN is the plan that was approved last; `partition show` prints its ID. After a later `reject` it cannot be rolled back. Partitions that had no owner, or whose owner has left, stay.",
             example: "undo the approved moves"),
     ]
 

@@ -48,7 +48,7 @@ struct PartitionConfigureCommand: ClientCommand {
                 "replace worker-7 by worker-9, step 1: worker-9 joins without partitions"),
             .init(
                 "partition configure orders --cordon '' --drain worker-7",
-                "step 2: worker-9 gets the partitions of worker-7, with the default assignor"),
+                "step 2: worker-9 gets its share of the partitions of worker-7, with the default assignor"),
             .init(
                 "partition configure orders --approval rebalancing",
                 "moves that only balance the group need an approval"),
