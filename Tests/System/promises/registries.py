@@ -311,7 +311,8 @@ def test_subscriber_under_older_lock(lab: Lab) -> None:
     read = "holdfast topic subscribe t --consumer c --no-follow"
     sh("holdfast topic configure t; holdfast topic publish t 1")
     newer = f"env -u HOLDFAST_FENCE holdfast lock b --ttl 600 -- {read}"
-    expect("it commits", sh(f"holdfast lock a --ttl 600 -- sh -ec '{newer}; holdfast topic publish t 2 >/dev/null; {read}'"), "1\n2")
+    script = f"{newer}; holdfast topic publish t 2 >/dev/null; {read}"
+    expect("it commits", sh(f"holdfast lock a --ttl 600 -- sh -ec '{script}'"), "1\n2")
 
 
 def test_outcome_of_printed_ids(lab: Lab) -> None:
