@@ -279,7 +279,7 @@ private final class Archiver {
     }
 
     @Test func `pending log files stay although their backup was moved away`() throws {
-        member.restart(encryptingTo: nil)
+        member.restart(encryptingTo: try AgeIdentity())
         for _ in 0..<2 {
             try member.put(3)
             try member.save()
