@@ -90,7 +90,7 @@ import Testing
         let payloads = (0..<(1 + random.below(4))).map { _ in
             [UInt8](repeating: UInt8(random.below(256)), count: random.below(20))
         }
-        guard let retention = world.retention[topic] else {
+        guard world.retention[topic] != nil else {
             #expect(try world.log.rejection(.publish(topic, payloads))?.code == .notFound)
             return
         }
@@ -103,9 +103,15 @@ import Testing
             world.published.append(Published(topic: topic, offset: first + Int64(index), payload: payload))
         }
         highest[topic] = first + Int64(payloads.count) - 1
-        // Messages outside of the retention may still exist. Those within it must exist, and so must the newest one.
+        try followTrim(of: topic, &world)
+    }
+
+    /// Messages outside of the retention may still exist. Those within it must exist, and so must the newest one.
+    private func followTrim(of topic: Topic, _ world: inout World) throws {
+        let retention = try #require(world.retention[topic])
         let status = try #require(TopicStatus(of: topic, in: world.log.state.view))
         var kept = world.published.indices.filter { world.published[$0].topic == topic && world.published[$0].isKept }
+        guard !kept.isEmpty else { return }
         while world.published[kept[0]].offset < status.first {
             #expect(
                 retention.messages > 0 && kept.count > retention.messages
@@ -124,6 +130,7 @@ import Testing
         let retention = TopicRetention(messages: UInt64(random.below(30)), bytes: UInt64(random.below(400)))
         let isNew = world.retention.updateValue(retention, forKey: topic) == nil
         #expect(try world.log.ask(.configure(topic, retention)) == .configured(isNew: isNew))
+        try followTrim(of: topic, &world)
     }
 
     private func delete(_ topic: Topic, _ world: inout World, _ subscribers: inout [Subscriber]) throws {
