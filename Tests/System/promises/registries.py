@@ -343,12 +343,13 @@ def test_reserved_words_with_crlf(lab: Lab) -> None:
 def test_new_relay_of_a_busy_topic(lab: Lab) -> None:
     sh, second = Shell(lab.member().start()), Shell(lab.member("--max-request-bytes", "131072").start())
     relay = f"holdfast relay t --to {second.member.endpoint}"
-    sh("holdfast topic configure t --messages 10; head -c 200000 /dev/zero | holdfast topic publish t")
+    sh("holdfast topic configure t --messages 100; head -c 200000 /dev/zero | holdfast topic publish t")
+    sh("seq 99 | holdfast topic publish t --lines")
     # It has stored its position, and copied nothing.
     sh.fails(relay, "the message at offset 1")
-    sh("for n in 1 2; do seq 16 | holdfast topic publish t --lines; done")
+    sh("for n in 1 2; do seq 40 | holdfast topic publish t --lines; done")
     sh.start("relay", relay).wait_for_output("and are skipped")
-    sh(f"timeout 60 {relay} --wait-for 33")
+    sh(f"timeout 60 {relay} --wait-for 180")
 
 
 def test_limit_for_a_topic_that_fills_the_store(lab: Lab) -> None:
@@ -365,3 +366,15 @@ def test_pin_with_space(lab: Lab) -> None:
     sh = Shell(lab.member().start())
     sh("holdfast partition configure g --partitions 2 --pins '0=a ,1=b'")
     expect("names are trimmed", json.loads(sh("holdfast partition show g -w json"))["pins"], "0=a,1=b")
+
+
+def test_reset_that_is_overtaken(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    relay = f"holdfast relay t --into copy --to {sh.member.endpoint}"
+    sh("holdfast topic configure t --messages 50; seq 10 | holdfast topic publish t --lines")
+    sh("holdfast topic subscribe t --consumer c --limit 3; holdfast topic reset t c --to oldest")
+    sh(f"{relay} --reset oldest")
+    sh("for n in 1 2 3; do seq 40 | holdfast topic publish t --lines; done")
+    for command in ["holdfast topic subscribe t --consumer c --limit 1", "holdfast topic consume t c -- true", relay]:
+        sh.fails(command, "OFFSET_GONE")
+    sh("holdfast topic reset t c; holdfast topic subscribe t --consumer c --limit 1")

@@ -63,6 +63,15 @@ struct RelayPosition: Equatable, Sendable {
 
     private static func escaped(_ name: String) -> String { FencingToken.escaped(Array(name.utf8)) }
 
+    /// Moves the start to the oldest message, if no message is lost that was published after the relay was created or reset.
+    mutating func skipDeleted(in status: TopicStatus, history: UInt64) -> Bool {
+        guard startsAtOldest, next < status.firstOffset, status.firstOffset <= knownEnd else { return false }
+        let end = knownEnd
+        self = RelayPosition(at: status.firstOffset, of: status, history: history, after: self)
+        (startsAtOldest, knownEnd) = (true, end)
+        return true
+    }
+
     /// The offsets before the position may be those of other messages.
     mutating func forgetApplied() { since = next }
 

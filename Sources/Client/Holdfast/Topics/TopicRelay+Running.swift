@@ -161,12 +161,11 @@ extension TopicRelay {
             )
         }
         if position.differs(from: history) || position.next > status.nextOffset { throw restoredError(position) }
-        if position.next < status.firstOffset, position.startsAtOldest {
+        let start = position.next
+        if position.skipDeleted(in: status, history: history) {
             destination.configuration.log(
                 .warning, "the oldest messages were deleted before a relay could begin with them, and are skipped",
-                ["relay": name, "from": "\(position.next)", "before": "\(status.firstOffset)"])
-            position = RelayPosition(at: status.firstOffset, of: status, history: history, after: position)
-            position.startsAtOldest = true
+                ["relay": name, "from": "\(start)", "before": "\(status.firstOffset)"])
         } else if position.next < status.firstOffset, try await !isInGap(position.next, status) {
             guard try await stored() == known else { throw Self.restart("another process has moved the position") }
             throw HoldfastError(
