@@ -20,17 +20,11 @@ struct LockHoldersCommand: ClientCommand {
     func run(in context: CommandContext) async throws -> ExitCode {
         var request = InspectRequest()
         (request.name, request.exact, request.linearizable) = (Array(name.utf8), true, true)
-        let (listing, delay): (LockListing, UInt64) = try await context.withClient { client in
+        let (listing, delay, seesElection): (LockListing, UInt64, Bool) = try await context.withClient { client in
             let listing: LockListing = try await client.inspect(.inspectLocks, request)
             let delays = try await NameDelays(name, client)
-            if !hasQueue(listing), delays.found.isEmpty {
-                if let denial = delays.denialOfLock { throw denial }
-                if delays.denialOfElection != nil {
-                    context.note(
-                        "this user may not read the lock delay of an election of this name, and perhaps not its leader")
-                }
-            }
-            return (listing, delays.found.map(\.milliseconds).max() ?? 0)
+            if !hasQueue(listing), delays.found.isEmpty, let denial = delays.denialOfLock { throw denial }
+            return (listing, delays.found.map(\.milliseconds).max() ?? 0, delays.denialOfElection == nil)
         }
         let now = Clocks.realtime() / 1_000_000_000
         let entries = listing.locks.flatMap { lock in lock.entries.map { (isEtcd: lock.etcd, entry: $0) } }
@@ -54,7 +48,11 @@ struct LockHoldersCommand: ClientCommand {
         }
         var lines =
             listing.locks.contains { $0.length > 0 } ? table.lines : Lines()
-        if !hasQueue(listing), delay == 0 { lines.add("lock \(name) is free") }
+        if !hasQueue(listing), delay == 0 {
+            lines.add(
+                "lock \(name) is free"
+                    + (seesElection ? "" : "; this user may not read all of an election of this name"))
+        }
         if delay > 0 {
             lines.add(
                 "a minimum time, or the lock delay of a former holder, keeps \(name) taken for \((delay + 999) / 1_000) s more"
