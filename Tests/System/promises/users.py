@@ -1,10 +1,11 @@
 """Passwords, certificates and limits: none gives more than the operator meant."""
 
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from functools import partial
 from pathlib import Path
 
-from holdfast_client import Client, Settings
+from holdfast_client import Client, LockLost, Settings
 from shell import Shell
 
 from harness import Lab, encode, expect, rejection, run, wait_until
@@ -219,3 +220,15 @@ def test_advice_grants_no_existing_role(lab: Lab) -> None:
     sh("holdfast user add deploy:pw")
     sh("(HOLDFAST_USER=deploy:pw holdfast get test/a 2>&1 || true) | grep '^  holdfast' >advice; ! bash advice")
     sh.fails("HOLDFAST_USER=deploy:pw holdfast put prod/a b", "permission denied")
+
+
+def test_leader_notices_a_deletion_after_its_role_is_back(lab: Lab) -> None:
+    sh = Shell(lab.member("--bcrypt-cost", "4").start())
+    sh.log_in_as_root()
+    sh.add_user("app", "readwrite app/ --prefix")
+    with suppress(LockLost), Client(Settings(sh.member.endpoint, user="app", password="pw")).leadership(
+        "app/e", "first", ttl=600
+    ) as leader:
+        wait_until("it watches", lambda: sh.member.metrics()["etcd_debugging_mvcc_watcher_total"] == 1)
+        sh("holdfast user revoke-role app app; sleep 1; holdfast user grant-role app app; holdfast del app/ --prefix")
+        wait_until("it has lost", lambda: not leader.valid)

@@ -348,6 +348,7 @@ class Locks(Keys):
         """An operator may delete the entry."""
         keys, backoff = _wire.key_range(entry.key, False), Backoff(self._runtime)
         await self._runtime.signal().wait(_WATCH_DELAY)
+        has_warned = False
         while hold.valid:
             try:
                 response = await self._read("/v3/kv/range", keys)
@@ -360,9 +361,10 @@ class Locks(Keys):
             except PermissionDenied as error:
                 if "authentication failed" in error.message:
                     return hold._lose("the password has changed, so the deletion of its entry would go unnoticed")
-                return log.info(
-                    "the user may not read the entry of the %s, so its deletion goes unnoticed", entry.title
-                )
+                if not has_warned:
+                    log.warning("while the user may not read the entry of the %s, a deletion is not seen", entry.title)
+                has_warned = True
+                await backoff.pause()
             except HoldfastError:
                 await backoff.pause()
 
