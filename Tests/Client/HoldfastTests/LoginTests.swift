@@ -1,9 +1,9 @@
-import ClientCore
 import EtcdAPI
 import GRPC
 import Protobuf
 import Testing
 
+@testable import ClientCore
 @testable import Holdfast
 
 @Suite struct LoginTests {
@@ -30,6 +30,11 @@ import Testing
         #expect(error(.resourceExhausted, .noSpace).isOutage)
         #expect(error(.invalidArgument, .authOldRevision).isOutage)
         #expect(!error(.invalidArgument, .authenticationFailed).isOutage)
+    }
+
+    @Test func `a login is retried while too many others wait`() {
+        let message = "holdfast: more than 64 password checks wait on this member; retry later"
+        #expect(Status(.resourceExhausted, message).isPassing)
     }
 
     @Test func `a limit passes if the member says to retry later`() {

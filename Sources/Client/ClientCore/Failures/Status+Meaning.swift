@@ -19,6 +19,8 @@ extension Status {
         case .unavailable, .deadlineExceeded, .cancelled, .aborted: true
         // Proxies reset calls with this code. Texts with this prefix come from gRPC itself and concern messages that cannot be read.
         case .internal: !message.hasPrefix("grpc: ")
+        // After a restart all clients log in at once.
+        case .resourceExhausted where message.contains(" password checks wait on this "): true
         case .resourceExhausted: message == EtcdError.tooManyRequests.message || isReset
         case .failedPrecondition: message == EtcdError.notSupportedForLearner.message
         case .permissionDenied: isReset

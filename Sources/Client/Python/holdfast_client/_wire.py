@@ -193,7 +193,8 @@ def is_stale_login(message: str) -> bool:
 def error(status: JSON) -> errors.HoldfastError:
     """The error in a response. Its outcome is that of this one attempt."""
     code, message = status.get("code", 2), str(status.get("message", "invalid response"))
-    if message.startswith(_DECLINED):
+    # After a restart all clients log in at once.
+    if message.startswith(_DECLINED) or (code == 8 and " password checks wait on this " in message):
         return errors.Unavailable(message)
     found = re.match(r"holdfast: ([A-Z_]+): ", message)
     name = found[1] if found else ""
