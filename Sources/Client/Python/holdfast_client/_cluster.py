@@ -359,8 +359,10 @@ class Cluster:
 
         async def ask() -> str:
             user = {"name": self.configuration.user, "password": self.configuration.password}
+            # A check of a password may take long, and costs as much if it is abandoned.
+            call = Call(_LOGIN, user, check=check, deadline=deadline, silence=math.inf)
             try:
-                return str((await self.call(Call(_LOGIN, user, check=check, deadline=deadline))).get("token", ""))
+                return str((await self.call(call)).get("token", ""))
             except HoldfastError as error:
                 if "authentication is not enabled" not in error.message:
                     raise
