@@ -90,10 +90,10 @@ extension HoldfastClient {
                 }
                 isBehind = true
             } catch let error as HoldfastError {
-                guard error.code == .compacted || error.isOutage else { throw error }
+                guard error.code == .compacted || error.isPassing else { throw error }
                 isBehind = isBehind || error.code == .compacted
                 // The cache keeps its contents until a member is reachable again.
-                if error.isOutage { try await backoff.pause() }
+                if error.isPassing { try await backoff.pause() }
             }
         }
     }
