@@ -79,6 +79,11 @@ struct MemberChangeCommand: ResponseCommand {
         // A name may look like an ID. The name then takes precedence, because the user chose it.
         let named = members.filter { $0.name == member && !member.isEmpty }
         let found = named.count == 1 ? named : members.filter { $0.id.description == member.lowercased() }
+        if found.isEmpty, named.count > 1 {
+            let list = named.map { "\($0.id) (\($0.peerURLs.joined(separator: " ")))" }.joined(separator: ", ")
+            throw CommandError(
+                "several members are called \(UsageError.quoted(member)), so use an ID: \(list)\nNothing was changed.")
+        }
         guard let id = found.first?.id else {
             let names = members.map {
                 $0.name.isEmpty ? "\($0.id) (not started, peer URL \($0.peerURLs.joined(separator: " ")))" : $0.name
