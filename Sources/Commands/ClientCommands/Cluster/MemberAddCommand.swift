@@ -67,7 +67,12 @@ struct MemberAddCommand: ResponseCommand {
             peerURLs.contains("https://")
             ? "Start it from its configuration file, or add the flags of its certificates to:" : "Start it with:"
         // The start command is last, because existing scripts run the last line.
-        if context.dialect == .holdfast { lines.add(Lines("", "\(advice)", start)) }
+        if context.dialect == .holdfast {
+            lines.add(
+                Lines(
+                    "", "Give it the other members' settings too, such as --auth-token and --quota-backend-bytes.",
+                    "\(advice)", start))
+        }
         try context.show(
             response, lines, adding: [("start", .text(start))],
             table: TextTable(["id", "start it with"], [[String(added.id, radix: 16), start]]))
