@@ -337,3 +337,21 @@ def test_watch_resumes_at_a_compacted_deletion(lab: Lab) -> None:
     watch.send_signal(signal.SIGCONT)
     wait_until("it goes on or ends", lambda: "k/later" in watch.output() or not watch.is_running())
     expect("it shows the deletion, or fails", "DELETE" in watch.output() or not watch.is_running())
+
+
+def test_make_mirror_of_a_quiet_prefix_of_etcd(lab: Lab) -> None:
+    etcd, sh = lab.member(server=programs.etcd_3_5()).start(), Shell(lab.member().start())
+    copy = sh.start("copy", f"holdfast make-mirror {sh.member.endpoint} --prefix config/ --endpoints {etcd.endpoint}")
+    etcd.put("config/a")
+    wait_until("it arrives", lambda: sh.member.get("config/a"))
+    sh(f"holdfast compaction {[etcd.put('other') for _ in range(5)][-1]} --endpoints {etcd.endpoint}")
+
+    def responses() -> float:
+        return sum(count for name, count in etcd.metrics().items() if "msg_sent" in name and '"Watch"' in name)
+
+    before = responses()
+    wait_until("it has asked for progress", lambda: responses() >= before + 3)
+    etcd.kill()
+    etcd.start().put("config/b")
+    wait_until("it copies or ends", lambda: sh.member.get("config/b") or not copy.is_running())
+    expect("it continues", sh.member.get("config/b"), "value")

@@ -37,20 +37,12 @@ public struct ChangeFeed: Sendable {
         do {
             return try await client.withWatch(of: range, after: position) { events in
                 hasBegun = true
-                async let _ = Self.requestProgress(of: events)
+                async let _ = events.keepRequestingProgress()
                 return try await body(FeedChanges(self, events, at: stored))
             }
         } catch let error as HoldfastError {
             // Later errors are those of `body`. ``FeedChanges`` converts its own.
             throw error.restartAt == nil || hasBegun ? error : behind(error)
-        }
-    }
-
-    /// Without this, a feed of keys that rarely change would fall behind the writes to other keys.
-    private static func requestProgress(of events: WatchEvents) async throws {
-        while true {
-            try await HoldfastClock().sleep(for: .seconds(2))
-            events.requestProgress()
         }
     }
 

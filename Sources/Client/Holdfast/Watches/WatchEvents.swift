@@ -15,6 +15,14 @@ public struct WatchEvents: AsyncSequence, Sendable {
     /// ``WatchEventBatch/revision``. On etcd before 3.4.31 and 3.5.13 a requested one does not advance the revision.
     public func requestProgress() { reader.requestProgress() }
 
+    /// Without this, a watch of keys that rarely change falls behind the writes to other keys, and their compaction.
+    package func keepRequestingProgress() async throws {
+        while true {
+            try await HoldfastClock().sleep(for: .seconds(2))
+            requestProgress()
+        }
+    }
+
     /// Nil when the watch has moved to another connection, and so perhaps to a cluster that was rebuilt.
     package func nextUnlessResumed() async throws(HoldfastError) -> WatchEventBatch? {
         try await reader.nextUnlessResumed()

@@ -61,6 +61,7 @@ final class MakeMirrorCopy: Sendable {
                 _ = try await source.count(.key(Key(KeyRange.prefix(prefix).bounds.key)), at: start)
             }
             try await source.withWatch(of: .prefix(prefix), after: start) { changes in
+                async let _ = changes.keepRequestingProgress()
                 while true {
                     guard let batch = try await changes.nextUnlessResumed() else {
                         try await checkSource(continues: known.source, through: done ?? start)
