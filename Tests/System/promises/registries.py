@@ -271,10 +271,13 @@ def test_reset_on_busy_topic(lab: Lab) -> None:
     sh(f"holdfast topic subscribe t --consumer c --no-follow; seq 3000 | holdfast topic publish t --lines; {publish}")
     sh.fails("holdfast topic consume t c -- true", "To continue with the oldest message: holdfast topic reset t c")
     sh.fails(relay, "--reset continue")
-    sh(f"holdfast topic reset t c; {relay} --reset continue; {publish}")
+    expect("the reset warns", "reset to a later offset" in sh("holdfast topic reset t c 2>&1"))
+    sh(f"{relay} --reset continue; {publish}")
+    sh.fails("holdfast topic consume t c -- true", "OFFSET_GONE")
+    sh("holdfast topic reset t c --to 2258")
     sh.start("consumer", "holdfast topic consume t c --batch 1000 -- sh -c 'cat >>seen'")
     sh.start("relay", relay).wait_for_output("and are skipped")
-    sh.until("[ $(wc -l <seen) = 2000 ] && holdfast topic info copy | grep '^2,\\?000 '")
+    sh.until("[ $(wc -l <seen) = 1000 ] && holdfast topic info copy | grep '^2,\\?000 '")
 
 
 def end_during_outage(sh: Shell, command: str) -> None:
@@ -377,4 +380,5 @@ def test_reset_that_is_overtaken(lab: Lab) -> None:
     sh("for n in 1 2 3; do seq 40 | holdfast topic publish t --lines; done")
     for command in ["holdfast topic subscribe t --consumer c --limit 1", "holdfast topic consume t c -- true", relay]:
         sh.fails(command, "OFFSET_GONE")
+    sh.until(f"curl -s {sh.member.endpoint}/metrics | grep '^holdfast_consumer_overtaken.*consumer=\"c\".* 1$'")
     sh("holdfast topic reset t c; holdfast topic subscribe t --consumer c --limit 1")

@@ -101,7 +101,6 @@ extension Topic {
     package func storePosition(of consumer: String, storesToken: Bool = false) async throws(HoldfastError) -> Bool {
         let status = try await status()
         if let position = status.position(of: consumer) {
-            try await checkReset(of: consumer, status)
             // A commit of a lower offset does not move the position.
             if storesToken { try await commit(0, of: consumer) }
             return position > 0

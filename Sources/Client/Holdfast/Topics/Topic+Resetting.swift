@@ -57,44 +57,26 @@ extension Topic {
                     "offset \(offset) of topic \(name) was deleted; the oldest is \(topic.first)")
             }
             guard offset != position.offset || forgets else { continue }
-            // The next publish may delete the oldest message, so the consumer looks for it when it starts.
-            let isOldest = offset == topic.first && start != .offset(offset) && TopicStatus(topic).mayDeleteOldest
             var commit = CommitRequest()
-            (commit.topic, commit.consumer, commit.offset) = (name, position.consumer, isOldest ? 0 : offset)
+            (commit.topic, commit.consumer, commit.offset) = (name, position.consumer, offset)
             // The stored token keeps earlier holders rejected. The next one also makes a process that runs start again, at the new position.
             let evicts = try await isRunning(position) != false && !forgets
             (commit.change, commit.token) = (
-                forgets ? .forget : start == nil && !isOldest ? .advance : .reset, position.token + (evicts ? 1 : 0)
+                forgets ? .forget : start == nil ? .advance : .reset, position.token + (evicts ? 1 : 0)
             )
-            if isOldest, position.offset == 0, !forgets {
-                // The same value would not be written, and its revision tells when the reset was.
-                var interim = commit
-                interim.offset = offset
-                try await overwrite(interim)
-            }
             try await overwrite(commit)
-            changes.append((position.consumer, position.offset == 0 ? topic.first : position.offset, offset))
+            changes.append((position.consumer, position.offset, offset))
             progress(changes.count)
         }
+        if !forgets, topic.first > max(topic.initial, 1), TopicStatus(topic).mayDeleteOldest,
+            changes.contains(where: { $0.to == topic.first })
+        {
+            client.configuration.log(
+                .warning,
+                "the topic's limit may delete this offset before the consumer reads it: then raise the limit, or reset to a later offset"
+            )
+        }
         return changes
-    }
-
-    /// After a reset to the oldest message, the position is 0 until the consumer starts. It may then begin with any message that existed at the reset.
-    ///
-    /// - Throws: ``HoldfastError/Code/offsetGone`` if all of those were deleted, because later ones may be gone too.
-    func checkReset(of consumer: String, _ status: TopicStatus) async throws(HoldfastError) {
-        guard status.position(of: consumer) == 0 else { return }
-        let (client, keys) = (client.withoutPrefix, "\0holdfast/topic/\(name)\0")
-        let position = try await client.get(Key(keys + "c" + consumer))
-        let oldest = try await client.list(.prefix(Key(keys + "m")), limit: 1, withValues: false)
-        // Another process may have started the consumer meanwhile.
-        guard let reset = position.content?.modified, let first = oldest.content.first, first.modified > reset,
-            try await self.status().position(of: consumer) == 0
-        else { return }
-        throw HoldfastError(
-            .offsetGone, .notApplied,
-            "the messages of topic \(name) before offset \(status.firstOffset) were deleted after consumer \(consumer) was reset, and before it started"
-        )
     }
 
     /// Another process may have taken over since the read, and stored its token.

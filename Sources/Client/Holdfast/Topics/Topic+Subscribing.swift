@@ -37,9 +37,6 @@ extension HoldfastClient {
         var oldest: [String: Int64] = [:]
         for (name, start) in topics.sorted(by: { $0.key < $1.key }) {
             let status = try await statusToResolve(start, of: name)
-            if case .consumer(let consumer) = start, let status {
-                try await topic(name).checkReset(of: consumer, status)
-            }
             positions.append(TopicPosition(start, of: name, status))
             if positions.last?.offset == 0 { oldest[name] = status?.firstOffset }
         }
