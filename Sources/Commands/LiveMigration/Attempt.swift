@@ -5,6 +5,8 @@ internal import MVCC
 final class Attempt {
     /// The target counts as level with the source if it was at most this many revisions behind in the last round.
     private static let levelRevisions: Int64 = 2_000
+    /// The source's compaction is also looked up after changes of this size.
+    private static let uncheckedBytesMax = 1 << 20
 
     let migrator: Migrator
     let sourceID: UInt64
@@ -17,6 +19,7 @@ final class Attempt {
     /// The last compaction that the target is known to have, and how complete it was when the source's was last looked up.
     private var compacted = Revision.initial
     private var compactionChecked = Revision.zero
+    private var uncheckedBytes = 0
 
     init(_ migrator: Migrator, sourceID: UInt64, _ stop: WriteStop) {
         self.migrator = migrator
@@ -35,7 +38,9 @@ final class Attempt {
     func prepare(mayResume: Bool) async throws {
         // A watch from the compacted revision itself is not enough: etcd before 3.5.16 omits its deletions.
         if mayResume, complete > .zero, try await !source.isCompacted(complete) {
-            return migrator.report(.resuming(complete))
+            migrator.report(.resuming(complete))
+            // The backlog may need the room of history that the source has dropped since.
+            return try await copyCompaction()
         }
         migrator.report(.downloading)
         let snapshot = try await source.snapshot()
@@ -83,18 +88,20 @@ final class Attempt {
                 } else {
                     throw MigrationError.historyLost
                 }
+                uncheckedBytes += change.key.count + change.value.count
                 if let full = batch.add(StoredVersion(change, order: order)) {
                     try await send(.add(full, completing: Revision(revision.number - 1)))
                 }
             }
             try await send(.add(batch.versions, completing: revision))
             complete = revision
+            if uncheckedBytes > Self.uncheckedBytesMax { try await copyCompaction() }
         }
     }
 
     /// Compacts the copy as far as the source is compacted. No watch reports that, so this searches for the first readable revision.
     func copyCompaction() async throws {
-        compactionChecked = complete
+        (compactionChecked, uncheckedBytes) = (complete, 0)
         guard compacted < complete, try await source.isCompacted(compacted) else { return }
         var (gone, kept) = (compacted.number, complete.number)
         while kept - gone > 1 {

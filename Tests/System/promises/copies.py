@@ -3,6 +3,7 @@
 import json
 import shutil
 import signal
+from functools import partial
 from pathlib import Path
 
 from holdfast_client import Client, HistoryGone
@@ -355,3 +356,21 @@ def test_make_mirror_of_a_quiet_prefix_of_etcd(lab: Lab) -> None:
     etcd.start().put("config/b")
     wait_until("it copies or ends", lambda: sh.member.get("config/b") or not copy.is_running())
     expect("it continues", sh.member.get("config/b"), "value")
+
+
+def test_migrate_follows_the_compactions_of_large_values(lab: Lab) -> None:
+    etcd = lab.member(server=programs.etcd_3_5()).start()
+    sh = Shell(lab.member("--quota-backend-bytes", "8000000").start())
+    line = f"holdfast migrate --from {etcd.endpoint} --to {sh.member.endpoint}"
+    follow = sh.start("follow", f"{line} --follow-only")
+
+    def has_copied(revision: int) -> bool:
+        return not follow.is_running() or sh.member.metrics()["etcd_debugging_mvcc_current_revision"] >= revision
+
+    for _ in range(12):
+        revision = [etcd.put("large", "v" * 300_000) for _ in range(3)][-1]
+        wait_until("it is copied", partial(has_copied, revision))
+        etcd.call("kv/compaction", revision=revision)
+    expect("it still follows", follow.is_running())
+    follow.stop()
+    sh(line)
