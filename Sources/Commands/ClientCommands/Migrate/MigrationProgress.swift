@@ -8,7 +8,8 @@ final class MigrationProgress: Sendable {
         var lastLine = ""
         var lastPrinted: ContinuousClock.Instant?
         var stoppedAt: ContinuousClock.Instant?
-        var situation = "This run has not stopped the writes of etcd."
+        var situation =
+            "This run has not stopped the writes of etcd. If an earlier one has finished, the new cluster has etcd's users, and etcd must stay closed."
     }
 
     private static let again = "Run the command again to continue, or with --abort to give up."
