@@ -35,6 +35,8 @@ extension ChangeFeed {
             guard !wasHeld, [.permissionDenied, .invalidArgument, .failedPrecondition].contains(error.code) else {
                 throw error
             }
+            // The time to live may be what is invalid, and then this throws.
+            if error.code == .invalidArgument { try await client.withSession(timeToLive: timeToLive) { _ in } }
             client.configuration.log(
                 .warning, "following a change feed without its lock: only commits are fenced",
                 ["feed": name, "reason": error.message])

@@ -4,6 +4,18 @@ import Testing
 import TimeTestKit
 
 @Suite(.serialized, .ownThread, .ownTime(.seconds(600))) struct ChangeFeedTests {
+    @Test func `an invalid time to live is no reason to follow without the lock`() async throws {
+        struct Followed: Error {}
+        try await withTestServer { client in
+            let feed = client.changeFeed("all", of: .all)
+            let error = try await failure {
+                try await feed.follow(
+                    timeToLive: .milliseconds(50), rebuild: { _ in throw Followed() }, apply: { _, _ in })
+            }
+            #expect(error?.code == .invalidArgument)
+        }
+    }
+
     @Test func `a feed starts from a snapshot, continues at its position, and commits each batch once`() async throws {
         try await withTestServer { client in
             try await client.put("a", "1")
