@@ -182,7 +182,7 @@ struct PartitionWorker {
                     FencingContext.current.adding(partition.token, of: client)
                 ) {
                     try await Holding.$current.withValue(holding) {
-                        try await Self.run(work, on: partition, until: recalled)
+                        try await Self.run(work, on: partition, of: client, until: recalled)
                     }
                 }
                 reported.yield(.ended(partition.number))
@@ -194,6 +194,7 @@ struct PartitionWorker {
 
     private static func run(
         _ work: @escaping @Sendable (Partition) async throws -> Void, on partition: Partition,
+        of client: HoldfastClient,
         until recalled: AsyncStream<Never>
     ) async throws {
         try await withThrowingTaskGroup(of: Bool.self) { race in
@@ -207,8 +208,13 @@ struct PartitionWorker {
             }
             let isDone = try await race.next() ?? false
             race.cancelAll()
-            // Ignore errors of work that was cancelled.
-            if !isDone { _ = try? await race.next() }
+            // An error of work that was cancelled does not stop the other partitions.
+            guard !isDone, case .failure(let error)? = await race.nextResult(), !(error is CancellationError),
+                (error as? HoldfastError)?.kind != .cancelled
+            else { return }
+            client.configuration.log(
+                .warning, "the work on a partition has failed while it was stopped",
+                ["partition": "\(partition.number)", "reason": "\(error)"])
         }
     }
 
