@@ -74,7 +74,7 @@ extension HoldfastClient {
 
     private func update(_ cache: KeyCache, _ range: KeyRange, _ listener: (WatchEvent) async -> Void) async throws {
         var isBehind = cache.isFromFile
-        var backoff = Backoff()
+        var (backoff, hasWarned) = (Backoff(), false)
         while true {
             do {
                 if isBehind { for change in try await fill(cache, range) { await listener(change) } }
@@ -91,7 +91,12 @@ extension HoldfastClient {
                 isBehind = true
             } catch let error as HoldfastError {
                 guard error.code == .compacted || error.isPassing else { throw error }
-                isBehind = isBehind || error.code == .compacted
+                isBehind = isBehind || error.code == .compacted || error.isQuota
+                if error.isQuota, !hasWarned {
+                    configuration.log(
+                        .warning, "a cache reads its keys repeatedly until it may watch", ["reason": error.message])
+                    hasWarned = true
+                }
                 // The cache keeps its contents until a member is reachable again.
                 if error.isPassing { try await backoff.pause() }
             }

@@ -29,7 +29,7 @@ public final class KeyCache: Sendable {
     /// The revision of the store that the cache contains.
     public var revision: Revision { contents.withLock { $0.revision } }
 
-    /// The cache has every write that is older than this. It is checked every five seconds, so a higher age means an outage.
+    /// The cache has every write that is older than this. It is checked every five seconds, so a higher age means an outage, or a login that fails.
     public var age: Duration {
         let (now, checked) = (Self.now, contents.withLock { $0.checkedAt })
         return .nanoseconds(Int64(clamping: now - min(now, checked)))

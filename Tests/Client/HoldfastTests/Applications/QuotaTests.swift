@@ -31,6 +31,18 @@ import TimeTestKit
         }
     }
 
+    @Test func `a cache gets changes although a quota rejects its watch`() async throws {
+        try await withTestServer { client in
+            try await limit("c/", client, watchers: 1)
+            try await client.withWatch(of: .prefix("c/")) { _ in
+                try await client.withCache(of: .prefix("c/")) { cache in
+                    try await client.put("c/a", "new")
+                    try await eventually { cache["c/a"]?.value == "new" }
+                }
+            }
+        }
+    }
+
     @Test func `a follower rebuilds once, under a write rate and with a full store`() async throws {
         try await TestServer.run { server in
             let (rebuilds, warnings) = (Record<Int>(), Record<String>())
