@@ -33,7 +33,7 @@ struct TopicResetCommand: ClientCommand {
     var changesData: Bool { true }
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let changes = try await context.withClient { client in
+        let changes = try await HoldfastClient.connected(with: try context.loggingConfiguration()) { client in
             var done = 0
             do {
                 return try await HoldfastClient.$waitsForRate.withValue(true) {
