@@ -39,7 +39,6 @@ public struct RecoveryPoint: Sendable {
         -> RecoveryPoint
     {
         let all = try RestorableRange.all(at: path, identities: identities)
-        if let point = end(listedAs: target, of: all) { return point }
         let covering = all.filter { $0.begins(before: target) && $0.reaches(target, among: all) }
         let candidates = candidates(for: target, covering: covering, among: all)
         guard Set(candidates.compactMap(\.clusterID)).count <= 1 else {
@@ -63,20 +62,6 @@ public struct RecoveryPoint: Sendable {
             ?? ArchiveError(
                 "\(path): no backup with its log covers this moment. `holdfast snapshot list` shows what can be restored"
             )
-    }
-
-    /// The time that `snapshot list` shows for the end of a log stands for all of it. The leader's clock may date its last entries otherwise.
-    private static func end(listedAs target: Target, of all: [RestorableRange]) -> RecoveryPoint? {
-        let listed = all.filter { !$0.reachesNext && target == .time($0.listedEndUnixMilliseconds) }
-        guard Set(listed.map(\.clusterID)).count == 1,
-            let range = listed.max(by: { $0.lastRevision ?? 0 < $1.lastRevision ?? 0 }),
-            // Another member's log may go on, and have further writes from before this time.
-            !all.contains(where: {
-                $0.clusterID == range.clusterID && $0.begins(before: target)
-                    && $0.lastRevision ?? 0 > range.lastRevision ?? 0
-            })
-        else { return nil }
-        return try? RecoveryPoint(atEndOf: range)
     }
 
     /// The backups of the histories that the target may mean. A time belongs to the history that ran then, and a raised revision to only one.
@@ -150,14 +135,6 @@ public struct RecoveryPoint: Sendable {
             if end.appliedIndex >= latest.appliedIndex { latest = end }
         }
         return latest.appliedIndex < lastIndex ? nil : latest
-    }
-
-    private init(atEndOf range: RestorableRange) throws {
-        let start = try ArchiveFolder.read(range.open())
-        var replay = Replay(state: start.state, target: .revision(.max))
-        try replay.applyLog(of: range.folder)
-        (state, clusterID, backup) = (replay.state, start.header.clusterID, range.path)
-        entries = replay.state.appliedIndex - start.state.appliedIndex
     }
 
     private init(_ target: Target, from range: RestorableRange) throws(ArchiveError) {

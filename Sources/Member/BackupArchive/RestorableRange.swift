@@ -2,6 +2,7 @@ public import Age
 internal import Coordination
 internal import MVCC
 internal import Raft
+internal import Replica
 
 /// A backup, and how far the log continues it towards the next one.
 public struct RestorableRange: Hashable, Sendable {
@@ -18,8 +19,14 @@ public struct RestorableRange: Hashable, Sendable {
     /// Set if the backup, or the rest of its log, needs a key that was not given, or the backup cannot be read.
     public private(set) var keyError: ArchiveError?
 
-    /// The last moment that can be restored.
-    public var listedEndUnixMilliseconds: Int64 { lastUnixMilliseconds - 1 }
+    /// Whether the log ends with the member's finding that nothing else was committed.
+    private var endsIdle = false
+
+    /// The last moment that can be restored. A moment needs a later entry, or the finding that there is none.
+    /// The leader's clock dates the entries, so this stays clear of the last one.
+    public var listedEndUnixMilliseconds: Int64 { lastUnixMilliseconds - (endsIdle ? 1 : Self.clockMarginMilliseconds) }
+
+    private static let clockMarginMilliseconds = Int64(2 * ReplicaNode.timeOfDayToleranceNanoseconds / 1_000_000)
 
     public var path: String { "\(folder.path)/\(backup.name)" }
 
@@ -60,11 +67,12 @@ public struct RestorableRange: Hashable, Sendable {
             keyError = ArchiveError(error)
         }
         (clusterID, revision) = (reader.header?.clusterID, reader.header?.revision.number)
-        var (lastRevision, lastTime, reachesNext) = (revision, lastUnixMilliseconds, false)
+        var (lastRevision, lastTime, reachesNext, endsIdle) = (revision, lastUnixMilliseconds, false, true)
         do throws(ArchiveError) {
             try folder.chunks(after: backup.index, among: logs) { chunk in
                 let time = chunk.entries.last.map(chunk.unixNanoseconds(of:)) ?? chunk.unixNanoseconds
                 (lastRevision, lastTime) = (chunk.revision, max(lastTime, Int64(time / 1_000_000)))
+                endsIdle = chunk.entries.isEmpty
                 reachesNext = next.map { chunk.lastIndex >= $0.index && lastTime >= $0.unixSeconds * 1_000 } ?? false
                 return !reachesNext
             }
@@ -73,6 +81,7 @@ public struct RestorableRange: Hashable, Sendable {
             keyError = keyError ?? error
         }
         (self.lastRevision, lastUnixMilliseconds, self.reachesNext) = (lastRevision, lastTime, reachesNext)
+        self.endsIdle = endsIdle
     }
 
     func begins(before target: RecoveryPoint.Target) -> Bool {

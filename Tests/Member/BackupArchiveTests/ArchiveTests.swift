@@ -157,6 +157,17 @@ private final class Archiver {
         #expect(try member.folder.end() == 20)
     }
 
+    @Test func `the listed end is a moment like any other, whether the log goes on or not`() throws {
+        _ = try fill()
+        let end = try #require(RestorableRange.all(at: member.path).last).listedEndUnixMilliseconds
+        let before = member.rebuild(.time(end))
+        try member.put(2)
+        #expect(before == 19 && member.rebuild(.time(end)) == before)
+        try member.idle(until: 30)
+        let idleEnd = try #require(RestorableRange.all(at: member.path).last).listedEndUnixMilliseconds
+        #expect(member.rebuild(.time(idleEnd)) == 22)
+    }
+
     @Test func `each revision of a batch is rebuilt, and has its own digest`() throws {
         _ = try fill()
         try member.putTogether(4)

@@ -287,6 +287,7 @@ def test_revision_after_a_restore(lab: Lab) -> None:
 def test_last_listed_time(lab: Lab) -> None:
     sh = Shell(lab.member("--backup-directory", lab.folder / "backups").start())
     sh.member.process.wait_for_output("backup verified")
+    sh.until("holdfast snapshot list backups | grep 'Z, or revision'")
     revision = sh.member.put("last")
     sh.member.stop()
     row = json.loads(sh("holdfast snapshot list backups -w json"))[-1]

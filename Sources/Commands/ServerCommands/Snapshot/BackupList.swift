@@ -12,7 +12,11 @@ struct BackupList {
         BackupSummary.table(
             ["BACKUP", "REVISION", "SIZE", "LOG UP TO"],
             ranges.map { range in
-                let end = "\(Self.time(range.listedEndUnixMilliseconds)), revision \(range.lastRevision ?? 0)"
+                // The time of a backup is rounded up, and its log may end before that.
+                let hasTime = range.listedEndUnixMilliseconds >= range.backup.unixSeconds * 1_000
+                let end =
+                    (hasTime ? "\(Self.time(range.listedEndUnixMilliseconds)), or " : "")
+                    + "revision \(range.lastRevision ?? 0)"
                 let hasLog =
                     range.lastUnixMilliseconds > range.backup.unixSeconds * 1_000
                     || range.lastRevision != range.revision
