@@ -1,6 +1,7 @@
 internal import Synchronization
 
-/// The changes of a ``ChangeFeed`` after its position, in batches of whole revisions. For one reader. The sequence ends only with an error.
+/// The changes of a ``ChangeFeed`` after its position, in batches of whole revisions. The sequence ends only with an error.
+/// For one reader, whose next loop continues where the last one ended.
 ///
 /// A batch has at most 100 events, unless one revision has more. A batch without events says that only other keys have changed: commit it too.
 public final class FeedChanges: AsyncSequence, Sendable {
@@ -15,11 +16,13 @@ public final class FeedChanges: AsyncSequence, Sendable {
     private let feed: ChangeFeed
     private let events: WatchEvents
     private let stored: Mutex<ChangeFeed.Stored>
+    private let reading: Mutex<Reading>
 
     init(_ feed: ChangeFeed, _ events: WatchEvents, at stored: ChangeFeed.Stored) {
         self.feed = feed
         self.events = events
         self.stored = Mutex(stored)
+        reading = Mutex(Reading(delivered: stored.position ?? Revision(0), committed: stored.events))
     }
 
     /// Moves the position behind this batch, and makes the operations in the same transaction. Of several writes to one key the last one counts.
@@ -45,37 +48,51 @@ public final class FeedChanges: AsyncSequence, Sendable {
         stored.withLock { $0 = after }
     }
 
-    public func makeAsyncIterator() -> Iterator {
-        let start = stored.withLock { $0 }
-        return Iterator(changes: self, delivered: start.position ?? Revision(0), committed: start.events)
-    }
+    public func makeAsyncIterator() -> Iterator { Iterator(changes: self) }
 
     public struct Iterator: AsyncIteratorProtocol {
         let changes: FeedChanges
+
+        public mutating func next(isolation: isolated (any Actor)?) async throws(HoldfastError) -> WatchEventBatch? {
+            try await changes.next()
+        }
+    }
+
+    private func next(isolation: isolated (any Actor)? = #isolation) async throws(HoldfastError) -> WatchEventBatch {
+        while reading.withLock({ $0.waiting.isEmpty }) {
+            var batch: WatchEventBatch
+            do throws(HoldfastError) {
+                batch = try await events.reader.next()
+            } catch {
+                throw error.code == .compacted ? feed.behind(error) : error
+            }
+            if let hidden = feed.hidden { batch.events.removeAll { hidden.contains($0.key) } }
+            if reading.withLock({ $0.add(batch) }) { return batch }
+        }
+        let most = feed.client.configuration.instruments.slice(Self.eventsMax)
+        return reading.withLock { $0.take(atMost: most) }
+    }
+
+    /// How far the changes are delivered.
+    private struct Reading {
         var delivered: Revision
         /// Events of the first revision that an earlier reader has committed.
         var committed: Int
         var waiting: ArraySlice<WatchEvent> = []
 
-        public mutating func next(isolation: isolated (any Actor)?) async throws(HoldfastError) -> WatchEventBatch? {
-            while waiting.isEmpty {
-                var batch: WatchEventBatch
-                do throws(HoldfastError) {
-                    batch = try await changes.events.reader.next()
-                } catch {
-                    throw error.code == .compacted ? changes.feed.behind(error) : error
-                }
-                if let hidden = changes.feed.hidden { batch.events.removeAll { hidden.contains($0.key) } }
-                waiting = batch.events.dropFirst(committed)
-                committed = Swift.max(0, committed - batch.events.count)
-                guard waiting.isEmpty, batch.revision.number - delivered.number >= FeedChanges.idleRevisionsMin else {
-                    continue
-                }
-                delivered = batch.revision
-                return batch
+        /// Returns whether the batch is to be delivered as progress.
+        mutating func add(_ batch: WatchEventBatch) -> Bool {
+            waiting = batch.events.dropFirst(committed)
+            committed = Swift.max(0, committed - batch.events.count)
+            guard waiting.isEmpty, batch.revision.number - delivered.number >= FeedChanges.idleRevisionsMin else {
+                return false
             }
-            let most = changes.feed.client.configuration.instruments.slice(FeedChanges.eventsMax)
-            let taken = waiting.wholeRevisions(atMost: most)
+            delivered = batch.revision
+            return true
+        }
+
+        mutating func take(atMost count: Int) -> WatchEventBatch {
+            let taken = waiting.wholeRevisions(atMost: count)
             waiting = waiting.dropFirst(taken.count)
             delivered = taken.last?.revision ?? delivered
             return WatchEventBatch(events: Array(taken), revision: delivered)

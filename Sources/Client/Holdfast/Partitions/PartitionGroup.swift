@@ -6,6 +6,7 @@ internal import ClientCore
 internal import EtcdAPI
 internal import HoldfastAPI
 internal import Protobuf
+internal import Synchronization
 
 /// Divides work among the members of a group: each partition has one owner at a time. Get it with ``HoldfastClient/partitions(of:)``.
 public struct PartitionGroup: Sendable {
@@ -63,7 +64,7 @@ public struct PartitionGroup: Sendable {
         let table = try await tableWhenAvailable()
         let keys = KeyRange.prefix(Key(table.routes.prefix))
         return try await client.withWatch(of: keys, after: table.revision, fields: fields) { changes in
-            try await body(PartitionTables(group: self, first: table, changes: changes))
+            try await body(PartitionTables(group: self, latest: .init(table), changes: changes))
         }
     }
 
@@ -99,59 +100,72 @@ extension HoldfastClient {
     public func partitions(of group: String) -> PartitionGroup { PartitionGroup(name: group, client: withoutPrefix) }
 }
 
-/// The table of a group, and a new one after each change. Tables that a compaction has overtaken are left out. For one reader.
+/// The table of a group, and a new one after each change. Tables that a compaction has overtaken are left out.
+/// For one reader, whose next loop begins with the table at which the last one ended.
 public struct PartitionTables: AsyncSequence, Sendable {
     public typealias Element = PartitionTable
     public typealias Failure = HoldfastError
 
     let group: PartitionGroup
-    let first: PartitionTable
+    let latest: Latest
     let changes: WatchEvents
 
-    public func makeAsyncIterator() -> Iterator { Iterator(group: group, table: first, changes: changes) }
+    /// The table to which the next changes apply.
+    final class Latest: Sendable {
+        private let stored: Mutex<PartitionTable>
+
+        init(_ table: PartitionTable) { stored = Mutex(table) }
+
+        var table: PartitionTable {
+            get { stored.withLock { $0 } }
+            set { stored.withLock { $0 = newValue } }
+        }
+    }
+
+    public func makeAsyncIterator() -> Iterator { Iterator(group: group, latest: latest, changes: changes) }
 
     public struct Iterator: AsyncIteratorProtocol {
         private let group: PartitionGroup
-        private var table: PartitionTable
+        private let latest: Latest
         private let changes: WatchEvents
         private var isFirst = true
 
-        init(group: PartitionGroup, table: PartitionTable, changes: WatchEvents) {
+        init(group: PartitionGroup, latest: Latest, changes: WatchEvents) {
             self.group = group
-            self.table = table
+            self.latest = latest
             self.changes = changes
         }
 
         public mutating func next(isolation: isolated (any Actor)?) async throws(HoldfastError) -> PartitionTable? {
             if isFirst {
                 isFirst = false
-                return table
+                return latest.table
             }
             do throws(HoldfastError) {
                 return try await nextChange()
             } catch {
                 guard error.code == .compacted else { throw error }
-                table = try await group.tableWhenAvailable()
-                try await changes.reader.resume(after: table.revision)
-                return table
+                latest.table = try await group.tableWhenAvailable()
+                try await changes.reader.resume(after: latest.table.revision)
+                return latest.table
             }
         }
 
-        private mutating func nextChange(
+        private func nextChange(
             isolation: isolated (any Actor)? = #isolation
         ) async throws(HoldfastError) -> PartitionTable {
             while true {
                 let batch = try await changes.reader.next()
                 guard !batch.events.isEmpty else { continue }
-                var routes = table.routes
+                var routes = latest.table.routes
                 for change in batch.events {
                     switch change {
                     case .put(let keyValue, _): routes.take(keyValue.key.bytes, keyValue.value.bytes)
                     case .deleted(let key, _, _): routes.take(key.bytes, nil)
                     }
                 }
-                table = PartitionTable(routes: routes, revision: batch.revision)
-                return table
+                latest.table = PartitionTable(routes: routes, revision: batch.revision)
+                return latest.table
             }
         }
     }

@@ -99,7 +99,7 @@ package struct ConsumerShare: Sendable {
         try await topic.withCommits(of: consumer, backlog: backlog) { commits in
             var hasPosition = try await claimPosition()
             try await topic.withMessages(from: .consumer(consumer)) { stream in
-                var messages = stream.makeAsyncIterator()
+                let messages = stream.reader
                 while true {
                     let batch = try await topic.client.run(
                         { try await messages.nextBatch(atMost: size(), counting: isOwn) }, until: { await reset() }

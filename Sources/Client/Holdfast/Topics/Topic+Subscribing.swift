@@ -1,6 +1,7 @@
 internal import ClientCore
 internal import EtcdAPI
 internal import HoldfastAPI
+internal import Synchronization
 
 extension Topic {
     /// Where a subscription starts.
@@ -43,7 +44,7 @@ extension HoldfastClient {
         let stream = ResumingStream(.topicsSubscribe, SubscriptionProgress(positions, oldest: oldest), of: self)
         defer { stream.end() }
         try await stream.begin()
-        return try await body(Messages(stream: stream))
+        return try await body(Messages(reader: MessageReader(stream)))
     }
 
     /// A stream that resumes must know its offset. If the next member resolved the start again, it could skip messages.
@@ -72,51 +73,54 @@ extension TopicPosition {
     }
 }
 
-/// Messages as they are published. For one reader. The sequence ends only with an error.
+/// Messages as they are published. For one reader, whose next loop continues where the last one ended. The sequence ends only with an error.
 public struct Messages: AsyncSequence, Sendable {
     public typealias Element = Message
     public typealias Failure = HoldfastError
 
-    let stream: ResumingStream<SubscriptionProgress>
+    let reader: MessageReader
 
-    public func makeAsyncIterator() -> Iterator { Iterator(stream: stream) }
+    public func makeAsyncIterator() -> Iterator { Iterator(reader: reader) }
 
     public struct Iterator: AsyncIteratorProtocol {
-        let stream: ResumingStream<SubscriptionProgress>
-        private var ready: ArraySlice<PublishedMessage> = []
-
-        init(stream: ResumingStream<SubscriptionProgress>) { self.stream = stream }
+        let reader: MessageReader
 
         public mutating func next(isolation: isolated (any Actor)?) async throws(HoldfastError) -> Message? {
-            while true {
-                if let message = ready.popFirst() { return Message(message) }
-                ready = try await stream.next()[...]
-            }
+            try await reader.nextBatch(atMost: 1).first
         }
+    }
+}
 
-        /// Waits for one message, and adds those that have arrived, up to ``Topic/batchBytesMax``.
-        ///
-        /// - Parameter counts: whether a message counts for `most`.
-        mutating func nextBatch(
-            atMost most: Int, counting counts: (Message) -> Bool = { _ in true },
-            isolation: isolated (any Actor)? = #isolation
-        ) async throws(HoldfastError) -> [Message] {
-            var (batch, count, bytes) = ([Message](), 0, 0)
-            while count < most {
-                guard let next = ready.first else {
-                    guard batch.isEmpty || stream.hasResponse else { break }
-                    ready = try await stream.next()[...]
-                    continue
-                }
-                // Empty messages take memory too.
-                bytes += next.payload.count + 8
-                guard batch.isEmpty || bytes <= Topic.batchBytesMax else { break }
-                ready.removeFirst()
-                batch.append(Message(next))
-                if counts(batch[batch.count - 1]) { count += 1 }
+/// Reads one subscription, and keeps the rest of its last response.
+final class MessageReader: Sendable {
+    private let stream: ResumingStream<SubscriptionProgress>
+    private let ready = Mutex<ArraySlice<PublishedMessage>>([])
+
+    init(_ stream: ResumingStream<SubscriptionProgress>) { self.stream = stream }
+
+    /// Waits for one message, and adds those that have arrived, up to ``Topic/batchBytesMax``.
+    ///
+    /// - Parameter counts: whether a message counts for `most`.
+    func nextBatch(
+        atMost most: Int, counting counts: (Message) -> Bool = { _ in true },
+        isolation: isolated (any Actor)? = #isolation
+    ) async throws(HoldfastError) -> [Message] {
+        var (batch, count, bytes) = ([Message](), 0, 0)
+        while count < most {
+            guard let next = ready.withLock({ $0.first }) else {
+                guard batch.isEmpty || stream.hasResponse else { break }
+                let received = try await stream.next()
+                ready.withLock { $0 = received[...] }
+                continue
             }
-            return batch
+            // Empty messages take memory too.
+            bytes += next.payload.count + 8
+            guard batch.isEmpty || bytes <= Topic.batchBytesMax else { break }
+            ready.withLock { $0 = $0.dropFirst() }
+            batch.append(Message(next))
+            if counts(batch[batch.count - 1]) { count += 1 }
         }
+        return batch
     }
 }
 

@@ -130,7 +130,7 @@ extension TopicRelay {
         guard status.messages > 0 else { return false }
         do {
             return try await topic.withMessages(from: .offset(offset)) {
-                var messages = $0.makeAsyncIterator()
+                let messages = $0.reader
                 return try await !messages.nextBatch(atMost: 1).isEmpty
             }
         } catch let error as HoldfastError {
@@ -191,7 +191,7 @@ extension TopicRelay {
         let failure: any Error
         do {
             failure = try await topic.withMessages(from: .offset(progress.next.load(ordering: .relaxed))) {
-                var messages = $0.makeAsyncIterator()
+                let messages = $0.reader
                 while true {
                     let batch = try await messages.nextBatch(atMost: Topic.publishedMax)
                     // Only errors of the subscription are thrown here.

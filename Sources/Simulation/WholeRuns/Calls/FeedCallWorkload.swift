@@ -62,7 +62,8 @@ final class FeedCallWorkload: ModelWorkload {
         // A commit of an earlier shift may have arrived meanwhile.
         var starts = Set(positions(window, worker).compactMap(\.self))
         let derived = Array("\(draw.prefix)z/\(worker.name)".utf8)
-        for try await batch in changes {
+        // Each batch is read with a new iterator.
+        while let batch = try await changes.first(where: { _ in true }) {
             let end = batch.revision.number
             worker.expect(
                 .derivedState, in: window, "a feed has \(batch.events.map(\.revision)) after one of \(starts.sorted())"

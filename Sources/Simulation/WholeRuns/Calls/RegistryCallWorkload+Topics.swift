@@ -82,7 +82,8 @@ extension RegistryCallWorkload {
         var next: [String: Int64] = starts.compactMapValues { if case .offset(let offset) = $0 { offset } else { nil } }
         let window = worker.beginWindow()
         try await worker.client.withMessages(of: starts) { messages in
-            for try await message in messages {
+            // Each message is read with a new iterator.
+            while let message = try await messages.first(where: { _ in true }) {
                 worker.expect(
                     .messageOrder, in: window,
                     "a subscription from \(starts[message.topic] as Any) has \(message) for offset \(next[message.topic] ?? 0)"
