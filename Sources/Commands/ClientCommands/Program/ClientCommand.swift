@@ -60,7 +60,7 @@ struct CommandError: Error, CustomStringConvertible {
     /// - Parameter done: such as `12 messages were published`.
     init(_ error: HoldfastError, after done: String, _ advice: String) {
         let outcome = error.outcome == .unknown ? ", and the next write may have been applied" : ""
-        self.init("\(error.codeAndMessage)\nBefore that, \(done)\(outcome). \(advice)")
+        self.init("\(error.codeAndMessage)\nBefore that, \(done)\(outcome). \(advice)\(error.requestHint)")
         cause = error
     }
 }

@@ -12,8 +12,17 @@ struct ErrorText: CustomStringConvertible {
         if changesData || (error.outcome == .unknown && error.code != .offsetGone), error.code != .applied {
             text +=
                 error.outcome == .notApplied
-                ? "\nNothing was changed." : "\nThe write may have been applied. Check that before you retry."
+                ? "\nNothing was changed."
+                : "\nThe write may have been applied. Check that before you retry." + error.requestHint
         }
         description = text
+    }
+}
+
+extension HoldfastError {
+    /// A further line that says how to resolve an unknown outcome; empty if the write had no request ID.
+    var requestHint: String {
+        guard outcome == .unknown, let request else { return "" }
+        return "\nIts request ID for `holdfast outcome` is \(request)."
     }
 }

@@ -98,8 +98,11 @@ struct TopicPublishCommand: ClientCommand {
                         "topic \(topic) does not exist. Create it with: holdfast topic configure \(topic)\nNothing was changed."
                     )
                 }
-                throw CommandError(
-                    error, after: "the first \(done.count) messages were published", "Publish only the others again.")
+                let advice =
+                    error.outcome == .notApplied
+                    ? "Publish only the others again."
+                    : "It has the messages \(done.count + 1) to \(done.count + batch.count): check that before you publish them again."
+                throw CommandError(error, after: "the first \(done.count) messages were published", advice)
             }
         }
     }
