@@ -19,6 +19,8 @@ struct RelayPosition: Equatable, Sendable {
     private(set) var next: Int64
     /// All messages from this offset up to ``next`` have taken effect.
     private(set) var since: Int64
+    /// The messages that took effect before the last gap or reset.
+    private(set) var earlier: Range<Int64>?
     /// The first offset that was missing in the source. Any from there up to ``since`` may not have taken effect.
     private(set) var gapStart: Int64?
     /// The end of the source topic at the last reset. A gap before it is from a restore that was known then.
@@ -30,6 +32,7 @@ struct RelayPosition: Equatable, Sendable {
         (topic, target, self.history) = (Self.escaped(status.name), old?.target ?? "", history)
         (next, knownEnd, dataID) = (offset, status.nextOffset, old?.dataID ?? 0)
         since = old.flatMap { $0.next == offset ? $0.since : nil } ?? offset
+        earlier = old.flatMap { $0.next == offset ? $0.earlier : $0.lastApplied }
         gapStart = old.flatMap {
             $0.next == offset
                 ? $0.gapStart : $0.next < offset ? $0.gapStart ?? (offset == status.firstOffset ? $0.next : nil) : nil
@@ -50,6 +53,7 @@ struct RelayPosition: Equatable, Sendable {
         (self.topic, self.target, self.history) = (topic, target, history)
         (self.next, self.since, self.knownEnd) = (next, since, knownEnd)
         (gapStart, startsAtOldest) = (offset("gap"), field("start") == "oldest")
+        if let start = offset("earlier-since"), let end = offset("earlier-next"), start < end { earlier = start..<end }
         dataID = field("data").flatMap { UInt64($0, radix: 16) } ?? 0
     }
 
@@ -57,9 +61,15 @@ struct RelayPosition: Equatable, Sendable {
         Value(
             "next=\(next) since=\(since) known-end=\(knownEnd) history=\(String(history, radix: 16)) topic=\(topic) into=\(target)"
                 + (gapStart.map { " gap=\($0)" } ?? "") + (dataID == 0 ? "" : " data=\(String(dataID, radix: 16))")
-                + (startsAtOldest ? " start=oldest" : "")
+                + (startsAtOldest ? " start=oldest" : "") + earlierWords
         )
     }
+
+    private var earlierWords: String {
+        earlier.map { " earlier-since=\($0.lowerBound) earlier-next=\($0.upperBound)" } ?? ""
+    }
+
+    private var lastApplied: Range<Int64>? { since < next ? since..<next : earlier }
 
     private static func escaped(_ name: String) -> String { FencingToken.escaped(Array(name.utf8)) }
 
@@ -73,7 +83,7 @@ struct RelayPosition: Equatable, Sendable {
     }
 
     /// The offsets before the position may be those of other messages.
-    mutating func forgetApplied() { since = next }
+    mutating func forgetApplied() { (since, earlier) = (next, nil) }
 
     func isOf(topic name: String) -> Bool { topic == Self.escaped(name) }
 
@@ -98,7 +108,7 @@ struct RelayPosition: Equatable, Sendable {
         #endif
         if message.offset != next {
             guard message.offset <= knownEnd else { return false }
-            (gapStart, since) = (gapStart ?? next, message.offset)
+            (earlier, gapStart, since) = (lastApplied, gapStart ?? next, message.offset)
         }
         (next, startsAtOldest) = (message.offset + 1, false)
         if history == 0 { history = current }

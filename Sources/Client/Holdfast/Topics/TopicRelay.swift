@@ -30,6 +30,7 @@ public struct TopicRelay: Sendable {
                 let found = try await destination.get(key)
                 if let position = try parse(found.content?.value) {
                     guard try await !position.differs(from: sourceHistory()) else { throw restoredError(position) }
+                    if offset < position.since, position.earlier?.contains(offset) == true { return }
                     guard offset >= position.since else {
                         throw HoldfastError(
                             .offsetGone, .unknown,
