@@ -74,6 +74,7 @@ extension Topic {
                     "group \(group) has divided topic \(name) in another way, as its position \(other) shows: use the same partitions and key, or another name"
                 )
             }
+            if status.position(of: group) != nil, !Self.hasGroup(group, in: status) { warnOfNamesake(group) }
             try await members.require(partitions: partitions, for: use)
             try await session.withPartitions(
                 of: members, as: PartitionMember("\(GroupUse.memberPrefix)\(session.lease)", metadata: Value(use.text))
@@ -105,8 +106,20 @@ extension Topic {
             if storesToken { try await commit(0, of: consumer) }
             return position > 0
         }
+        if Self.hasGroup(consumer, in: status) { warnOfNamesake(consumer) }
         if status.messages == 0 { try await commit(status.nextOffset, of: consumer) }
         return status.messages == 0
+    }
+
+    private static func hasGroup(_ group: String, in status: TopicStatus) -> Bool {
+        status.consumers.keys.contains { division(of: $0, in: group) != nil }
+    }
+
+    private func warnOfNamesake(_ consumer: String) {
+        client.configuration.log(
+            .warning,
+            "a consumer and a group of the same name share no position: this one starts with the oldest message",
+            ["topic": name, "consumer": consumer])
     }
 
     /// What follows `GROUP/NUMBER` in the name of a position; nil if it is not one of this group.
@@ -156,6 +169,7 @@ extension PartitionGroup {
         guard let other = use.other(in: table) else { return }
         throw HoldfastError(
             .failedPrecondition, .notApplied,
-            "\(name) is the \(other): use another name for topic \(use.topic) with these partitions and this key")
+            "\(name) is the \(other): use another name for topic \(use.topic) with these partitions and this key. "
+                + "If the group is no longer used, `holdfast partition remove` deletes it")
     }
 }

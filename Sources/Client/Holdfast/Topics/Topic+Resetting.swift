@@ -36,7 +36,14 @@ extension Topic {
                 ["position": other.consumer])
         }
         for position in found where forgets {
-            guard try await isRunning(position) == true else { continue }
+            guard let isRunning = try await isRunning(position) else {
+                client.configuration.log(
+                    .warning,
+                    "this user may not see whether a process runs the consumer: if one does, it may start again with the oldest message",
+                    ["consumer": position.consumer])
+                continue
+            }
+            guard isRunning else { continue }
             throw HoldfastError(
                 .taken, .notApplied,
                 "a process runs consumer \(position.consumer), and would start again with the oldest message: stop it first"
