@@ -74,12 +74,14 @@ extension ChangeFeed {
         isFinal: Bool, isolation: isolated (any Actor)? = #isolation, rebuild: (KeyPages) async throws -> Void,
         apply: (WatchEventBatch, inout Transaction.Operations) async throws -> Void
     ) async throws {
-        var (needsSnapshot, backoff) = (false, Backoff())
+        var (needsSnapshot, isRebuilding, backoff) = (false, false, Backoff())
         while true {
             do {
                 if needsSnapshot {
                     let snapshot = try await snapshot()
+                    isRebuilding = true
                     try await rebuild(snapshot.keys)
+                    isRebuilding = false
                     try await whenThereIsRoom(isFinal: isFinal) { () throws(HoldfastError) in try await commit(snapshot)
                     }
                 }
@@ -91,9 +93,10 @@ extension ChangeFeed {
                 guard mustRebuild || error.isPassing || error.code == .conflict else { throw error }
                 client.configuration.log(
                     .warning, "a change feed starts again", ["feed": name, "reason": error.message])
+                // Changes must not be applied to half a rebuild.
                 // Otherwise the stored position decides: a commit with an unknown outcome may have been applied.
-                needsSnapshot = error.code == .snapshotNeeded
-                if !needsSnapshot { try await backoff.pause(after: error) }
+                needsSnapshot = error.code == .snapshotNeeded || isRebuilding
+                if error.code != .snapshotNeeded { try await backoff.pause(after: error) }
             }
         }
     }
