@@ -24,15 +24,14 @@ extension ChangeFeed {
         #if Mutations
             if hasMutation(.followsFeedWithoutLock) { return try await followAlone(rebuild: rebuild, apply: apply) }
         #endif
-        var wasHeld = false
+        var wasAdmitted = false
         do {
-            try await withFollowerLock(timeToLive: timeToLive) { _, _ in
-                wasHeld = true
+            try await withFollowerLock(timeToLive: timeToLive, afterEntry: { wasAdmitted = true }) { _, _ in
                 try await followAlone(rebuild: rebuild, apply: apply)
             }
         } catch let error as HoldfastError {
             // Also for a name that no lock can have, and for a caller that holds the lock itself.
-            guard !wasHeld, [.permissionDenied, .invalidArgument, .failedPrecondition].contains(error.code) else {
+            guard !wasAdmitted, [.permissionDenied, .invalidArgument, .failedPrecondition].contains(error.code) else {
                 throw error
             }
             // The time to live may be what is invalid, and then this throws.
@@ -46,13 +45,15 @@ extension ChangeFeed {
 
     /// Runs `body` each time that this process gets the lock of the feed, until it returns.
     package func withFollowerLock(
-        timeToLive: Duration, isolation: isolated (any Actor)? = #isolation,
+        timeToLive: Duration, afterEntry: @escaping () -> Void = {}, isolation: isolated (any Actor)? = #isolation,
         _ body: (HeldLock, Session) async throws -> Void
     ) async throws {
         try await withoutActuallyEscaping(body) { body in
             try await client.withoutPrefix.withRenewedSessions(timeToLive: timeToLive, isolation: isolation) {
                 session in
-                try await session.withLock("\(key)", isolation: isolation) { try await body($0, session) }
+                try await session.withLock(
+                    "\(key)", .exclusive, waitAtMost: nil, label: "", afterEntry: afterEntry, isolation: isolation
+                ) { try await body($0, session) }
             }
         }
     }

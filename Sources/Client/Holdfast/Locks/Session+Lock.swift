@@ -24,10 +24,19 @@ extension Session {
         _ name: String, _ mode: LockMode = .exclusive, waitAtMost time: Duration? = nil, label: String = "",
         isolation: isolated (any Actor)? = #isolation, _ body: (HeldLock) async throws -> Result
     ) async throws -> Result {
+        try await withLock(name, mode, waitAtMost: time, label: label, afterEntry: {}, isolation: isolation, body)
+    }
+
+    /// - Parameter afterEntry: runs when the request is in the lock's queue.
+    func withLock<Result>(
+        _ name: String, _ mode: LockMode, waitAtMost time: Duration?, label: String, afterEntry: () -> Void,
+        isolation: isolated (any Actor)? = #isolation, _ body: (HeldLock) async throws -> Result
+    ) async throws -> Result {
         try names.take("lock \(name)")
         defer { names.release("lock \(name)") }
         return try await whileAlive {
             let place = try await enter(name, mode, label, tryOnly: false, isBounded: time != nil)
+            afterEntry()
             return try await hold(place, mode, waitAtMost: time, body)
         }
     }
