@@ -1,0 +1,79 @@
+"""Topics and the relay, on three members with authentication."""
+
+import re
+import shutil
+from signal import SIGCONT, SIGSTOP
+
+from shell import Shell
+
+from harness import Lab, expect
+
+GROUP = "holdfast topic consume t g --group --partitions 2 -- cat"
+
+
+def start(lab: Lab) -> Shell:
+    """The topic `t` has the messages 1 to 4."""
+    cluster = lab.cluster(3, flags=["--bcrypt-cost", "4"]).start()
+    sh = Shell(cluster[0])
+    sh.log_in_as_root()
+    sh.variables["HOLDFAST_ENDPOINTS"] = cluster.endpoints
+    sh("holdfast topic configure t; seq 4 | holdfast topic publish t --lines")
+    return sh
+
+
+def test_unknown_outcome_of_lines(lab: Lab) -> None:
+    sh = start(lab)
+    script = "(echo a; until [ -e go ]; do sleep 0.01; done; echo b) | holdfast topic publish t --lines --timeout 5s"
+    publisher = sh.start("publisher", f"bash -c '{script}'")
+    sh.until("holdfast topic info t | grep -q 'next 6'")
+    leader = sh.member.cluster.leader()
+    followers = [member for member in sh.member.cluster if member is not leader]
+    for member in followers:
+        member.process.send_signal(SIGSTOP)
+    (lab.folder / "go").touch()
+    expect("it fails without a quorum", publisher.exit_code(), 1)
+    for member in followers:
+        member.process.send_signal(SIGCONT)
+    sh.until("holdfast topic publish t c --request-id c")
+    text = publisher.output()
+    doubted = re.findall(r"messages 2 to 2.*\n.* is (c/\S+)\.", text)
+    expect("an unknown write has its lines and its ID", len(doubted), text.count("may have been"))
+    says_applied = any(sh(f"holdfast outcome {one} || true").startswith("applied") for one in doubted)
+    expect("the outcome is true", says_applied, "b" in sh("holdfast topic subscribe t --from 5 --no-follow").split())
+
+
+def test_repeats_are_announced(lab: Lab) -> None:
+    sh = start(lab)
+    sh.add_user("owner", "readwrite --topic t")
+    single = sh.start("single", "holdfast topic consume t g -- cat")
+    sh.until("holdfast topic info t | grep -q 'g: next offset 5'")
+    single.stop()
+    group = sh.start("group", GROUP)
+    group.wait_for_output("share no position")
+    sh.until("[ $(holdfast topic info t | grep -c 'g/.-of-2: next offset 5') = 2 ]")
+    sh("holdfast topic reset t g --forget")
+    sh.fails("holdfast topic reset t g --forget", "stop it first")
+    expect("a user who cannot see the group is warned",
+           "may not see" in sh("HOLDFAST_USER=owner:pw holdfast topic reset t g --forget 2>&1"))
+    group.stop()
+    sh("holdfast topic delete t; holdfast topic configure new")
+    sh.fails(GROUP.replace(" t ", " new "), "holdfast partition remove")
+
+
+def test_wait_for_copied_message_after_restore(lab: Lab) -> None:
+    sh = start(lab)
+    cluster = sh.member.cluster
+    relay = f"holdfast relay t --into u --to {cluster.endpoints} --dest-user root:pw"
+    process = sh.start("relay", relay)
+    sh(f"{relay} --wait-for 4")
+    process.stop()
+    sh("holdfast snapshot save backup.db")
+    cluster.kill()
+    for member in cluster:
+        shutil.rmtree(member.directory)
+    cluster.restore("backup.db").start()
+    sh(f"{relay} --reset continue; holdfast topic publish t 5")
+    sh.start("relay", relay)
+    sh.until("holdfast topic info u | grep -q '^5 messages'")
+    sh(f"{relay} --wait-for 4")
+    sh.fails(f"{relay} --wait-for 5", "may have skipped")
