@@ -464,7 +464,7 @@ let commandsTests = inFolder(
                 "ClientCommands", "EtcdAPI", "Holdfast", "HoldfastTestKit", "LinuxSystem", "Server", "TLS",
                 "TLSTestKit",
                 "TimeTestKit", "ServerConfiguration", "Bytes", "Coordination", "EtcdFiles", "MVCC", "ServerCommands",
-                "HoldfastAPI", "ChildPrograms",
+                "HoldfastAPI", "ChildPrograms", "Mirroring",
             ]),
         tests("LocalClusterTests", ["LocalCluster", "EtcdAPI", "GRPC", "LinuxSystem", "Protobuf", "TimeTestKit"]),
     ])

@@ -83,7 +83,9 @@ package struct SecondSite: Sendable {
     /// Opens the second site to clients, unless the first one responds.
     ///
     /// - Parameter source: nil if the first site is not asked.
-    package func takeOver(from source: HoldfastClient?, isForced: Bool) async throws -> Takeover {
+    package func takeOver(from source: HoldfastClient?, isForced: Bool, note: (String) -> Void = { _ in }) async throws
+        -> Takeover
+    {
         let id = try await status().source
         let began = client.clock.now
         let first = try await source?.askWhetherAlive()
@@ -95,7 +97,7 @@ package struct SecondSite: Sendable {
                 "\(text), and two sites that accept writes would give one lock to two clients. Stop it first, or use --force.\nNothing was changed."
             )
         }
-        if source != nil, !isForced { try await requireNoProgress(since: began) }
+        if source != nil, !isForced { try await requireNoProgress(since: began, note) }
         let hadAuthentication = try await client.users.status().mustLogIn
         let hasAlarm = try await !client.alarms().isEmpty
         let askedAt = client.clock.now
@@ -110,14 +112,26 @@ package struct SecondSite: Sendable {
             doSequencesJump: done.allows(.takeoverHistory), hasAlarm: hasAlarm, prefix: before.prefix)
     }
 
-    /// The first site may run at other addresses than those that were asked. A mirror that catches up proves that.
-    private func requireNoProgress(since began: HoldfastClock.Instant) async throws {
+    /// The first site may run at other addresses than those that were asked. A mirror that still copies proves that.
+    private func requireNoProgress(since began: HoldfastClock.Instant, _ note: (String) -> Void) async throws {
         try await client.clock.sleep(for: max(.seconds(2) - (client.clock.now - began), .zero))
-        let waited = client.clock.now - began
-        guard Duration.milliseconds(try await status().lagMilliseconds + 500) < waited else { return }
-        throw MirrorError(
-            "the first site still responds to `holdfast mirror start`. Stop that site first, or use --force.\nNothing was changed."
-        )
+        var (contact, hasNoted) = (MirrorContact(), false)
+        while true {
+            let waited = client.clock.now - began
+            switch contact.verdict(on: try await status(), after: waited) {
+            case .lost: return
+            case .alive:
+                throw MirrorError(
+                    "the first site still responds to `holdfast mirror start`. Stop that site first, or use --force.\nNothing was changed."
+                )
+            case .open(let rest):
+                if !hasNoted {
+                    note("waiting \(rest.components.seconds + 1) s to see that the mirror receives nothing more")
+                }
+                hasNoted = true
+                try await client.clock.sleep(for: min(rest, .milliseconds(500)))
+            }
+        }
     }
 }
 

@@ -1,14 +1,18 @@
 """What a mirror copies beside keys, when a takeover is refused, first copies, and the operation of a second site."""
 
+import contextlib
 import json
 import signal
+import socket
 import subprocess
 import threading
 import time
+from collections.abc import Iterator
 from pathlib import Path
 
 from harness import ALL_KEYS, Lab, Member, Process, attempt, encode, expect, programs, rejection, run, wait_until
 from harness.certificates import Authority
+from harness.ports import free_port
 
 TIMEOUT = ["--timeout", "60s"]
 
@@ -105,6 +109,44 @@ def test_whatever_accepts_a_connection_is_alive(lab: Lab) -> None:
     expect("a paused one", "first site responds" in at_second(second, *takeover).stderr)
     first.kill()
     expect("a killed one", at_second(second, *takeover).returncode, 0)
+
+
+@contextlib.contextmanager
+def slow_link(member: Member, bytes_per_second: int) -> Iterator[str]:
+    """Yields an endpoint that forwards to the member with limited bandwidth."""
+
+    def forward(source: socket.socket, target: socket.socket) -> None:
+        with contextlib.suppress(OSError):
+            while data := source.recv(16384):
+                time.sleep(len(data) / bytes_per_second)
+                target.sendall(data)
+        with contextlib.suppress(OSError):
+            target.shutdown(socket.SHUT_RDWR)
+
+    def serve() -> None:
+        with contextlib.suppress(OSError):
+            while True:
+                ends = [listener.accept()[0], socket.create_connection((member.host, member.port))]
+                for pair in [ends, ends[::-1]]:
+                    threading.Thread(target=forward, args=pair, daemon=True).start()
+
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        threading.Thread(target=serve, daemon=True).start()
+        yield f"127.0.0.1:{listener.getsockname()[1]}"
+
+
+def test_no_takeover_while_a_backlog_is_copied(lab: Lab) -> None:
+    first, second = lab.member().start(), lab.member().start()
+    stopped = mirror(lab, first, second)
+    wait_for_revision(second, copied := first.put("key"))
+    stopped.stop()
+    for number in range(600):
+        first.put(str(number), "v" * 100_000)
+    with slow_link(first, 1_000_000) as link:
+        lab.start("again", lab.holdfast, "mirror", "start", "--from", link, "--to", second.url, *TIMEOUT)
+        wait_for_revision(second, copied + 1)
+        done = at_second(second, "takeover", "--from", f"127.0.0.1:{free_port()}")
+    expect("a wrong --from does not open both sites", "still responds" in done.stderr)
 
 
 def test_first_copy_beside_changes(lab: Lab) -> None:

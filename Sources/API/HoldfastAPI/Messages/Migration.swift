@@ -72,6 +72,8 @@ public struct MigrationResponse: DescribedMessage {
     public var featureLevel: UInt64 = 0
     /// Whether a takeover would enable the users of the first site.
     public var mirrorsUsers = false
+    /// The time since the mirror last reported, which it does only while it reaches the source. At least 1; 0 from an earlier release.
+    public var silentMilliseconds: UInt64 = 0
 
     public init() {}
 
@@ -82,7 +84,7 @@ public struct MigrationResponse: DescribedMessage {
         .bool(6, "mirror", \.mirror), .bytes(7, "prefix", \.prefix), .int64(8, "source_revision", \.sourceRevision),
         .uint64(9, "lag_milliseconds", \.lagMilliseconds), .uint64(10, "source_history", \.sourceHistory),
         .bool(11, "authenticates", \.authenticates), .uint64(12, "feature_level", \.featureLevel),
-        .bool(13, "mirrors_users", \.mirrorsUsers),
+        .bool(13, "mirrors_users", \.mirrorsUsers), .uint64(14, "silent_milliseconds", \.silentMilliseconds),
     ]
 }
 

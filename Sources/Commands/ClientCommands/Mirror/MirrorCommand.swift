@@ -106,7 +106,8 @@ struct MirrorCommand: ClientCommand {
                 try show(try await site.takeOver(from: nil, isForced: isForced), context)
             case .takeOver(let isForced):
                 try await context.withClient(of: sourceEndpoints) { source in
-                    try show(try await site.takeOver(from: source, isForced: isForced), context)
+                    try show(
+                        try await site.takeOver(from: source, isForced: isForced, note: { context.note($0) }), context)
                 }
             case .drop:
                 try await site.drop()

@@ -170,6 +170,7 @@ final class MigrationService: Service {
             (response.mirror, response.prefix) = (true, mirror.report.prefix)
             response.sourceRevision = mirror.report.sourceRevision.number
             response.lagMilliseconds = mirror.lagMilliseconds(at: time, unixNanoseconds: Clocks.realtime())
+            response.silentMilliseconds = max(1, mirror.silentMilliseconds(at: time))
             response.sourceHistory = mirror.report.details?.sourceHistory ?? 0
         case .finished(let source, let revision):
             (response.state, response.source, response.revision) = (.finished, source, revision.number)
