@@ -280,7 +280,7 @@ def test_restore_ends_json_web_tokens(lab: Lab) -> None:
     old.stop()
     new.restore("backup")
     new.start().token = old.token
-    expect("the token is too old after the restore", "revision of auth store is old" in rejection(new.put, "key"))
+    expect("the token is invalid after the restore", "invalid auth token" in rejection(new.put, "key"))
     as_root(new, "user passwd ann --new-user-password changed")
     expect("and invalid after a new password", "invalid auth token" in rejection(new.put, "key"))
     new.log_in("ann", "changed")

@@ -1,5 +1,6 @@
 """Passwords, certificates and limits: none gives more than the operator meant."""
 
+import shutil
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from functools import partial
@@ -36,6 +37,17 @@ def test_tokens_that_are_not_stored(lab: Lab) -> None:
     run("sh", "-c", "umask 077; openssl rand -hex 32 >key")
     sh = Shell(lab.member("--auth-token", "jwt,sign-method=HS256,priv-key=key").start())
     sh.fails("holdfast quota clear tokens ann", "replace the signing key")
+
+
+def test_web_token_from_before_a_restore(lab: Lab) -> None:
+    run("sh", "-c", "umask 077; openssl rand -hex 32 >key")
+    sh = Shell(lab.member("--bcrypt-cost", "4", "--auth-token", "jwt,sign-method=HS256,priv-key=key,ttl=1h").start())
+    sh.log_in_as_root()
+    sh("holdfast snapshot save backup.db")
+    sh.member.kill()
+    shutil.rmtree(sh.member.directory)
+    sh.member.cluster.restore("backup.db").start()
+    expect("it cannot disable authentication", "invalid auth token" in rejection(sh.member.call, "auth/disable"))
 
 
 def test_large_write_raises_no_alarm(lab: Lab) -> None:

@@ -43,6 +43,7 @@ extension AuthService {
             guard token.expiry > Clocks.realtime() / 1_000_000_000 else { return nil }
             // A call with a token from ahead has waited for a read, so this one is from another history.
             guard AuthRevision(token.revision) <= member.node.state.auth.revision else { return nil }
+            guard member.node.state.auth.revision.number - token.revision < Self.historyDistance else { return nil }
             if AuthRevision(token.revision) < member.node.state.auth.revision, let tag = token.credential,
                 let user = member.node.state.auth[UserName(token.username)], user.credential.tag != tag
             {
@@ -59,6 +60,9 @@ extension AuthService {
             return Principal(known.user, at: auth.revision)
         }
     }
+
+    /// A restore or takeover raises the revision of users to the time of day in microseconds. So a token that is this far behind is of an earlier history.
+    private static let historyDistance: UInt64 = 1_000_000
 
     /// Further extensions are not logged. Such a token expires a little earlier, or its next use extends it.
     private static let extensionsMax = 1_024
