@@ -42,7 +42,9 @@ public struct RecoveryPoint: Sendable {
         let covering = all.filter { $0.begins(before: target) && $0.reaches(target, among: all) }
         let candidates = candidates(for: target, covering: covering, among: all)
         guard Set(candidates.compactMap(\.clusterID)).count <= 1 else {
-            throw ArchiveError("\(path) has backups of several clusters: name the folder of one member instead")
+            throw ArchiveError(
+                "\(path) has backups of several clusters: name the folder of one member instead. It has "
+                    + periods(of: candidates, among: all))
         }
         try requireOneHistory(in: candidates, of: all)
         var failure: ArchiveError?
@@ -81,15 +83,20 @@ public struct RecoveryPoint: Sendable {
         guard folders.count > 1 else { return }
         let histories = folders.map { historyID(of: $0, among: all) }
         guard Set(histories).subtracting([0]).count > 1 else { return }
-        let lines = folders.map { folder in
+        throw ArchiveError(
+            "these folders have different histories, because the cluster was started again without its data or restored twice. Name the one to restore: "
+                + periods(of: ranges, among: all))
+    }
+
+    /// Names the folders of the ranges, each with the time that it covers.
+    private static func periods(of ranges: [RestorableRange], among all: [RestorableRange]) -> String {
+        let lines = Set(ranges.map(\.folder)).sorted { $0.path < $1.path }.map { folder in
             let own = all.filter { $0.folder == folder }
             let times = [own[0].backup.unixSeconds * 1_000, own[own.count - 1].lastUnixMilliseconds]
             return "\(folder.path) from "
                 + times.map { Timestamp(millisecondsSince1970: $0).text }.joined(separator: " to ")
         }
-        throw ArchiveError(
-            "these folders have different histories, because the cluster was started again without its data or restored twice. Name the one to restore: "
-                + lines.joined(separator: ", "))
+        return lines.joined(separator: ", ")
     }
 
     /// 0 if the files do not tell, as below feature level 5.
