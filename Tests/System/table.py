@@ -82,7 +82,7 @@ PARTS = [
     Part("relay", tests("applications/relay.py"), GATE, after=RELEASE, short=["copy", "opposite", "stops"]),
     Part("roles", tests("applications/roles.py"), GATE, after=RELEASE),
     *(Part(f"promises-{area}", tests(f"promises/{area}.py"), GATE, after=RELEASE, needs=needs)
-      for area, needs in {"locks": [], "registries": ["curl"], "members": [], "copies": [*ETCD, "strace"],
+      for area, needs in {"locks": [], "registries": ["curl"], "members": ["etcdctl"], "copies": [*ETCD, "strace"],
                           "users": ["openssl"], "topics": []}.items()),
     Part("streams", tests("applications/streams/suite.py"), after=RELEASE, needs=GO),
     Part("kubernetes", tests("applications/kubernetes.py"), after=RELEASE, needs=["kubernetes", "etcdctl", "openssl"]),

@@ -54,6 +54,7 @@ final class RecordingConnection: CallConnection {
 
     let peer = SocketAddress.loopback(port: 1)
     let certifiedName: String? = nil
+    let isOfEtcdGoClient = false
     func methodIndex(of call: CallID) -> Int? { calls[call]?.method }
     func deadline(of call: CallID) -> Instant? { nil }
     func requiresLeader(_ call: CallID) -> Bool { false }

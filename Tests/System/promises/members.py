@@ -57,8 +57,8 @@ def test_endpoint_of_another_cluster(lab: Lab) -> None:
     expect("check names it", "belong to different clusters" in sh("! holdfast check"))
 
 
-def test_removed_member_with_full_disk_ends(lab: Lab) -> None:
-    cluster = lab.cluster()
+def test_member_with_full_disk(lab: Lab) -> None:
+    cluster = lab.cluster(flags=["--bcrypt-cost", "4"])
     full = cluster[0]
     with lab.small_disk(full.directory.name, "200m") as is_mounted:
         if not is_mounted:
@@ -69,6 +69,15 @@ def test_removed_member_with_full_disk_ends(lab: Lab) -> None:
         # Log segments are allocated ahead.
         wait_until("the disk is full", lambda: sh.member.put("large", "x" * 1_000_000)
                    and "no space left" in full.fetch("/readyz/disk_space")[1])
+        etcdctl = f"etcdctl --command-timeout 60s --dial-timeout 60s --endpoints {cluster.endpoints}"
+        watches = [sh.start(f"watch{number}", f"{etcdctl} watch a --rev 1") for number in range(6)]
+        sh(f"for n in $(seq 10); do {etcdctl} put a value; {etcdctl} get a; done")
+        for watch in watches:
+            watch.wait_for_output("value")
+        sh.fails(f"etcdctl --endpoints {full.endpoint} put a b", "no space left on this member's disk")
+        sh.log_in_as_root()
+        sh(f"for n in $(seq 10); do {etcdctl} --user root:pw put a value; done")
+        sh.fails(f"holdfast put a b --endpoints {full.endpoint} --timeout 2s", "its disk is full")
         sh(f"holdfast member remove {full.name}")
         wait_until("the removed process ends", lambda: not full.is_running())
     return None

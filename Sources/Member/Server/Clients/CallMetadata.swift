@@ -5,11 +5,14 @@ internal import Services
 
 /// The metadata of a call that the member reads.
 extension HeaderList {
-    /// Whether the member reads any field. Connection threads pass on the fields only then.
+    /// Whether the member reads any field. Connection threads pass on the fields only then, and with the first call.
     var hasMetadataForMember: Bool {
         let indexes = MetadataIndexes(self)
         return indexes.hasLeader != nil || indexes.token != nil || indexes.hasOwnFields
     }
+
+    /// etcd's Go client sends this field with each call.
+    var isOfEtcdGoClient: Bool { firstIndex(of: Array("client-api-version".utf8)) != nil }
 
     /// The auth token, from gRPC metadata or from a header field of a JSON request. It is `likely` if that has the same bytes.
     fileprivate func token(at index: Int, likely: [UInt8]?) -> [UInt8] {

@@ -20,6 +20,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     /// The member has removed this session.
     private var hasLeft = false
     private var hasRequested = false
+    private(set) var isOfEtcdGoClient = false
     private var metadata = CallMetadata()
     var streams: [CallID: any ResponseStream] = [:]
     /// Requests that are not gRPC, and those whose responses were completed in this turn.
@@ -303,10 +304,16 @@ final class GRPCSession: ConnectionHandler, CallConnection {
         if transport.needsFlush || !postponed.isEmpty { markDirty() }
     }
 
+    @inline(never)
+    private func beginFirst(_ call: CallID) {
+        hasRequested = true
+        isOfEtcdGoClient = !isOfJSONClient && transport.fields(of: call)?.isOfEtcdGoClient == true
+    }
+
     private func take(_ event: ServerEvent) {
         switch event {
         case .request(let call, let method, let message):
-            hasRequested = true
+            if !hasRequested { beginFirst(call) }
             let member = member
             member.metrics.calls.began(method)
             member.metrics.calls.receivedMessage(method)
@@ -321,7 +328,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
             beginExchange(call, endStream: endStream)
         case .content(let call, let bytes, let isLast): exchanges[call]?.received(bytes, isLast: isLast)
         case .call(let call, let method):
-            hasRequested = true
+            if !hasRequested { beginFirst(call) }
             member.metrics.calls.began(method)
             member.host.open(method, Call(self, call))
         case .message(let call, let message):

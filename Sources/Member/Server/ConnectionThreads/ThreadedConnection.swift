@@ -79,7 +79,7 @@ final class ThreadedConnection: ConnectionHandler {
         InboundBatch.Head(
             call: call, method: method, begunAt: transport.progress(of: call)?.begunAt ?? now,
             deadline: transport.deadline(of: call),
-            fields: transport.fields(of: call).flatMap { $0.hasMetadataForMember ? $0 : nil })
+            fields: transport.fields(of: call).flatMap { call.number == 1 || $0.hasMetadataForMember ? $0 : nil })
     }
 
     private func forward(_ event: InboundBatch.Event) {

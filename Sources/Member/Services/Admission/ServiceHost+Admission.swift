@@ -26,6 +26,9 @@ extension ServiceHost {
     {
         if !hasRead { try checkFailover(call) }
         let method = services.rules[index]
+        if flags.isLeftBehind, let message, [.conditionalWrite, .plainWrite, .login].contains(method.effect) {
+            try divertWrite(message, call)
+        }
         let unmet = condition.unmet.intersection(method.needs)
         if !unmet.isEmpty {
             if let error = RequestError(unmet: unmet) { throw error }
@@ -111,6 +114,7 @@ extension ServiceHost {
 
     @inline(never)
     func deferUntilRead(_ index: Int, _ message: UnsafeRawBufferPointer?, _ call: Call) throws(RequestError) {
+        if flags.isLeftBehind { throw .memberIsLeftBehind }
         try keep(index, message, call)
         var deadline = deadline(of: call)
         // Clients repeat a login anywhere, and would otherwise report a member that does not respond.

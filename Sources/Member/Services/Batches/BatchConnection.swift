@@ -130,6 +130,7 @@ final class BatchConnection: CallConnection {
     var memberFacts: any MemberFacts { stream.memberFacts }
     var peer: SocketAddress { stream.peer }
     var certifiedName: String? { stream.certifiedName }
+    var isOfEtcdGoClient: Bool { false }
     func methodIndex(of call: CallID) -> Int? { parts[place(of: call)].method }
     func deadline(of call: CallID) -> Instant? { deadline }
     func requiresLeader(_ call: CallID) -> Bool { requiresLeader }

@@ -66,6 +66,9 @@ public struct Call: Hashable {
 
     var peer: SocketAddress { connection.peer }
 
+    /// Whether the client is etcd's library for Go, as in etcdctl and Kubernetes.
+    var isOfEtcdGoClient: Bool { connection.isOfEtcdGoClient }
+
     /// The common name in the client's certificate.
     var certifiedName: String? { connection.certifiedName }
 

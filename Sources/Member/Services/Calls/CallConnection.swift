@@ -13,6 +13,7 @@ public protocol CallConnection: AnyObject {
 
     var peer: SocketAddress { get }
     var certifiedName: String? { get }
+    var isOfEtcdGoClient: Bool { get }
     func methodIndex(of call: CallID) -> Int?
     func deadline(of call: CallID) -> Instant?
     func requiresLeader(_ call: CallID) -> Bool

@@ -12,6 +12,8 @@ struct ReplicaFlags {
     var isAudited = false
     /// Whether clients are better served by another member.
     var isImpaired = false
+    /// The disk is full, and the other members have committed entries that this one cannot store.
+    var isLeftBehind = false
     var appliedIndex: UInt64 = 0
     var term: UInt64 = 0
 }
@@ -26,6 +28,7 @@ extension ServiceHost {
             mayBeBehindToken: node.state.auth.revision != .initial || !node.raft.isLeader,
             hasQuotas: !node.state.quotas.isEmpty, isAudited: node.state.audit.isRecording,
             isImpaired: node.impairment != nil || !condition.unmet.isDisjoint(with: .ownData),
+            isLeftBehind: node.isOutOfSpace && !node.raft.isLeader && node.raft.commitIndex > node.appliedIndex,
             appliedIndex: node.state.appliedIndex, term: node.raft.term.number)
     }
 

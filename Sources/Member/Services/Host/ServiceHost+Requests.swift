@@ -94,7 +94,10 @@ extension ServiceHost {
     }
 
     /// Runs `body` once the local state contains every write that was acknowledged before: a linearizable read.
-    func read(_ call: Call, _ body: @escaping () throws(RequestError) -> Void) { submit(.read, call, .read(body)) }
+    func read(_ call: Call, _ body: @escaping () throws(RequestError) -> Void) {
+        guard !flags.isLeftBehind else { return call.fail(.memberIsLeftBehind) }
+        submit(.read, call, .read(body))
+    }
 
     /// The same for a response that may be large. It is produced when the client has read earlier ones, and there is memory.
     func list(_ call: Call, _ body: @escaping () throws(RequestError) -> Void) {

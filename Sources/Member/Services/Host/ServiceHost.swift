@@ -49,6 +49,7 @@ public final class ServiceHost {
     var hasSkippedEntries = false
     /// Since when there has been no leader for streams that require one.
     var leaderlessSince: Instant?
+    var divertedWrites = DivertedWrites()
     public internal(set) var metrics = RequestMetrics()
 
     public internal(set) var quota: StoreQuota
@@ -114,6 +115,7 @@ public final class ServiceHost {
     /// Call this about once a second.
     public func everySecond() {
         endCallsThatRequireLeader()
+        if flags.isLeftBehind { services.watch.endStreamsOfEtcdGoClients(.memberIsLeftBehind) }
         maintainStore()
         expireRevisionWaits()
         largeResponses.endHopeless()

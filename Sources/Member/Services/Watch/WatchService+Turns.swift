@@ -54,6 +54,11 @@ extension WatchService {
 
     func endAll(_ error: RequestError) { for stream in writer.ordered { endWatch(stream, error) } }
 
+    /// They resume the watch at their next endpoint.
+    func endStreamsOfEtcdGoClients(_ error: RequestError) {
+        for stream in writer.ordered where stream.call.isOfEtcdGoClient { endWatch(stream, error) }
+    }
+
     func endCallsThatRequireLeader() {
         for stream in writer.ordered where stream.requiresLeader {
             endWatch(stream, RequestError(EtcdError.noLeader))

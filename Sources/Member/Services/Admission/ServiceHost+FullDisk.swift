@@ -1,0 +1,49 @@
+internal import Bytes
+internal import Determinism
+internal import GRPC
+internal import HoldfastAPI
+internal import Reactor
+internal import Replica
+
+/// etcd ends when its disk is full, and its clients use the other members. This member keeps running, so it has to send them there.
+extension ServiceHost {
+    /// etcd's Go client repeats a write only after `UNAVAILABLE` with this text (`isSafeRetryMutableRPC`), and takes its endpoints in turn.
+    /// For its version 3.4 a login is a write too.
+    private static let retryText = "there is no connection available"
+
+    @inline(never)
+    func divertWrite(_ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
+        guard call.isOfEtcdGoClient else { return }
+        var digest = StableHash()
+        digest.add(Array(message))
+        if divertedWrites.divert(digest.value &+ UInt64(call.connectionNumber), at: loop.now) {
+            throw RequestError(.unavailable, Self.retryText)
+        }
+    }
+}
+
+extension RequestError {
+    /// For a read that could only time out.
+    static var memberIsLeftBehind: RequestError {
+        RequestError(.unavailable, Failover.unablePrefix + Impairment.diskFull.text)
+    }
+}
+
+/// Notices a write that keeps coming back. Its client has no other endpoint, and gets the error that names the cause.
+struct DivertedWrites {
+    private static let returnsMax = 10
+    /// The client pauses for 25 ms between its attempts.
+    private static let pauseMax = Duration.milliseconds(150)
+    private static let countMax = 1_024
+
+    private var recent: [UInt64: (returns: Int, at: Instant)] = [:]
+
+    /// Returns whether the write with this digest is to be sent to another member.
+    mutating func divert(_ digest: UInt64, at now: Instant) -> Bool {
+        let returns = recent.removeValue(forKey: digest).map { now <= $0.at + Self.pauseMax ? $0.returns + 1 : 0 } ?? 0
+        guard returns < Self.returnsMax else { return false }
+        if recent.count == Self.countMax { recent.removeAll() }
+        recent[digest] = (returns, now)
+        return true
+    }
+}
