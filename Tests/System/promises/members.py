@@ -112,3 +112,13 @@ def test_learner_missed_the_addition_of_the_leader(lab: Lab) -> None:
     sh("holdfast put key new")
     learner.launch()
     sh.until(f"{read} new")
+
+
+def test_errors_name_the_member(lab: Lab) -> None:
+    Shell(lab.member().start()).fails("holdfast member remove m0", "The last voter cannot be removed")
+    cluster = lab.cluster().start()
+    sh = Shell(cluster[1])
+    sh.until("holdfast move-leader m1")
+    cluster[0].stop()
+    sh.until("holdfast top --once | grep unreachable")
+    sh.fails("holdfast move-leader m0", "m0 is unreachable")

@@ -36,8 +36,10 @@ extension HoldfastClient {
             let causes = [EtcdError.unhealthy.message, EtcdError.memberNotEnoughStarted.message]
             guard causes.contains(where: { error.message.contains($0) }) else { throw error }
             let overview = try? await TopCommand.overview(self)
-            let absent = (overview?.members ?? []).filter { ["unreachable", "not started"].contains($0.role) }
-                .map { "\(VisibleText.cell($0.name)) is \($0.role)" }
+            let absent = (overview?.members ?? []).compactMap(\.absence)
+            if method == .memberRemove, absent.isEmpty, overview?.members.count(where: { !$0.nonVoter }) == 1 {
+                throw CommandError("\(ErrorText(error, changesData: true))\nThe last voter cannot be removed.")
+            }
             if absent.isEmpty, let findings = overview?.findings, !findings.isEmpty {
                 let lines = findings.map { VisibleText.cell($0.text) }.joined(separator: "\n")
                 throw CommandError(
@@ -50,5 +52,12 @@ extension HoldfastClient {
                 : "Too few of the remaining voters would run. Start the missing one, or remove that one instead."
             throw CommandError("\(ErrorText(error, changesData: true))\n\(cause). \(remedy)")
         }
+    }
+}
+
+extension MemberOverview {
+    /// Nil for a member that responds.
+    var absence: String? {
+        ["unreachable", "not started"].contains(role) ? "\(VisibleText.cell(name)) is \(role)" : nil
     }
 }

@@ -1,5 +1,6 @@
 internal import EtcdAPI
 internal import Holdfast
+internal import HoldfastAPI
 
 /// `move-leader`: transfers leadership to another member.
 struct MoveLeaderCommand: ResponseCommand {
@@ -24,8 +25,17 @@ struct MoveLeaderCommand: ResponseCommand {
             throw CommandError(
                 "no leader found at \(context.options.endpoints.joined(separator: ", ")). Nothing was changed.")
         }
-        let response: MoveLeaderResponse = try await context.withClient(of: [leader.endpoint]) {
-            try await $0.change(.moveLeader, MoveLeaderRequest(targetID: target.number))
+        let response: MoveLeaderResponse = try await context.withClient(of: [leader.endpoint]) { client in
+            do throws(HoldfastError) {
+                return try await client.change(.moveLeader, MoveLeaderRequest(targetID: target.number))
+            } catch {
+                // etcd's text speaks of a timeout, whatever the cause.
+                guard error.message.contains("leader transfer"), let overview = try? await TopCommand.overview(client)
+                else { throw error }
+                let causes =
+                    overview.members.compactMap(\.absence) + overview.findings.map { VisibleText.cell($0.text) }
+                throw CommandError((["\(ErrorText(error, changesData: true))"] + causes).joined(separator: "\n"))
+            }
         }
         try context.show(
             response, Lines("Leadership transferred from \(id) to \(target)"),
