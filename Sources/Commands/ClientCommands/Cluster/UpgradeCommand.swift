@@ -17,7 +17,7 @@ struct UpgradeCommand: ClientCommand {
                 "finish", [], "enable the features of the new release; this cannot be undone",
                 details: """
                     Until then the cluster stores nothing that the older release cannot read, and members can go back to it.
-                    Fails unless every member was last started with the new release.
+                    Fails unless every member ran the new release when it last reached the leader.
                     """,
                 examples: [.init("upgrade finish", "after the last member, once the new release has proved itself")]
             ) { line throws(UsageError) in UpgradeCommand(finishes: true) },
