@@ -1133,3 +1133,25 @@ def test_watch_from_before_a_lost_lock(lab: Lab) -> None:
             wait_until("the lock is lost", lambda: not lock.valid)
             events_after_loss.append(events.next())
     expect("the former holder gets no event", events_after_loss, [])
+
+
+def test_first_write_after_a_quiet_day(lab: Lab) -> None:
+    """Operations/Close stands for the day without writes, and the restart for the end of the idle connection."""
+    member = lab.member().start()
+
+    def forget(client_id: str) -> None:
+        member.call("/holdfast/v1/operations/close", client=client_id)
+        member.stop()
+        member.start()
+
+    async def write_twice() -> int:
+        async with AsyncClient(Settings(member.url, timeout=DEADLINE_SECONDS)) as holdfast:
+            first = await holdfast.put("weekly", "1")
+            forget(holdfast._cluster.state.known["client"])
+            return await holdfast.put("weekly", "2") - first
+
+    with connect(member) as holdfast:
+        first = holdfast.put("weekly", "1")
+        forget(holdfast._core._cluster.state.known["client"])
+        expect("it is applied once", holdfast.put("weekly", "2") - first, 1)
+    expect("also with asyncio", asyncio.run(write_twice()), 1)

@@ -192,6 +192,10 @@ class Connection:
                 return await self.receive(seconds)
         return data
 
+    def is_quiet(self) -> bool:
+        # The end may still be on its way.
+        return self.is_open or self.world.chance.random() < 0.5
+
     def close(self) -> None:
         self.is_open = False
         self.arrival.set()

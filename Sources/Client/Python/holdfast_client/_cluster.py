@@ -232,10 +232,12 @@ class Cluster:
     # Connections
 
     async def connect(self, member: int, login: str, seconds: float) -> Exchange:
-        try:
-            return Exchange(member, self.state.idle.get(member, []).pop(), login, is_reused=True)
-        except IndexError:
-            endpoint = self.configuration.endpoints[member]
+        # A member closes idle connections. A write on one of those would have an unknown outcome.
+        with contextlib.suppress(IndexError):
+            while not (connection := self.state.idle.get(member, []).pop()).is_quiet():
+                connection.close()
+            return Exchange(member, connection, login, is_reused=True)
+        endpoint = self.configuration.endpoints[member]
         try:
             seconds = max(min(seconds, self.configuration.timeout), 0.001)
             tls = endpoint.tls.context() if endpoint.tls else None

@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import select
 import socket
 import ssl
 import time
@@ -19,6 +20,9 @@ class Connection(Protocol):
 
     async def receive(self, seconds: float) -> bytes:
         """Returns no bytes at the end."""
+
+    def is_quiet(self) -> bool:
+        """False if there is something to receive, also the end."""
 
     def close(self) -> None: ...
 
@@ -91,6 +95,12 @@ def keep_alive(connection: socket.socket) -> None:
         connection.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
         for name in options.keys() & vars(socket).keys():
             connection.setsockopt(socket.IPPROTO_TCP, getattr(socket, name), options[name])
+
+
+def is_readable(connection: socket.socket) -> bool:
+    waiting = select.poll()
+    waiting.register(connection, select.POLLIN)
+    return bool(waiting.poll(0))
 
 
 class Backoff:

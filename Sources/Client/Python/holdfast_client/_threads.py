@@ -13,7 +13,7 @@ import types
 from collections.abc import Awaitable, Callable, Coroutine
 from typing import Any, TypeVar
 
-from ._runtime import Cancelled, clock, keep_alive
+from ._runtime import Cancelled, clock, is_readable, keep_alive
 
 _Result = TypeVar("_Result")
 # The longest wait that all systems accept.
@@ -102,6 +102,9 @@ class _Connection:
     async def receive(self, seconds: float) -> bytes:
         self._socket.settimeout(seconds)
         return _wait(lambda: self._socket.recv(1 << 16), self._interrupt)
+
+    def is_quiet(self) -> bool:
+        return not is_readable(self._socket)
 
     def _interrupt(self) -> None:
         # Not the method of a TLS socket, which would free what the reading thread uses.

@@ -17,7 +17,7 @@ from ._cluster import Cluster, log
 from ._names import Names
 from ._origin import current_context
 from ._partitions import Partitions
-from ._runtime import Cancelled, clock, keep_alive
+from ._runtime import Cancelled, clock, is_readable, keep_alive
 from ._settings import Configuration, Settings
 from ._threads import ThreadRuntime, run_blocking
 from ._topics import Topics
@@ -157,6 +157,11 @@ class _Connection(asyncio.Protocol):
         elif self._error and not received:
             raise ConnectionError(self._error)
         return received
+
+    def is_quiet(self) -> bool:
+        # A loop that was blocked has not seen the end yet.
+        has_ended = self._has_ended or self._transport.is_closing()
+        return not (has_ended or self._received or is_readable(self._transport.get_extra_info("socket")))
 
     def close(self) -> None:
         self._transport.abort()
