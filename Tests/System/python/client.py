@@ -1155,3 +1155,18 @@ def test_first_write_after_a_quiet_day(lab: Lab) -> None:
         forget(holdfast._core._cluster.state.known["client"])
         expect("it is applied once", holdfast.put("weekly", "2") - first, 1)
     expect("also with asyncio", asyncio.run(write_twice()), 1)
+
+
+def test_reader_ends_with_its_block(lab: Lab) -> None:
+    member = lab.member().start()
+
+    async def main() -> None:
+        async with AsyncClient(Settings(member.url, timeout=DEADLINE_SECONDS)) as holdfast:
+            async with holdfast.watch("key") as events:
+                reading = asyncio.create_task(events.next())
+                await asyncio.sleep(0)
+            await holdfast.put("key", "late")
+            with raises("it gets no later event", client.InvalidRequest):
+                await reading
+
+    asyncio.run(main())

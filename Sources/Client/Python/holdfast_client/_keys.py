@@ -132,7 +132,7 @@ class Reader(Generic[_Item]):
 
     def __init__(self, cluster: Cluster, path: str, check: Check) -> None:
         self._runtime, self._check = cluster.runtime, check
-        self._stream = Stream(cluster, path, self._request, check)
+        self._stream = Stream(cluster, path, self._request, self._check_open)
         self._ready = collections.deque[_Item]()
         self._is_closed = False
 
@@ -145,14 +145,22 @@ class Reader(Generic[_Item]):
     async def next(self, timeout: float | None = None) -> _Item | None:
         """Waits for the next one, also through an outage. None if there is none within `timeout` seconds."""
         until = float("inf") if timeout is None else self._runtime.now() + timeout
+        self._check_open()
+        try:
+            while not self._ready:
+                if (response := await self._stream.next(until)) is None:
+                    return None
+                await self._take(response)
+        finally:
+            # The block may have ended while the stream was resumed.
+            if self._is_closed:
+                self._stream.close()
+        return self._ready.popleft()
+
+    def _check_open(self) -> float:
         if self._is_closed:
             raise InvalidRequest("the block of this watch or subscription has ended")
-        self._check()
-        while not self._ready:
-            if (response := await self._stream.next(until)) is None:
-                return None
-            await self._take(response)
-        return self._ready.popleft()
+        return self._check()
 
     def close(self) -> None:
         self._is_closed = True
