@@ -70,6 +70,6 @@ extension HoldfastError {
             EtcdError.noSpace.message, EtcdError.tooManyRequests.message,
             Failover.diskFull,
         ]
-        return kind == .unavailable || (kind == .limit && shortages.contains(message))
+        return (kind == .unavailable && !isLockBusy) || (kind == .limit && shortages.contains(message))
     }
 }
