@@ -15,6 +15,42 @@ import TimeTestKit
         }
     }
 
+    @Test func `a busy lock in a campaign is no outage`() async throws {
+        try await withTestServer { client in
+            var runs = 0
+            let error = await #expect(throws: HoldfastError.self) {
+                try await client.campaign(in: "scheduler", announcing: "") { _ in
+                    runs += 1
+                    guard runs == 1 else { return }
+                    try await client.withLock("own") { _ in
+                        try await client.withLock("own", waitAtMost: .seconds(1)) { _ in }
+                    }
+                }
+            }
+            #expect(error?.code == .timedOut && runs == 1)
+        }
+    }
+
+    @Test func `the tokens of nested commands are read from one text`() async throws {
+        try await withTestServer { client in
+            try await client.withLock("outer") { outer in
+                let text = try await client.withLock("inner") { inner in
+                    let text = "\(outer.token) \(inner.token)"
+                    try await withFencingTokens([try #require(FencingToken(text))]) {
+                        _ = try await client.put("a", "")
+                    }
+                    return text
+                }
+                let error = await #expect(throws: HoldfastError.self) {
+                    try await withFencingTokens([try #require(FencingToken(text))]) {
+                        _ = try await client.put("a", "")
+                    }
+                }
+                #expect(error?.code == .staleToken)
+            }
+        }
+    }
+
     @Test func `a lock that is taken can be tried, and shared locks are shared`() async throws {
         try await withTestServer { client in
             try await client.withLock("lock", .shared) { _ in

@@ -7,6 +7,6 @@
 public func withFencingTokens<Result>(
     _ tokens: [FencingToken], isolation: isolated (any Actor)? = #isolation, _ body: () async throws -> Result
 ) async rethrows -> Result {
-    let grants = tokens.reduce(FencingContext.current) { $0.adding($1) }
+    let grants = tokens.flatMap(\.parts).reduce(FencingContext.current) { $0.adding($1) }
     return try await FencingContext.$current.withValue(grants) { try await body() }
 }

@@ -16,11 +16,21 @@ public struct FencingToken: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// Reads the text that ``description`` returns, for example to pass a token to another process.
+    ///
+    /// Under nested commands `HOLDFAST_FENCE` has several tokens. The result then has the number of the innermost,
+    /// and ``withFencingTokens(_:isolation:_:)`` adds them all.
     public init?(_ text: String) {
         guard let equals = text.lastIndex(of: "="), let number = Int64(text[text.index(after: equals)...]),
             text[..<equals].contains("/")
         else { return nil }
         (self.number, resource) = (number, String(text[..<equals]))
+    }
+
+    /// The tokens of a text that had several. A space in a name is escaped.
+    var parts: [FencingToken] {
+        let words = description.split(separator: " ")
+        let tokens = words.compactMap { FencingToken(String($0)) }
+        return words.count > 1 && tokens.count == words.count ? tokens : [self]
     }
 
     /// Such as `held` and the name of the lock.
