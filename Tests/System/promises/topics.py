@@ -77,3 +77,18 @@ def test_wait_for_copied_message_after_restore(lab: Lab) -> None:
     sh.until("holdfast topic info u | grep -q '^5 messages'")
     sh(f"{relay} --wait-for 4")
     sh.fails(f"{relay} --wait-for 5", "may have skipped")
+
+
+def test_make_mirror_copies_no_positions(lab: Lab) -> None:
+    sh, new = start(lab), Shell(lab.member().start())
+    old = lab.member().start()
+    sh.start("old", f"holdfast relay t --to {old.endpoint}")
+    sh(f"holdfast relay t --to {old.endpoint} --wait-for 4")
+    old.put("holdfast/feeds/search")
+    old.put("last")
+    copy = Shell(old).start("copy", f"holdfast make-mirror {new.member.endpoint}")
+    new.until("holdfast get last | grep value")
+    copy.stop()
+    expect("only the data arrives", new("holdfast get '' --prefix --keys-only"), "last")
+    new.member.put("holdfast/relays/t", old.get("holdfast/relays/t"))
+    sh.fails(f"holdfast relay t --to {new.member.endpoint} --wait-for 4", "the position was copied without it")

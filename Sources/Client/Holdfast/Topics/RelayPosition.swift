@@ -85,6 +85,11 @@ struct RelayPosition: Equatable, Sendable {
     /// The offsets before the position may be those of other messages.
     mutating func forgetApplied() { (since, earlier) = (next, nil) }
 
+    /// The topic into which the messages are copied; nil for a function, and until a relay has run.
+    var targetTopic: String? {
+        target.isEmpty || target == Self.function ? nil : FencingToken("topic/\(target)=0")?.subject.name
+    }
+
     func isOf(topic name: String) -> Bool { topic == Self.escaped(name) }
 
     /// Two relays with different effects would each get a part of the messages. Returns false if it belongs to another one.

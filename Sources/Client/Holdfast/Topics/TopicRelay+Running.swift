@@ -62,13 +62,9 @@ extension TopicRelay {
         try await retrying {
             let (status, history) = try await sourceState()
             if var position = try await stored(), !position.claim(for: target) { throw takenError }
-            if try await destination.topic(target).createIfMissing(keeping: status.retention),
-                let position = try await stored(), position.next > position.since
-            {
-                destination.configuration.log(
-                    .warning,
-                    "the topic with a relay's copies was deleted; a reset to the oldest message copies them again",
-                    ["relay": name, "topic": target])
+            try await destination.topic(target).createIfMissing(keeping: status.retention)
+            if let position = try await stored(), try await lacksCopies(of: position) {
+                destination.configuration.log(.warning, Self.missingCopies, ["relay": name, "topic": target])
             }
             if let error = try await loopError(into: target, from: history) { throw error }
             try await relay(into: target, atMost: Topic.publishedMax) { $1.publish($0.value, to: target) }

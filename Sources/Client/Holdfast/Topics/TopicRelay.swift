@@ -12,7 +12,14 @@ public struct TopicRelay: Sendable {
     /// An error of the source cluster. All others are the destination's, or the relay's own.
     struct SourceError: Error { var error: HoldfastError }
 
-    var key: Key { Key("holdfast/relays/\(name)") }
+    package static let keyPrefix = "holdfast/relays/"
+
+    /// Whether a value is the position of a relay that runs a function. Its effects are keys, and a copy of those needs it.
+    package static func isPositionOfFunction(_ value: Value) -> Bool {
+        RelayPosition(value).map { $0.targetTopic == nil } ?? false
+    }
+
+    var key: Key { Key(Self.keyPrefix + name) }
     /// Shows the position in the source, for its metrics.
     var consumer: String { "relay/\(name)" }
 
@@ -30,6 +37,9 @@ public struct TopicRelay: Sendable {
                 let found = try await destination.get(key)
                 if let position = try parse(found.content?.value) {
                     guard try await !position.differs(from: sourceHistory()) else { throw restoredError(position) }
+                    guard try await !lacksCopies(of: position) || offset >= position.next else {
+                        throw HoldfastError(.offsetGone, .unknown, "relay \(name): \(Self.missingCopies)")
+                    }
                     if offset < position.since, position.earlier?.contains(offset) == true { return }
                     guard offset >= position.since else {
                         throw HoldfastError(
@@ -124,6 +134,21 @@ public struct TopicRelay: Sendable {
     /// Fails if a relay with this name copies into another topic, or runs a function.
     package func check(copiesInto target: String) async throws {
         try await retrying { if var position = try await stored(), !position.claim(for: target) { throw takenError } }
+    }
+
+    static let missingCopies =
+        "the topic with a relay's copies was deleted, or the position was copied without it; a reset to the oldest message copies them again"
+
+    /// Whether the destination's topic has never had as many messages as the position counts.
+    func lacksCopies(of position: RelayPosition) async throws(HoldfastError) -> Bool {
+        guard let target = position.targetTopic, position.since < position.next else { return false }
+        do throws(HoldfastError) {
+            let copies = try await destination.topic(target).description()
+            return copies.next - max(copies.initial, 1) < position.next - position.since
+        } catch {
+            guard error.kind == .notFound || error.kind == .permissionDenied else { throw error }
+            return error.kind == .notFound
+        }
     }
 
     func stored() async throws(HoldfastError) -> RelayPosition? {

@@ -1,4 +1,5 @@
 internal import Holdfast
+internal import HoldfastAPI
 internal import Synchronization
 
 /// Copies keys from one cluster to another: first all existing ones, then every change.
@@ -163,7 +164,7 @@ final class MakeMirrorCopy: Sendable {
         do {
             let outcome = try await target.transaction {
                 $0.then {
-                    for operation in part {
+                    for operation in part where !isPosition(operation) {
                         switch operation {
                         // The prefix itself has no name in the destination.
                         case .put(prefix, _) where newPrefix.bytes.isEmpty,
@@ -204,6 +205,17 @@ final class MakeMirrorCopy: Sendable {
         CommandError(
             "\(cluster) was restored or rebuilt, so the copy lacks changes: delete the copied keys, and start again without --rev"
         )
+    }
+
+    /// The position of a feed counts the revisions of its own cluster, and that of a relay counts messages, which are not copied.
+    private func isPosition(_ operation: Operation) -> Bool {
+        let (key, value): (Key, Value?) =
+            switch operation {
+            case .put(let key, let value): (renamed(key), value)
+            case .delete(let key): (renamed(key), nil)
+            }
+        return key.bytes.starts(with: FeedPosition.prefix)
+            || (key.bytes.starts(with: TopicRelay.keyPrefix.utf8) && value.map(TopicRelay.isPositionOfFunction) != true)
     }
 
     private func renamed(_ key: Key) -> Key { Key(newPrefix.bytes + key.bytes.dropFirst(prefix.bytes.count)) }
