@@ -375,3 +375,11 @@ def test_migrate_follows_the_compactions_of_large_values(lab: Lab) -> None:
     expect("it still follows", follow.is_running())
     follow.stop()
     sh(line)
+
+
+def test_make_mirror_under_a_lock(lab: Lab) -> None:
+    sh, second = Shell(lab.member().start()), lab.member().start()
+    sh.member.put("key")
+    copy = sh.start("copy", f"holdfast lock --ttl 600 copy -- holdfast make-mirror {second.endpoint}")
+    wait_until("it copies or ends", lambda: second.get("key") or not copy.is_running())
+    expect("it has copied the key", second.get("key"), "value")

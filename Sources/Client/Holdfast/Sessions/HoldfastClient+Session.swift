@@ -58,6 +58,15 @@ extension HoldfastClient {
         }
     }
 
+    /// Runs `body`, which writes to this cluster, without the fencing tokens of this task if they are those of the other cluster.
+    package func withoutTokens<Success>(
+        of other: HoldfastClient, isolation: isolated (any Actor)? = #isolation, _ body: () async throws -> Success
+    ) async throws -> Success {
+        guard await staleTokenError() != nil else { return try await body() }
+        if let error = await other.staleTokenError() { throw error }
+        return try await FencingContext.$current.withValue(FencingContext()) { try await body() }
+    }
+
     /// Runs `body` in a session. Starts again with a new one when that or something it holds is lost, or the cluster is unavailable.
     package func withRenewedSessions<Success>(
         timeToLive: Duration, lockDelay: Duration = .zero, isolation: isolated (any Actor)? = #isolation,

@@ -76,34 +76,40 @@ struct MakeMirrorCommand: ClientCommand {
     private func copy(from context: CommandContext, to other: CommandContext) async throws -> ExitCode {
         try await context.withClient { source in
             try await other.withClient { target in
-                let overlaps = newPrefix.bytes.starts(with: prefix.bytes) || prefix.bytes.starts(with: newPrefix.bytes)
-                if overlaps, (try? await isOneCluster(source, target)) == true {
-                    throw CommandError(
-                        "the destination is the same cluster, so copies could replace the source's keys and be copied again: use a --dest-prefix that does not overlap --prefix"
-                    )
-                }
-                if context.options.user != nil, (try? await target.users.status().mustLogIn) == false {
-                    context.note(
-                        "the destination has no authentication: everybody who reaches it can read the copied keys")
-                }
-                let copy = MakeMirrorCopy(
-                    source: source, target: target, prefix: prefix, newPrefix: newPrefix,
-                    operationsMax: operationsMax)
-                return try await withThrowingTaskGroup(of: Void.self) { group in
-                    group.addTask {
-                        while true {
-                            try await Task.sleep(for: .seconds(30))
-                            try context.write(Lines("\(copy.count)"))
-                        }
-                    }
-                    group.addTask { try await copy.watchDestination() }
-                    group.addTask { try await copy.run(from: start) { context.note($0) } }
-                    defer { group.cancelAll() }
-                    // All tasks run until an error occurs, which this line throws.
-                    try await group.next()
-                    return .done
+                try await target.withoutTokens(of: source) { try await copy(from: source, to: target, context) }
+            }
+        }
+    }
+
+    private func copy(from source: HoldfastClient, to target: HoldfastClient, _ context: CommandContext) async throws
+        -> ExitCode
+    {
+        let overlaps = newPrefix.bytes.starts(with: prefix.bytes) || prefix.bytes.starts(with: newPrefix.bytes)
+        if overlaps, (try? await isOneCluster(source, target)) == true {
+            throw CommandError(
+                "the destination is the same cluster, so copies could replace the source's keys and be copied again: use a --dest-prefix that does not overlap --prefix"
+            )
+        }
+        if context.options.user != nil, (try? await target.users.status().mustLogIn) == false {
+            context.note(
+                "the destination has no authentication: everybody who reaches it can read the copied keys")
+        }
+        let copy = MakeMirrorCopy(
+            source: source, target: target, prefix: prefix, newPrefix: newPrefix,
+            operationsMax: operationsMax)
+        return try await withThrowingTaskGroup(of: Void.self) { group in
+            group.addTask {
+                while true {
+                    try await Task.sleep(for: .seconds(30))
+                    try context.write(Lines("\(copy.count)"))
                 }
             }
+            group.addTask { try await copy.watchDestination() }
+            group.addTask { try await copy.run(from: start) { context.note($0) } }
+            defer { group.cancelAll() }
+            // All tasks run until an error occurs, which this line throws.
+            try await group.next()
+            return .done
         }
     }
 }
