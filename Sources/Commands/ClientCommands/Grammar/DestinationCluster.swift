@@ -1,5 +1,8 @@
 internal import Holdfast
 
+/// A command with a ``DestinationCluster``.
+protocol TwoClusterCommand: ClientCommand {}
+
 /// The second cluster of a command that copies keys, with its own certificates and user.
 struct DestinationCluster: Sendable {
     private static let authorities = Flag(

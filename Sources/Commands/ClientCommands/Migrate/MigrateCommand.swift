@@ -3,7 +3,7 @@ internal import Holdfast
 internal import LiveMigration
 
 /// `migrate`: moves a running etcd into a new cluster.
-struct MigrateCommand: ClientCommand {
+struct MigrateCommand: TwoClusterCommand {
     private static let from = Flag("from", .endpoints, "client addresses of the etcd (default: --endpoints)")
     private static let to = Flag("to", .endpoints, "client addresses of the new Holdfast cluster")
     private static let followsOnly = Flag("follow-only", "copy and follow until Ctrl-C, and do not switch over")

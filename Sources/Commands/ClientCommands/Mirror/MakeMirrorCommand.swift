@@ -2,7 +2,7 @@ internal import EtcdAPI
 internal import Holdfast
 
 /// `make-mirror`: copies keys to another cluster, and then all further changes.
-struct MakeMirrorCommand: ClientCommand {
+struct MakeMirrorCommand: TwoClusterCommand {
     private static let prefix = Flag("prefix", .text("PREFIX"), "copy only keys with this prefix (default: all keys)")
     private static let revision = Flag<MakeMirrorCopy.Start>(
         "rev",

@@ -4,7 +4,7 @@ internal import JSON
 internal import Mirroring
 
 /// `mirror`: keeps a second site up to date, and makes it take over.
-struct MirrorCommand: ClientCommand {
+struct MirrorCommand: TwoClusterCommand {
     private static let from = Flag("from", .endpoints, "client addresses of the first site")
     private static let to = Flag("to", .endpoints, "client addresses of the second site")
     private static let prefix = Flag(

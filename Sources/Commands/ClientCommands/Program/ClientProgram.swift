@@ -119,6 +119,9 @@ public struct ClientProgram: Sendable {
             if error.message.contains(EtcdError.userEmpty.message), line.words.first != "" {
                 context.note(
                     "Authentication is enabled. Log in with --user, or set HOLDFAST_USER and HOLDFAST_PASSWORD.")
+                if command is any TwoClusterCommand {
+                    context.note("For the destination or second site, use --dest-user and HOLDFAST_DEST_PASSWORD.")
+                }
             }
             await context.explainDenial(error, line)
         } catch let rejection as CommandError {

@@ -3,7 +3,7 @@ internal import JSON
 internal import LinuxSystem
 
 /// `relay`: copies a topic to another cluster.
-struct RelayCommand: ClientCommand {
+struct RelayCommand: TwoClusterCommand {
     private enum Goal: Equatable {
         case copy
         case wait(Int64)
