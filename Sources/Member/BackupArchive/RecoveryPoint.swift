@@ -116,12 +116,12 @@ public struct RecoveryPoint: Sendable {
         return replay.state
     }
 
-    /// The latest state of this history that the files give; nil if that needs another key, or the log has a gap.
+    /// The latest state of this history that the files give, and that of its newest successor. Nil if the first needs another key, or the log has a gap.
     ///
     /// - Parameter path: a backup directory, the folder of a member in it, or a file in that.
-    public static func latestState(
+    public static func latestStates(
         after state: CoordinationState, of clusterID: UInt64?, around path: String, identities: [AgeIdentity]
-    ) -> CoordinationState? {
+    ) -> [CoordinationState]? {
         var ranges: [RestorableRange] = []
         for directory in ArchiveFolder.directories(around: path) where ranges.isEmpty {
             ranges = (try? RestorableRange.all(at: directory, identities: identities)) ?? []
@@ -141,7 +141,23 @@ public struct RecoveryPoint: Sendable {
             lastIndex = max(lastIndex, named, range.folder.hidesEntries() ? end.appliedIndex + 1 : 0)
             if end.appliedIndex >= latest.appliedIndex { latest = end }
         }
-        return latest.appliedIndex < lastIndex ? nil : latest
+        guard latest.appliedIndex >= lastIndex else { return nil }
+        return [latest, successor(of: latest, among: ranges.filter { !read.contains($0.folder) })].compactMap(\.self)
+    }
+
+    /// The end of the newest history that continues the same data, as after a restore or a forced cluster.
+    private static func successor(of state: CoordinationState, among ranges: [RestorableRange]) -> CoordinationState? {
+        guard state.history.dataID != 0 else { return nil }
+        var (latest, read) = (CoordinationState?.none, Set<ArchiveFolder>())
+        for range in ranges.reversed()
+        where range.lastRevision ?? 0 >= (latest ?? state).revision.number && !read.contains(range.folder) {
+            guard let end = endState(of: range) else { continue }
+            read.insert(range.folder)
+            guard end.history.dataID == state.history.dataID else { continue }
+            let known = latest ?? state
+            if (end.revision, end.auth.revision) > (known.revision, known.auth.revision) { latest = end }
+        }
+        return latest
     }
 
     private init(_ target: Target, from range: RestorableRange) throws(ArchiveError) {

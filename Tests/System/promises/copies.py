@@ -383,3 +383,16 @@ def test_make_mirror_under_a_lock(lab: Lab) -> None:
     copy = sh.start("copy", f"holdfast lock --ttl 600 copy -- holdfast make-mirror {second.endpoint}")
     wait_until("it copies or ends", lambda: second.get("key") or not copy.is_running())
     expect("it has copied the key", second.get("key"), "value")
+
+
+def test_users_of_a_later_history(lab: Lab) -> None:
+    sh = Shell(lab.member("--bcrypt-cost", "4", "--backup-directory", lab.folder / "backups").start())
+    restore = "holdfast snapshot restore backups --single-member --to-revision"
+    sh.member.process.wait_for_output("backup verified")
+    old = sh.member.put("old")
+    sh.until(f"{restore} {old} --data-dir before")
+    sh.member.kill()
+    sh.member.start("--force-new-cluster").process.wait_for_output("backup verified")
+    sh.log_in_as_root()
+    sh.until(f"{restore} {sh.member.put('new')} --data-dir latest")
+    sh.fails(f"{restore} {old} --data-dir open", "--allow-no-auth")

@@ -157,12 +157,15 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
             if let target { try StoredBackup(file, at: target, identities: identities) } else {
                 try StoredBackup(file, reading, identities: identities)
             }
-        let latest = RecoveryPoint.latestState(
+        let latest = RecoveryPoint.latestStates(
             after: stored.contents.state, of: stored.contents.clusterID, around: file, identities: identities)
         // A single backup is what people fall back on when the other files are damaged.
-        let warnings =
-            latest == nil && target == nil && !stored.contents.state.auth.isEnabled
-            ? [] : try compare(stored.contents.state, with: latest)
+        let ignoresLater = latest == nil && target == nil && !stored.contents.state.auth.isEnabled
+        var warnings: [String] = []
+        for end in latest?.map(Optional.some) ?? [nil] where !ignoresLater {
+            let known = warnings
+            warnings += try compare(stored.contents.state, with: end).filter { !known.contains($0) }
+        }
         let continuation: StoredBackup.Continuation =
             keepsRevisions
             ? .sameRevision : .newHistory(raisedBy: raise, keepsLeases: keepsLeases(of: stored.contents.source))
@@ -205,7 +208,8 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
         guard let latest else {
             return notes + ["later files cannot be read, and may have changes of users that you must repeat"]
         }
-        guard latest.auth.revision != state.auth.revision else { return notes }
+        // A restore raises the revision of users without a change.
+        guard latest.auth.users != state.auth.users || latest.auth.roles != state.auth.roles else { return notes }
         let deleted = state.auth.users.filter { latest.auth[$0.name] == nil }.map { UsageError.quoted($0.name.text) }
         return notes + [
             "users, passwords or permissions were changed after this moment: repeat those changes before clients come"
