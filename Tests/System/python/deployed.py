@@ -4,9 +4,12 @@ import os
 import re
 import signal
 import sys
+import time
 import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+
+from holdfast_client import Client, Settings
 
 from harness import ROOT, Lab, expect, free_port, run, wait_until
 
@@ -181,3 +184,16 @@ def test_wheel_and_git(lab: Lab) -> None:
         run(os.environ.get("PYTHON_INTERPRETER", sys.executable), "-m", "venv", name)
         run(f"{name}/bin/pip", "install", "-q", source, environment={"PYTHONPATH": ""})
         run_examples(lab, f"{name}/bin/python", {"PYTHONPATH": ""})
+
+
+def test_slow_reader(lab: Lab) -> None:
+    """A member ends a stream that is not read for 30 seconds."""
+    with Client(Settings(lab.member().start().url, timeout=60)) as holdfast:
+        holdfast.create_topic("t")
+        with holdfast.watch("w/", prefix=True) as events, holdfast.subscribe("t") as messages:
+            for number in range(12):
+                holdfast.put(f"w/{number}", "v" * 1_000_000)
+                holdfast.publish("t", "v" * 1_000_000)
+            time.sleep(40)
+            expect("the watch resumes", all(events.next(60) for _ in range(12)))
+            expect("the subscription resumes", all(messages.next(60) for _ in range(12)))

@@ -49,7 +49,7 @@ enum SessionCarrier {
     func close(afterAbuse wasAbused: Bool) {
         switch self {
         case .socket(let connection): wasAbused ? connection.closeAfterLinger() : connection.closeAfterFlush()
-        case .json: break
+        case .json(let link): link.sessionIsEnding()
         }
     }
 }

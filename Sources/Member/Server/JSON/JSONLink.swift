@@ -222,6 +222,12 @@ final class JSONLink {
         if wasEmpty, !input.isEmpty { member.jsonLinksWithInput.append(self) }
     }
 
+    /// The session can end without a status for the call, for example after its client has not read for too long.
+    func sessionIsEnding() {
+        member.jsonLinksWithInput.append(self)
+        member.loop.requestTurn()
+    }
+
     /// Processes the member's output, and sends the responses in it.
     func advance() {
         // A response may start the next request, which calls this method again.
@@ -235,6 +241,11 @@ final class JSONLink {
             while connection == connections, let event = client.poll(&rest, now: member.loop.now.nanoseconds) {
                 take(event)
             }
+        }
+        if session?.hasEnded == true, input.isEmpty {
+            session = nil
+            let text = "holdfast: the call was ended, because its client did not read it, or the member stops"
+            if let call = current?.call { finished(Status(.unavailable, text), call) }
         }
         isAdvancing = false
         pump()
