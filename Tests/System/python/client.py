@@ -1170,3 +1170,11 @@ def test_reader_ends_with_its_block(lab: Lab) -> None:
                 await reading
 
     asyncio.run(main())
+
+
+def test_lock_of_the_parent_has_any_name(lab: Lab) -> None:
+    member = lab.member().start()
+    fence = run(*command(member, "lock", "büro", "--", "printenv", "HOLDFAST_FENCE")).strip()
+    holdfast = Client(Settings(member.url, timeout=DEADLINE_SECONDS, fences=[fence]))
+    with raises("it would wait for itself", client.InvalidRequest), holdfast.lock("büro", ttl=TTL):
+        pass

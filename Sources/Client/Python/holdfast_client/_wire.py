@@ -3,7 +3,6 @@
 import base64
 import json
 import re
-import urllib.parse
 from typing import Any
 
 from . import errors
@@ -56,8 +55,8 @@ def key_range(key: Bytes, is_prefix: bool) -> JSON:
 
 
 def escape(name: str) -> str:
-    """A name as it stands in a fencing token."""
-    return urllib.parse.quote(name, safe="".join(chr(code) for code in range(0x21, 0x7F) if code != 0x25))
+    """A name as it stands in a fencing token. The commands and the Swift library write the same text."""
+    return "".join(chr(byte) if 0x20 < byte < 0x7F and byte != 0x25 else f"%{byte:02x}" for byte in name.encode())
 
 
 def if_missing(key: Bytes) -> str:
