@@ -396,3 +396,14 @@ def test_users_of_a_later_history(lab: Lab) -> None:
     sh.log_in_as_root()
     sh.until(f"{restore} {sh.member.put('new')} --data-dir latest")
     sh.fails(f"{restore} {old} --data-dir open", "--allow-no-auth")
+
+
+def test_errors_name_the_site(lab: Lab) -> None:
+    sh, second = (Shell(lab.member("--bcrypt-cost", "4").start()) for _ in range(2))
+    for site in [sh, second]:
+        site.log_in_as_root()
+    mirror = f"mirror start --from {sh.member.endpoint} --to {second.member.endpoint}"
+    for words, source, target in [(mirror, "first site", "second site"),
+                                  (f"make-mirror {second.member.endpoint}", "source", "destination")]:
+        sh.fails(f"holdfast {words} --user root:bad --dest-user root:pw", f"(at the {source})")
+        sh.fails(f"holdfast {words} --dest-user root:bad", f"(at the {target})")

@@ -34,6 +34,8 @@ extension HoldfastClient {
         public var hooks = Hooks()
         /// Whether watches and caches that begin while no member is reachable wait for one. Commands fail after the timeout instead.
         package var waitsForMembers = true
+        /// What the errors of calls name as their origin, in a command with two clusters.
+        package var clusterRole: String?
         /// If false, a call is sent only once, and fails when an attempt to connect fails. For callers that try the members in their own order.
         package var retries = true
 

@@ -133,7 +133,7 @@ final class ClientRuntime: Sendable {
         var request = request
         if isUnstarted { request.timeout = try await awaitRun(within: request.timeout) }
         let (ticket, sent) = (newTicket(), request)
-        guard !isFinal else { return try await wait(for: ticket, sent, Cancellation(), first).get() }
+        guard !isFinal else { return try await wait(for: ticket, sent, Cancellation(), first).mapError(withRole).get() }
         let cancellation = Cancellation()
         let result = await withTaskCancellationHandler {
             await wait(for: ticket, sent, cancellation, first)
@@ -141,7 +141,13 @@ final class ClientRuntime: Sendable {
             cancellation.isRequested.store(true, ordering: .releasing)
             post { $0?.withdraw(ticket) }
         }
-        return try result.get()
+        return try result.mapError(withRole).get()
+    }
+
+    private func withRole(_ error: HoldfastError) -> HoldfastError {
+        var error = error
+        error.clusterRole = configuration.clusterRole
+        return error
     }
 
     /// Opens a stream. Its messages and its end are put into the inbox.

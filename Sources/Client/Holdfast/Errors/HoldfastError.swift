@@ -25,6 +25,8 @@ public struct HoldfastError: Error, Sendable {
     public var holders: [LockRequest] = []
     /// Set when a wait for a lock ends with ``Code/timedOut``, and the cluster has confirmed that others are ahead.
     package var isLockBusy = false
+    /// Such as `the destination`, in a command with two clusters.
+    package var clusterRole: String?
     /// Set for ``Code/permissionDenied``.
     package var denied: DeniedRequest?
 

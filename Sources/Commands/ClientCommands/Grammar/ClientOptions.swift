@@ -11,6 +11,8 @@ struct ClientOptions: Hashable, Sendable {
     var writesEscapes = false
     var user: HoldfastClient.Configuration.User?
     var security = HoldfastClient.Configuration.TLSSettings()
+    /// How errors name the cluster, if the command has two.
+    var clusterRole: String?
     /// The time limit for one connection attempt, followed by the keepalive settings; nil for the library's defaults.
     private(set) var connectTimeout: Duration?
     private(set) var keepAliveInterval: Duration?
@@ -162,6 +164,7 @@ struct ClientOptions: Hashable, Sendable {
             var configuration = try HoldfastClient.Configuration(endpoints: endpoints)
             configuration.requestTimeout = timeout
             configuration.waitsForMembers = false
+            configuration.clusterRole = clusterRole
             configuration.user = user
             configuration.tls = security
             configuration.connectTimeout = connectTimeout ?? configuration.connectTimeout

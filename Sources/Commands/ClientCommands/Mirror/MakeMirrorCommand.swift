@@ -61,9 +61,11 @@ struct MakeMirrorCommand: TwoClusterCommand {
     var formats: [OutputFormat] { [.simple] }
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        var other = context
-        other.options = try await destination.options(context)
-        return try await context.interruption.cancelling { [other] in try await copy(from: context, to: other) }
+        var (source, target) = (context, context)
+        target.options = try await destination.options(context)
+        (source.options.clusterRole, target.options.clusterRole) = ("the source", "the destination")
+        return try await context.interruption.cancelling { [source, target] in try await copy(from: source, to: target)
+        }
     }
 
     /// Two clusters can have the same ID, but only one has a new lease.

@@ -89,9 +89,10 @@ struct MirrorCommand: TwoClusterCommand {
     var changesData: Bool { if case .takeOver = goal { true } else { false } }
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        var other = context
-        other.options = try await destination.options(context)
-        try await other.withClient { target in
+        var (first, second) = (context, context)
+        second.options = try await destination.options(context)
+        (first.options.clusterRole, second.options.clusterRole) = ("the first site", "the second site")
+        try await second.withClient { [context = first] target in
             let site = SecondSite(target)
             switch goal {
             case .start(let options):

@@ -7,6 +7,7 @@ struct ErrorText: CustomStringConvertible {
     /// - Parameter changesData: false for reads, whose errors need no statement about the data.
     init(_ error: HoldfastError, changesData: Bool) {
         var text = error.codeAndMessage
+        if let role = error.clusterRole { text += " (at \(role))" }
         if let revision = error.restartAt { text += "\nThe oldest revision that is kept is \(revision)." }
         // The message of that code says what happened.
         if changesData || (error.outcome == .unknown && error.code != .offsetGone), error.code != .applied {
