@@ -407,3 +407,13 @@ def test_errors_name_the_site(lab: Lab) -> None:
                                   (f"make-mirror {second.member.endpoint}", "source", "destination")]:
         sh.fails(f"holdfast {words} --user root:bad --dest-user root:pw", f"(at the {source})")
         sh.fails(f"holdfast {words} --dest-user root:bad", f"(at the {target})")
+
+
+def test_mirror_waits_through_an_alarm(lab: Lab) -> None:
+    sh, second = Shell(lab.member().start()), lab.member().start()
+    mirror = sh.start("mirror", f"holdfast mirror start --from {sh.member.endpoint} --to {second.endpoint}")
+    mirror.wait_for_output("and following")
+    sh.member.call("maintenance/alarm", action="ACTIVATE", alarm="CORRUPT")
+    mirror.wait_for_output("trying again.*at the first site")
+    sh("holdfast alarm disarm; holdfast put a b")
+    sh.until(f"holdfast mirror status --to {second.endpoint} | grep 'At revision 2'")
