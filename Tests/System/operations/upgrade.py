@@ -142,6 +142,12 @@ def test_from_dcc07189(lab: Lab) -> None:
     worker.stop()
     expect("below the level a worker that stops is gone at once", "first" not in run(*table))
 
+    for words in ["block users admin", "claim users ann 1 --metadata profile", "claim users b 2", "rename users b c 2"]:
+        run(newer.path, "unique", *words.split(), *at)
+    for words in ["block users admin --for 1s", "rename users ann anne 1"]:
+        early = attempt(newer.path, "unique", *words.split(), *at)
+        expect(f"{words} waits for the level", "upgrade finish" in early.stderr)
+
     run(newer.path, "upgrade", "finish", *at)
     expect("the job runs once", [attempt(*hourly).returncode for _ in range(2)], [0, 75])
     last = cluster[2]

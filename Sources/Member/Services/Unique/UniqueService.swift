@@ -117,6 +117,14 @@ final class UniqueService: Service {
         let view = member.node.state.view
         switch try ClaimPlan(request.changes, in: view, hasNameRules: member.node.state.allows(.nameRules)) {
         case .steps(let steps):
+            if !member.node.state.allows(.nameRules), !member.isRetry(call),
+                let loss = steps.lazy.compactMap({ [time = member.node.state.time] in
+                    $0.lossUnderOldRules(in: view, at: time)
+                }).first
+            {
+                try member.requireWritable(request.changes.map { $0.subject(in: view) }, call)
+                throw RequestError(needing: .nameRules, for: loss)
+            }
             let command = Command.registry(.unique(try command(steps, request)), transaction)
             let hasOneCode = steps.contains { if case .claimFree = $0.action { !$0.lookalikes.isEmpty } else { false } }
             try member.write(command, requested: request, call) { [unowned self] outcome throws(RequestError) in
