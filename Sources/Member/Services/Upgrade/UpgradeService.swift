@@ -30,7 +30,12 @@ final class UpgradeService: Service {
                 guard case .rejected(let reason) = reply else { return respond(call) }
                 var error = RequestError(reason)
                 // The raise is an entry of its own, which may be applied although this write never was.
-                if case .featureLevel = reason {} else { error.outcome = .unknown }
+                if case .featureLevel(_, let behind) = reason {
+                    let names = behind.compactMap { member.node.state.members[$0.rawValue]?.name }
+                    if !names.isEmpty { error.message += " (\(names.joined(separator: ", ")))" }
+                } else {
+                    error.outcome = .unknown
+                }
                 throw error
             })
     }
