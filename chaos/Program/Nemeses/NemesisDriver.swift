@@ -93,12 +93,18 @@ final class NemesisDriver {
                     plannedFault.nemesis.isOperatorAction ? operatorIdleSince : 0
                 )
                 guard now >= planned else { continue }
-                if try fall(plannedFault, lane: index, now: now) || now - planned > Self.timeLimit {
+                if try fall(plannedFault, lane: index, now: now) || now - planned > patience(for: plannedFault) {
                     lanes[index].plannedFaults.removeFirst()
                 }
             }
         }
         reportNetwork()
+    }
+
+    /// Other nemeses can keep the cluster without a leader for long, and a run in which one never hits the leader is inconclusive.
+    private func patience(for plannedFault: PlannedFault) -> UInt64 {
+        let hasHitLeader = records.contains { $0.nemesis == plannedFault.nemesis && $0.target == .leader }
+        return plannedFault.target == .leader && !hasHitLeader ? 3 * Self.timeLimit : Self.timeLimit
     }
 
     /// Operator actions run one after the other, in the planned order.
