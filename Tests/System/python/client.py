@@ -1178,3 +1178,19 @@ def test_lock_of_the_parent_has_any_name(lab: Lab) -> None:
     holdfast = Client(Settings(member.url, timeout=DEADLINE_SECONDS, fences=[fence]))
     with raises("it would wait for itself", client.InvalidRequest), holdfast.lock("büro", ttl=TTL):
         pass
+
+
+def test_many_writes_while_a_member_ends(lab: Lab) -> None:
+    cluster = lab.cluster().start()
+
+    async def write() -> None:
+        async with AsyncClient(Settings(cluster.endpoints, timeout=DEADLINE_SECONDS * 3)) as holdfast:
+            await holdfast.put("first", "")
+            writes = [asyncio.create_task(holdfast.put(f"many/{number}", "")) for number in range(1_500)]
+            await asyncio.wait(writes, return_when=asyncio.FIRST_COMPLETED)
+            expect("the others wait for their turn", len(holdfast._cluster.state.open) <= 128)
+            cluster[holdfast._cluster.state.member].kill()
+            expect("each is applied once", len(set(await asyncio.gather(*writes))), 1_500)
+            expect("and none twice", {item.version for item in await holdfast.get_prefix("many/")}, {1})
+
+    asyncio.run(write())

@@ -4,6 +4,7 @@ import contextlib
 import logging
 import math
 import threading
+from collections import OrderedDict
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, field
 
@@ -19,6 +20,10 @@ log = logging.getLogger("holdfast_client")
 SILENCE_SECONDS = 1.0
 _IDLE_CONNECTIONS_MAX = 32
 _LOGINS_MAX = 10
+# Each write in progress has a connection. Further ones wait for their turn.
+_OPEN_WRITES_MAX = 128
+# The cluster rejects a number that is more than 1,024 behind the newest. The rest is for writes that cannot wait.
+_SEQUENCE_SPAN_MAX = 896
 # A restore or a takeover raises revisions above this, so it repeats none.
 _RAISED_REVISIONS_MIN = 1 << 50
 _CHECKS_WITHOUT_HISTORY_MAX = 30
@@ -78,6 +83,21 @@ class _State:
     sequence: int = 0
     #: The sequence numbers of the writes that have not ended, oldest first.
     open: dict[int, None] = field(default_factory=dict)
+    #: The writes that wait for a number, in the order of their arrival.
+    waiting: OrderedDict[Signal, None] = field(default_factory=OrderedDict)
+
+    def has_room(self) -> bool:
+        span = self.sequence - next(iter(self.open), self.sequence)
+        return len(self.open) < _OPEN_WRITES_MAX and span < _SEQUENCE_SPAN_MAX
+
+    def leave(self, sequence: int = 0, turn: Signal | None = None) -> None:
+        """Ends a write, or its wait for a number, and wakes the next one."""
+        with self.lock:
+            self.open.pop(sequence, None)
+            if turn:
+                self.waiting.pop(turn, None)
+            if self.waiting and self.has_room():
+                next(iter(self.waiting)).set()
 
 
 class _Broken(Unavailable):
@@ -145,7 +165,8 @@ class Cluster:
                 if call.login is None:
                     call.login = "" if call.path == _LOGIN else await self.login(deadline, call.check)
                 if call.is_write and call.takes_id and not call.request_id:
-                    sequence, call.request_id = await self._number(state, deadline, call.check, replacing=sequence)
+                    state.leave(sequence)
+                    sequence, call.request_id = await self._number(state, deadline, call)
                 try:
                     return await self._attempt(call, retries, deadline)
                 except Unavailable as error:
@@ -176,8 +197,7 @@ class Cluster:
                 retries.leave()
             raise
         finally:
-            with state.lock:
-                state.open.pop(sequence, None)
+            state.leave(sequence)
 
     async def run_urgent(self, work: Callable[["Cluster"], Awaitable[None]], seconds: float) -> None:
         """Runs work where the application cannot delay it. If that is another thread, it waits only for `seconds`."""
@@ -388,18 +408,30 @@ class Cluster:
         self._forget("login", login)
         return True
 
-    async def _number(self, state: _State, deadline: float, check: Check, replacing: int) -> tuple[int, str]:
+    async def _number(self, state: _State, deadline: float, call: Call) -> tuple[int, str]:
+        """A write with a deadline of its own, such as the revocation of a lease, does not wait behind others."""
+
         async def ask() -> str:
-            opening = Call("/holdfast/v1/operations/open", {}, check=check, deadline=deadline)
+            opening = Call("/holdfast/v1/operations/open", {}, check=call.check, deadline=deadline)
             return str((await self.call(opening))["client"])
 
-        client = await self._once(state, "client", deadline, check, ask)
-        with state.lock:
-            state.open.pop(replacing, None)
-            state.sequence += 1
-            state.open[state.sequence] = None
-            # The last part lets the cluster drop earlier results, and reject late attempts of writes that have ended.
-            return state.sequence, f"c/{client}/{state.sequence}/{next(iter(state.open)) - 1}"
+        turn = self.runtime.signal()
+        try:
+            while True:
+                client = await self._once(state, "client", deadline, call.check, ask)
+                with state.lock:
+                    if call.deadline is not None or (state.has_room() and next(iter(state.waiting), turn) is turn):
+                        state.sequence += 1
+                        state.open[state.sequence] = None
+                        # The last part lets the cluster drop earlier results, and reject late attempts of ended writes.
+                        return state.sequence, f"c/{client}/{state.sequence}/{next(iter(state.open)) - 1}"
+                    state.waiting[turn] = None
+                    turn.clear()
+                if self.runtime.now() >= deadline:
+                    raise Unavailable("the earlier writes of this client have not ended in time")
+                await turn.wait(min(deadline - self.runtime.now(), SILENCE_SECONDS, call.check()))
+        finally:
+            state.leave(turn=turn)
 
 
 def _continues(now: JSON, earlier: JSON) -> bool:
