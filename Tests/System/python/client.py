@@ -1191,6 +1191,24 @@ def test_many_writes_while_a_member_ends(lab: Lab) -> None:
             expect("the others wait for their turn", len(holdfast._cluster.state.open) <= 128)
             cluster[holdfast._cluster.state.member].kill()
             expect("each is applied once", len(set(await asyncio.gather(*writes))), 1_500)
-            expect("and none twice", {item.version for item in await holdfast.get_prefix("many/")}, {1})
+            expect("and none twice", all(item.created == item.modified for item in await holdfast.get_prefix("many/")))
 
     asyncio.run(write())
+
+
+def test_prefix_during_a_compaction(lab: Lab) -> None:
+    member = lab.member().start()
+    with connect(member) as holdfast, mock.patch.object(client._keys, "_PAGE_KEYS", 2):
+        for number in range(3):
+            holdfast.put(f"keys/{number}", "")
+        call = holdfast._core._cluster.call
+
+        async def call_and_compact(request: client._cluster.Call) -> object:
+            patch.stop()
+            page = await call(request)
+            member.call("kv/compaction", revision=member.put("other"))
+            return page
+
+        patch = mock.patch.object(holdfast._core._cluster, "call", call_and_compact)
+        patch.start()
+        expect("it starts again", len(holdfast.get_prefix("keys/")), 3)

@@ -2,17 +2,19 @@
 
 import collections
 import contextlib
+import math
 from collections.abc import AsyncIterator, Iterator, Sequence
 from dataclasses import dataclass
 from typing import Generic, TypeVar
 
 from . import _wire
-from ._cluster import Check, Cluster, Stream
+from ._cluster import Call, Check, Cluster, Stream
 from ._holds import Session, Sessions
 from ._wire import JSON, Bytes
 from .errors import HistoryGone, HoldfastError, InvalidRequest, LimitReached, Outcome, PermissionDenied
 
 _PAGE_KEYS = 1_000
+_LISTINGS_MAX = 5
 _Item = TypeVar("_Item")
 
 
@@ -221,14 +223,22 @@ class Keys(Sessions):
 
     async def get_prefix(self, prefix: Bytes) -> Listing:
         """All keys with this prefix. To follow their changes, watch after the revision of the result."""
+        for _ in range(_LISTINGS_MAX - 1):
+            # A compaction between two pages.
+            with contextlib.suppress(HistoryGone):
+                return await self._get_pages(prefix)
+        return await self._get_pages(prefix)
+
+    async def _get_pages(self, prefix: Bytes) -> Listing:
         request, items = {**_wire.key_range(prefix, True), "limit": _PAGE_KEYS}, list[KeyValue]()
         while True:
             try:
-                page = await self._read("/v3/kv/range", request)
+                # A healthy member may wait for memory before it rejects a large page.
+                page = await self._cluster.call(Call("/v3/kv/range", request, silence=math.inf))
             except LimitReached as error:
                 if "read less at once" not in error.message or request["limit"] == 1:
                     raise
-                request["limit"] = max(1, request["limit"] // 4)
+                request["limit"] = max(1, request["limit"] // 8)
                 continue
             items += key_values(page)
             revision = request.setdefault("revision", _wire.revision(page))
