@@ -69,7 +69,7 @@ extension HoldfastClient {
 
     private func fill(_ cache: KeyCache, _ range: KeyRange) async throws(HoldfastError) -> [WatchEvent] {
         let (time, history) = (KeyCache.now, try await history())
-        return cache.replace(with: try await list(range), of: history, readAt: time)
+        return cache.replace(with: try await listInAnySize(range), of: history, readAt: time)
     }
 
     private func update(_ cache: KeyCache, _ range: KeyRange, _ listener: (WatchEvent) async -> Void) async throws {

@@ -34,3 +34,33 @@ package struct PageSize: Sendable {
         }
     }
 }
+
+extension HoldfastClient {
+    private static let listingsMax = 5
+
+    /// All keys of the range at one revision, in pages if they are too large for one response.
+    func listInAnySize(_ range: KeyRange) async throws(HoldfastError) -> Read<[KeyValue]> {
+        var attempt = 1
+        while true {
+            do throws(HoldfastError) {
+                return attempt == 1 ? try await list(range) : try await listInPages(range)
+            } catch {
+                let isOfSize = !error.isPassing || error.message.contains("read less at once")
+                let isTooLarge = attempt == 1 && error.code == .resourceExhausted && isOfSize
+                guard isTooLarge || (error.code == .compacted && attempt < Self.listingsMax) else { throw error }
+                attempt += 1
+            }
+        }
+    }
+
+    private func listInPages(_ range: KeyRange) async throws(HoldfastError) -> Read<[KeyValue]> {
+        var size = PageSize(keys: 4, keysMax: 4_096, bytes: 4 << 20)
+        var (all, rest) = try await size.page(of: range, from: self)
+        while let range = rest {
+            let next = try await size.page(of: range, at: all.revision, from: self)
+            all.content += next.page.content
+            rest = next.rest
+        }
+        return all
+    }
+}

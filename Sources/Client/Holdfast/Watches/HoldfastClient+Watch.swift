@@ -52,7 +52,7 @@ extension HoldfastClient {
         of range: KeyRange, isolation: isolated (any Actor)? = #isolation,
         _ body: (Read<[KeyValue]>, WatchEvents) async throws -> Result
     ) async throws -> Result {
-        let snapshot = try await whenAvailable { () throws(HoldfastError) in try await list(range) }
+        let snapshot = try await whenAvailable { () throws(HoldfastError) in try await listInAnySize(range) }
         return try await withWatch(of: range, after: snapshot.revision) { changes in
             try await body(snapshot, changes)
         }
