@@ -116,13 +116,22 @@ public struct TimeResponse: DescribedMessage {
     public var history: UInt64 = 0
     /// The first history of this data, which restores keep. 0 for a cluster that began below feature level 6, or as a copy of another one.
     public var dataID: UInt64 = 0
+    /// After a restore with `--keep-revisions`: the history of the backup, and the revision up to which this one is the same. Otherwise 0.
+    public var previousHistory: UInt64 = 0
+    public var previousRevision: Int64 = 0
+
+    /// Whether the cluster was moved, and has every revision of the earlier history up to this one.
+    package func continues(_ earlier: UInt64, through revision: Int64) -> Bool {
+        earlier != 0 && previousHistory == earlier && revision <= previousRevision
+    }
 
     public init() {}
 
     public static let name = "holdfast.v1.TimeResponse"
     public static let fields: MessageFields<Self> = [
         .header(\.header), .uint64(2, "milliseconds", \.milliseconds), .uint64(3, "history", \.history),
-        .uint64(4, "data_id", \.dataID),
+        .uint64(4, "data_id", \.dataID), .uint64(5, "previous_history", \.previousHistory),
+        .int64(6, "previous_revision", \.previousRevision),
     ]
 }
 

@@ -1,14 +1,18 @@
 internal import EtcdAPI
-internal import HoldfastAPI
+package import HoldfastAPI
 
 extension HoldfastClient {
     /// The random ID of the cluster's history. 0 below feature level 5; nil for etcd.
     ///
     /// - Parameter revision: one that the member must have applied. Before that it may not know the ID.
     package func history(at revision: Revision? = nil) async throws(HoldfastError) -> UInt64? {
+        try await timeAndHistory(at: revision)?.history
+    }
+
+    /// Nil for etcd.
+    package func timeAndHistory(at revision: Revision? = nil) async throws(HoldfastError) -> TimeResponse? {
         do throws(HoldfastError) {
-            let time: TimeResponse = try await read(.operationsTime, TimeRequest(), minRevision: revision)
-            return time.history
+            return try await read(.operationsTime, TimeRequest(), minRevision: revision)
         } catch {
             guard error.code == .unsupported else { throw error }
             return nil

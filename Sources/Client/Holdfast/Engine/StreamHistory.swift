@@ -33,7 +33,8 @@ struct StreamHistory: Sendable {
             if hasMutation(.streamIgnoresHistory) { return true }
         #endif
         guard time.mayHaveData(of: earlier.time.dataID) else { return false }
-        // A move with --keep-revisions changes the cluster ID, and keeps the cluster time.
+        if time.continues(earlier.time.history, through: earlier.revision.number) { return true }
+        // Below feature level 6 a move shows only in another cluster ID with the same cluster time.
         let isMove =
             time.header?.clusterID != earlier.time.header?.clusterID && revision >= earlier.revision
             && time.milliseconds + Self.unloggedMillisecondsMax >= earlier.time.milliseconds

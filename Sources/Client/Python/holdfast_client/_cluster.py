@@ -438,7 +438,10 @@ def _continues(now: JSON, earlier: JSON) -> bool:
     """Compares two responses of Time. A cluster that was rebuilt uses the same revisions and offsets for other data."""
     if now.get("data_id") and earlier.get("data_id") and now["data_id"] != earlier["data_id"]:
         return False
-    # A move with --keep-revisions changes the cluster ID, and keeps the cluster time of its backup.
+    is_successor = now.get("previous_history") == earlier["history"]
+    if is_successor and _wire.revision(earlier) <= _wire.number(now, "previous_revision"):
+        return True
+    # Below feature level 6 a move with --keep-revisions shows only in another cluster ID with the same cluster time.
     is_move = (
         _wire.cluster_id(now) != _wire.cluster_id(earlier)
         and _wire.revision(now) >= _wire.revision(earlier)

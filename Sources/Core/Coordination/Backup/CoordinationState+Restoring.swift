@@ -68,7 +68,7 @@ extension CoordinationState {
         }
         restored.leases.raiseGrants(to: raised(leases.grants))
         if !operations.isPristine { restored.operations.issued = raised(operations.issued) }
-        restored.startOver(hash: hash.value)
+        restored.startOver(hash: hash.value, backupRevision: revision)
         return restored
     }
 

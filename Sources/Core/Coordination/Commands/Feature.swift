@@ -74,6 +74,8 @@ public enum Feature: CaseIterable, Sendable {
     case healthReports
     /// A new cluster gets an ID that its restored copies keep.
     case dataID
+    /// A cluster that is restored with its revisions names the history that it continues.
+    case predecessors
     /// A semaphore waits for holders of other modes.
     case semaphoresWait
     /// A commit with a transaction must move the consumer's position.
@@ -96,7 +98,7 @@ public enum Feature: CaseIterable, Sendable {
         case .delayPerHolder, .partitionSuccessors, .nameRules, .replacementByLoad, .exactQuotas,
             .revisionForCompaction, .raisedAuthRevision, .reclaimKeys, .checkpointsOfCopies, .dataBelowLocks,
             .leasesOfOwners, .promptRetention, .hashWithoutRegistries, .transactionsOfCommitsRunOnce, .semaphoresWait,
-            .dataID, .healthReports, .auditRules, .shortQueueIDs, .outcomesAfterTakeover:
+            .dataID, .predecessors, .healthReports, .auditRules, .shortQueueIDs, .outcomesAfterTakeover:
             6
         }
     }

@@ -1,4 +1,5 @@
 internal import Bytes
+public import MVCC
 
 /// One line of revisions. A new cluster, a restore and a takeover each begin one.
 public struct ClusterHistory: Hashable, Sendable {
@@ -11,28 +12,47 @@ public struct ClusterHistory: Hashable, Sendable {
     /// Whether the state was restored, and the next ``TimeOfDay`` chooses its revision.
     public internal(set) var awaitsRevision = false
 
+    /// Set if the state was restored with its revisions, from feature level 6 on.
+    public internal(set) var predecessor: Predecessor?
+
+    /// The history of a backup. This one has the same revisions up to that of the backup.
+    public struct Predecessor: Hashable, Sendable {
+        public let id: UInt64
+        public let revision: Revision
+    }
+
     /// The time of day at a cluster time since the last ``TimeOfDay``, in nanoseconds since 1970.
     public func unixNanoseconds(at time: UInt64) -> UInt64? { epoch.map { $0 &+ time } }
 
     var isPristine: Bool { self == ClusterHistory() }
 }
 
-/// The section of a snapshot: flags (1 awaits its revision, 2 has an epoch, 4 has a data ID) · ID · epoch · data ID (8 bytes each).
+/// The section of a snapshot: flags (1 awaits its revision, 2 has an epoch, 4 has a data ID, 8 has a predecessor) · ID · epoch · data ID
+/// · ID of the predecessor (8 bytes each) · its revision (varint).
 extension ClusterHistory {
     func encode() -> [UInt8] {
         var bytes: [UInt8] = [(awaitsRevision ? 1 : 0) | (epoch == nil ? 0 : 2)]
         if dataID != 0 { bytes[0] |= 4 }
+        if predecessor != nil { bytes[0] |= 8 }
         bytes.appendBigEndian(id)
         if let epoch { bytes.appendBigEndian(epoch) }
         if dataID != 0 { bytes.appendBigEndian(dataID) }
+        if let predecessor {
+            bytes.appendBigEndian(predecessor.id)
+            bytes.appendVarint(UInt64(bitPattern: predecessor.revision.number))
+        }
         return bytes
     }
 
     init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
-        let flags = try reader.flags(7)
+        let flags = try reader.flags(15)
         (awaitsRevision, id) = (flags & 1 != 0, try reader.bigEndian(UInt64.self))
         if flags & 2 != 0 { epoch = try reader.bigEndian(UInt64.self) }
         if flags & 4 != 0 { dataID = try reader.bigEndian(UInt64.self) }
+        if flags & 8 != 0 {
+            predecessor = Predecessor(
+                id: try reader.bigEndian(UInt64.self), revision: try reader.revision(atLeast: .initial))
+        }
         guard !isPristine, (flags & 4 != 0) == (dataID != 0) else { throw CommandReader.Malformed() }
     }
 }

@@ -297,12 +297,17 @@ public struct CoordinationState: Sendable {
     }
 
     /// Makes the state the start of another log, for a cluster that has no members yet.
-    mutating func startOver(hash: UInt64) {
+    ///
+    /// - Parameter backupRevision: the revision before the restore changed anything.
+    mutating func startOver(hash: UInt64, backupRevision: Revision) {
         invariant(unfinished == nil, "a whole state begins anew")
         (appliedIndex, appliedTerm, runningHash, beforeBatch) = (1, 0, hash, nil)
         (members, alarms) = (MemberTable(), AlarmTable())
         migration = migration?.inAnotherLog
-        history = ClusterHistory(dataID: history.dataID, awaitsRevision: history.awaitsRevision)
+        let isMove = !history.awaitsRevision && history.id != 0 && !isMigrating && allows(.predecessors)
+        let predecessor = isMove ? ClusterHistory.Predecessor(id: history.id, revision: backupRevision) : nil
+        history = ClusterHistory(
+            dataID: history.dataID, awaitsRevision: history.awaitsRevision, predecessor: predecessor)
         if history.awaitsRevision { featureLevel = max(featureLevel, Command.featureLevel) }
     }
 

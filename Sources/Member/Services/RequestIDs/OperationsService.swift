@@ -2,6 +2,7 @@ internal import Coordination
 internal import EtcdAPI
 internal import GRPC
 internal import HoldfastAPI
+internal import MVCC
 internal import Protobuf
 internal import Reactor
 internal import Replica
@@ -36,6 +37,9 @@ final class OperationsService: Service {
         response.milliseconds = member.node.clusterTime(at: member.loop.now) / 1_000_000
         response.history = member.node.state.history.id
         response.dataID = member.node.state.history.dataID
+        if let previous = member.node.state.history.predecessor {
+            (response.previousHistory, response.previousRevision) = (previous.id, previous.revision.number)
+        }
         return response
     }
 }
