@@ -108,17 +108,20 @@ final class MirrorCopy {
                     ? "the second site has a copy of other keys: use its --prefix. If that copy is not needed, delete it with `holdfast mirror drop`"
                     : "the second site is the target of `holdfast migrate`: finish that, or use another cluster")
         }
-        if status.mirror, status.source != sourceID { throw Self.sourceWasRebuilt }
         // A claim ends a mirror that is running, so a command that will be rejected must not make one.
-        if status.mirror, status.revision > 0 { history = status.sourceHistory }
+        if status.mirror, status.revision > 0 { try await expectHistory(of: status) }
+        // The second site knows a first one that has moved by its earlier ID.
+        if status.mirror, status.source != sourceID {
+            guard history != 0, try await source.history() == history else { throw Self.sourceWasRebuilt }
+        }
         try await checkHistory()
         rulesReader.begin()
         try await rulesReader.update()
         if status.mirrorsUsers, rulesReader.rules == nil { throw Self.outdatedUsers(because: Self.lacksRoot) }
         let claimedAt = clock.now
-        claimed = try await target.apply(.claim(source: sourceID))
+        claimed = try await target.apply(.claim(source: status.mirror ? status.source : sourceID))
         (attempt, complete) = (claimed.attempt, MVCC.Revision(claimed.revision))
-        if complete > .zero { history = claimed.sourceHistory }
+        if complete > .zero { try await expectHistory(of: claimed) }
         if claimed.header?.clusterID == sourceID { try await checkSitesDiffer() }
         caughtUpAt = claimedAt.advanced(by: .zero - .milliseconds(claimed.lagMilliseconds))
         goal.time = clock.now
@@ -127,6 +130,19 @@ final class MirrorCopy {
         try await report()
         try await checkSource()
     }
+
+    /// Expects the history of the copy, or the one that continues it after a planned move.
+    private func expectHistory(of copy: MigrationResponse) async throws {
+        history = copy.sourceHistory
+        guard let time = try await source.timeAndHistory(),
+            time.continues(history, through: max(copy.revision, copy.sourceRevision))
+        else { return }
+        guard time.history != 0 else { throw Self.historyIsUnnamed }
+        history = time.history
+    }
+
+    private static let historyIsUnnamed = HoldfastError(
+        .unavailable, .notApplied, "the first site does not name its history yet")
 
     /// Call this after anything is read from the first site, and before that is sent to the second. So no key arrives before the rules that protect it.
     private func checkSource() async throws {
@@ -198,8 +214,10 @@ final class MirrorCopy {
         #if Mutations
             if hasMutation(.mirrorIgnoresHistory) { return }
         #endif
-        guard time.history != 0 || !sourceTellsTime else {
-            throw HoldfastError(.unavailable, .notApplied, "the first site does not name its history yet")
+        guard time.history != 0 || !sourceTellsTime else { throw Self.historyIsUnnamed }
+        // The next attempt finds out whether the copy is ahead of the move.
+        if attempt != 0, time.previousHistory == history {
+            throw HoldfastError(.unavailable, .notApplied, "the first site was moved")
         }
         throw Self.sourceWasRebuilt
     }
@@ -223,7 +241,10 @@ final class MirrorCopy {
     @discardableResult
     private func checkPosition() async throws -> (cluster: UInt64, revision: MVCC.Revision) {
         let now = try await position()
-        guard now.cluster == sourceID else { throw MirrorError("another cluster now responds at --from") }
+        guard now.cluster == sourceID else {
+            if history != 0, try await source.timeAndHistory()?.previousHistory == history { try await checkHistory() }
+            throw MirrorError("another cluster now responds at --from")
+        }
         guard now.revision < complete else { return now }
         try await checkHistory()
         if !sourceTellsTime {
