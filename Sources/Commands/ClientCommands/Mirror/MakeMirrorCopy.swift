@@ -48,14 +48,20 @@ final class MakeMirrorCopy: Sendable {
         var done = first.revision > 1 ? Revision(first.revision - 1) : nil
         var next = first
         do {
-            let known = (source: try await source.history() ?? 0, target: try await target.history() ?? 0)
+            let time = try await source.timeAndHistory() ?? TimeResponse()
+            var known = (source: time.history, target: try await target.history() ?? 0)
             next.histories = [known.source, known.target].map { UInt32(truncatingIfNeeded: $0) }
+            let isMoved =
+                first.histories.first == UInt32(truncatingIfNeeded: time.previousHistory)
+                && time.continues(time.previousHistory, through: first.revision - 1)
             for (index, earlier) in first.histories.enumerated() where ![0, next.histories[index]].contains(earlier) {
+                guard index > 0 || !isMoved else { continue }
                 throw Self.replaced(index == 0 ? "the source" : "the destination")
             }
             targetHistory.store(known.target, ordering: .relaxed)
             let start = if let done { done } else { try await copyAll() }
-            try await checkSource(continues: known.source, through: start)
+            known.source = try await checkSource(continues: known.source, through: start)
+            next.histories[0] = UInt32(truncatingIfNeeded: known.source)
             done = start
             // etcd may omit deletions from a watch that begins at the compacted revision. This read then fails.
             if known.source == 0 {
@@ -65,7 +71,8 @@ final class MakeMirrorCopy: Sendable {
                 async let _ = changes.keepRequestingProgress()
                 while true {
                     guard let batch = try await changes.nextUnlessResumed() else {
-                        try await checkSource(continues: known.source, through: done ?? start)
+                        known.source = try await checkSource(continues: known.source, through: done ?? start)
+                        next.histories[0] = UInt32(truncatingIfNeeded: known.source)
                         continue
                     }
                     // Events with the same revision are written in one transaction, as in the source.
@@ -100,14 +107,18 @@ final class MakeMirrorCopy: Sendable {
     }
 
     /// A cluster that was started again without its data has the same ID, and uses the same revisions for other changes.
-    private func checkSource(continues history: UInt64, through revision: Revision) async throws {
+    ///
+    /// - Returns: the history from now on, which is another one after a planned move.
+    private func checkSource(continues history: UInt64, through revision: Revision) async throws -> UInt64 {
         var backoff = Backoff()
         while true {
             do throws(HoldfastError) {
                 let now = try await source.count(.key(Key(KeyRange.prefix(prefix).bounds.key))).revision
-                let present = try await source.history(at: now)
-                if now >= revision, history == 0 || present == history { return }
-                break
+                let present = try await source.timeAndHistory(at: now) ?? TimeResponse()
+                if now >= revision, history == 0 || present.history == history { return history }
+                guard present.continues(history, through: revision.number) else { break }
+                if present.history != 0 { return present.history }
+                throw HoldfastError(.unavailable, .notApplied, "the source does not name its history yet")
             } catch {
                 guard error.isPassing else { throw error }
                 try await source.clock.sleep(for: backoff.next())
