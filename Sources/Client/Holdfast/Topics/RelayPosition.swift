@@ -2,6 +2,8 @@
     internal import Mutations
 #endif
 
+internal import HoldfastAPI
+
 /// How far a relay has come: the value of its key in the destination, as words such as `next=17`.
 struct RelayPosition: Equatable, Sendable {
     /// In place of a topic, for a relay that runs a function. No topic of a client can have this name.
@@ -96,6 +98,11 @@ struct RelayPosition: Equatable, Sendable {
     mutating func claim(for name: String) -> Bool {
         if target.isEmpty { target = Self.escaped(name) }
         return target == Self.escaped(name)
+    }
+
+    /// Goes on in the history that continues this position's after a planned move. Only if the move has kept the last applied message.
+    mutating func follow(_ moved: TimeResponse, lastMessage revision: Revision) {
+        if moved.history != 0, moved.continues(history, through: revision.number) { history = moved.history }
     }
 
     /// Whether the source is known to have another history now.

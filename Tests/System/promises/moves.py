@@ -1,0 +1,59 @@
+"""Readers of a cluster that is moved with --keep-revisions continue, unless they are ahead of its backup."""
+
+import json
+import shutil
+
+from shell import Shell
+
+from harness import Lab, Member, expect, wait_until
+from harness.processes import Process
+
+
+def start_readers(lab: Lab) -> tuple[Shell, list[Process], Shell, Member]:
+    sh, second, third = Shell(lab.member().start()), Shell(lab.member().start()), lab.member().start()
+    sh.until("holdfast upgrade status | grep 'level 6'")
+    sh("holdfast topic configure t")
+    lines = [f"mirror start --from {sh.member.endpoint} --to {second.member.endpoint}",
+             f"make-mirror {third.endpoint}", f"relay t --to {third.endpoint}"]
+    return sh, [sh.start(line.split()[0], f"holdfast {line}") for line in lines], second, third
+
+
+def write_and_wait(sh: Shell, second: Shell, third: Member, text: str) -> None:
+    offset = int(sh(f"holdfast topic publish t {text}"))
+    # The relay's report is a write too.
+    sh.until(f"holdfast topic info t | grep 'relay/t: next offset {offset + 1}'")
+    revision = sh.member.put(text)
+    status = f"holdfast mirror status --to {second.member.endpoint} -w json || echo {{}}"
+    wait_until("the mirror is level", lambda: json.loads(second(status)).get("revision", 0) >= revision)
+    wait_until("the key arrives", lambda: third.get(text))
+    Shell(third).until(f"holdfast topic subscribe t --from oldest --no-follow | grep {text}")
+
+
+def move(member: Member) -> None:
+    member.kill()
+    shutil.rmtree(member.directory)
+    member.cluster.restore("move.db", "--keep-revisions").start()
+
+
+def test_readers_continue(lab: Lab) -> None:
+    sh, readers, second, third = start_readers(lab)
+    write_and_wait(sh, second, third, "before")
+    sh("holdfast snapshot save move.db")
+    move(sh.member)
+    write_and_wait(sh, second, third, "after")
+    expect("all run", [reader.is_running() for reader in readers], [True] * 3)
+    expect("each message has arrived once",
+           Shell(third)("holdfast topic subscribe t --from oldest --no-follow").split(), ["before", "after"])
+    readers[0].stop()
+    sh.start("again", f"holdfast mirror start --from {sh.member.endpoint} --to {second.member.endpoint}")
+    write_and_wait(sh, second, third, "later")
+
+
+def test_readers_ahead_of_the_backup_end(lab: Lab) -> None:
+    sh, readers, second, third = start_readers(lab)
+    write_and_wait(sh, second, third, "before")
+    sh("holdfast snapshot save move.db")
+    write_and_wait(sh, second, third, "lost")
+    move(sh.member)
+    sh("for n in 1 2 3 4; do holdfast topic publish t other; holdfast put other $n; done")
+    expect("all fail", [reader.exit_code() for reader in readers], [1] * 3)
