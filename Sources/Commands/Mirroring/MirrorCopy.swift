@@ -72,6 +72,8 @@ final class MirrorCopy {
     /// - Parameter lost: where the watch of an earlier attempt has ended as compacted. That also happens to a revision that is too large for the first site's memory.
     func run(after lost: MVCC.Revision?) async throws {
         let watched = try await watchedRanges()
+        // A denial must leave no claim at the second site.
+        for range in watched { _ = try await source.count(range) }
         try await claim()
         if try await mayContinue(isLost: complete <= lost ?? .zero) {
             observer.note("continuing after revision \(complete.number)")
