@@ -84,6 +84,11 @@ enum ForceNewCluster {
                 "revision": .integer(state.revision.number),
                 "old_files": .text("\(directory.path)/\(kept)"),
             ])
+        if survivingState.state.alarms.doubtsData(of: old.member.rawValue) {
+            log.warn(
+                "this member had a CORRUPT alarm, so the data of the new cluster may be wrong: prefer another remaining member or a backup, and keep their files"
+            )
+        }
         if state.isMigrating {
             log.warn(
                 "the new cluster keeps its copy, and serves no clients until `holdfast mirror takeover` or the end of `holdfast migrate`"
