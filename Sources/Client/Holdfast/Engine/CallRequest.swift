@@ -21,6 +21,8 @@ struct CallRequest: Sendable {
     var sendsMore = false
     /// How long to wait for one member before trying another; nil for the router's default.
     var attemptFor: Duration?
+    /// Whether it goes to the leader, as most writes do anyway.
+    var prefersLeader = false
     /// The lowest revision of the store from which a member may respond.
     var minRevision: Revision?
     /// Additional request metadata.

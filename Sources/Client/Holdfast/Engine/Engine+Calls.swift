@@ -51,7 +51,8 @@ extension Engine {
     private func route(_ call: PendingCall) {
         let request = call.request
         let plan = CallPolicy(
-            aim: request.isWrite && !login.usesLeaseToken(request.method) ? .leader : .anyone,
+            aim: request.prefersLeader || (request.isWrite && !login.usesLeaseToken(request.method))
+                ? .leader : .anyone,
             isRepeatable: request.isRepeatable || call.hasID,
             isStream: call.inbox != nil || !configuration.retries, attemptFor: request.attemptFor,
             deadline: call.deadline)

@@ -12,7 +12,9 @@ final class LeaseKeeper {
     private unowned let engine: Engine
     private let session: Session
     private var timer: TimerID?
-    private var call: RoutedCallID?
+    /// The calls of the renewal in progress, by their numbers. The first response counts.
+    private var calls: [(number: Int, ticket: RoutedCallID?)] = []
+    private var callCount = 0
     private var trouble = "no response from the cluster in time"
     private var isOver = false
     /// When this thread should run next at the latest, on the clock of sessions.
@@ -38,7 +40,7 @@ final class LeaseKeeper {
 
     /// Renews the lease without waiting for the timer. If a renewal is already in progress and the session is still valid, that one is sufficient.
     func renewNow() {
-        guard call == nil || !session.clock.isAlive else { return }
+        guard calls.isEmpty || !session.clock.isAlive else { return }
         if let timer { engine.cancel(timer) }
         renew()
     }
@@ -47,12 +49,33 @@ final class LeaseKeeper {
         timer = nil
         guard session.clock.isAlive else { return loseForLackOfTime() }
         dueAt = engine.configuration.time.now + session.remaining.nanoseconds
+        // With a slow leader every member is slow, so the first call stays open beside a second one, which takes the shortest way.
+        send(attemptFor: session.timeToLive)
+        guard !calls.isEmpty else { return }
+        guard engine.channels.count > 1 else { return openSpareConnection(after: session.timeToLive / 6) }
+        timer = engine.schedule(after: session.timeToLive / 6) { [unowned self] in
+            timer = nil
+            if session.clock.isAlive { send(attemptFor: session.timeToLive / 5, prefersLeader: true) }
+        }
+    }
+
+    private func send(attemptFor time: Duration, prefersLeader: Bool = false) {
         let message = LeaseKeepAliveRequest(id: session.lease.number).encoded()
-        let request = CallRequest(
-            method: .leaseKeepAlive, message: message, timeout: session.remaining, attemptFor: session.timeToLive / 6,
+        var request = CallRequest(
+            method: .leaseKeepAlive, message: message, timeout: session.remaining, attemptFor: time,
             grants: FencingContext())
-        if engine.channels.count == 1 { openSpareConnection(after: session.timeToLive / 6) }
-        call = engine.beginOwn(request) { [unowned self] in responded($0) }
+        request.prefersLeader = prefersLeader
+        callCount += 1
+        let number = callCount
+        calls.append((number, nil))
+        let ticket = engine.beginOwn(request) { [unowned self] in responded($0, to: number) }
+        if calls.last?.number == number { calls[calls.count - 1].ticket = ticket }
+    }
+
+    private func withdrawCalls() {
+        let tickets = calls.compactMap(\.ticket)
+        calls = []
+        for ticket in tickets { engine.withdraw(ticket) }
     }
 
     private func openSpareConnection(after time: Duration) {
@@ -62,8 +85,11 @@ final class LeaseKeeper {
         }
     }
 
-    private func responded(_ result: CallResult) {
-        call = nil
+    private func responded(_ result: CallResult, to number: Int) {
+        guard calls.contains(where: { $0.number == number }) else { return }
+        calls.removeAll { $0.number == number }
+        if case .failure = result, !calls.isEmpty, session.clock.isAlive { return }
+        withdrawCalls()
         if let timer = timer.take() { engine.cancel(timer) }
         guard !isOver else { return }
         switch result {
@@ -105,7 +131,7 @@ final class LeaseKeeper {
         guard !isOver else { return }
         isOver = true
         if let timer { engine.cancel(timer) }
-        if let call { engine.withdraw(call) }
+        withdrawCalls()
         session.clock.stop(reason)
         engine.forget(session.lease)
     }

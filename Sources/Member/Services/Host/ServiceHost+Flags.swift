@@ -27,7 +27,9 @@ extension ServiceHost {
             isAuthEnabled: node.state.auth.isEnabled,
             mayBeBehindToken: node.state.auth.revision != .initial || !node.raft.isLeader,
             hasQuotas: !node.state.quotas.isEmpty, isAudited: node.state.audit.isRecording,
-            isImpaired: node.impairment != nil || !condition.unmet.isDisjoint(with: .ownData),
+            // No member can be faster than a slow leader.
+            isImpaired: node.impairment.map { !$0.isOnlySlow || !node.raft.isLeader } == true
+                || !condition.unmet.isDisjoint(with: .ownData),
             isLeftBehind: node.isOutOfSpace && !node.raft.isLeader && node.raft.commitIndex > node.appliedIndex,
             appliedIndex: node.state.appliedIndex, term: node.raft.term.number)
     }
