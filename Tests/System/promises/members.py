@@ -122,3 +122,14 @@ def test_errors_name_the_member(lab: Lab) -> None:
     cluster[0].stop()
     sh.until("holdfast top --once | grep unreachable")
     sh.fails("holdfast move-leader m0", "m0 is unreachable")
+
+
+def test_etcdctl_leaves_a_corrupt_member(lab: Lab) -> None:
+    cluster = lab.cluster().start()
+    sh, corrupt = Shell(cluster[1]), cluster[0]
+    own = corrupt.call("maintenance/status")["header"]["member_id"]
+    sh.member.call("maintenance/alarm", action="ACTIVATE", memberID=own, alarm="CORRUPT")
+    wait_until("it knows its alarm", lambda: "CORRUPT" in corrupt.fetch("/health")[1])
+    etcdctl = f"etcdctl --command-timeout 60s --dial-timeout 60s --endpoints {cluster.endpoints}"
+    sh(f"for n in $(seq 10); do {etcdctl} put a value; {etcdctl} get a; done")
+    sh.fails(f"etcdctl --endpoints {corrupt.endpoint} put a b", "corrupt cluster")

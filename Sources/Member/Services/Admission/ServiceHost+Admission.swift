@@ -31,6 +31,7 @@ extension ServiceHost {
         }
         let unmet = condition.unmet.intersection(method.needs)
         if !unmet.isEmpty {
+            if unmet.contains(.noCorruptAlarm) { try divertFromOwnAlarm(method.effect == .read ? nil : message, call) }
             if let error = RequestError(unmet: unmet) { throw error }
             try deferUntilRead(index, message, call)
             return false

@@ -1,15 +1,24 @@
 internal import Bytes
+internal import Coordination
 internal import Determinism
 internal import GRPC
 internal import HoldfastAPI
 internal import Reactor
 internal import Replica
 
-/// etcd ends when its disk is full, and its clients use the other members. This member keeps running, so it has to send them there.
+/// Sends etcd's Go client to the other members. It expects that a member with a full disk has ended, and that an alarm stops all of them.
 extension ServiceHost {
     /// etcd's Go client repeats a write only after `UNAVAILABLE` with this text (`isSafeRetryMutableRPC`), and takes its endpoints in turn.
     /// For its version 3.4 a login is a write too.
     private static let retryText = "there is no connection available"
+
+    /// - Parameter write: nil for a read or a stream.
+    @inline(never)
+    func divertFromOwnAlarm(_ write: UnsafeRawBufferPointer?, _ call: Call) throws(RequestError) {
+        guard call.isOfEtcdGoClient, !node.state.alarms.isCorrupt(Alarm.everyone) else { return }
+        guard let write else { throw .corruptData }
+        try divertWrite(write, call)
+    }
 
     @inline(never)
     func divertWrite(_ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
