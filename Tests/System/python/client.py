@@ -1212,3 +1212,11 @@ def test_prefix_during_a_compaction(lab: Lab) -> None:
         patch = mock.patch.object(holdfast._core._cluster, "call", call_and_compact)
         patch.start()
         expect("it starts again", len(holdfast.get_prefix("keys/")), 3)
+
+
+def test_password_in_the_name_of_the_user(_: Lab) -> None:
+    variables = {"HOLDFAST_USER": "root:own", "ETCDCTL_PASSWORD": "other"}
+    for settings, login in [(Settings(), ("root", "own")), (Settings(password="given"), ("root", "given")),
+                            (Settings(user="a:b", password="given"), ("a:b", "given"))]:
+        found = client._settings.Configuration(settings, variables)
+        expect("it logs in as the commands do", (found.user, found.password), login)

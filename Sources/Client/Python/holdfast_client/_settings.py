@@ -78,8 +78,10 @@ class Configuration:
         if not self.timeout > 0:
             raise ValueError("the timeout must be above 0")
         self.user, self.password = text("USER"), text("PASSWORD")
-        if settings.password is None and ":" in self.user and (settings.user or not self.password):
-            self.user, self.password = self.user.split(":", 1)
+        # As for the commands, a name can have a colon only if both are given as arguments.
+        if ":" in self.user and None in (settings.user, settings.password):
+            self.user, password = self.user.split(":", 1)
+            self.password = password if settings.password is None else settings.password
         if self.user and not self.password:
             raise ValueError(f"missing password of {self.user}: set HOLDFAST_PASSWORD")
         self.fences = tuple(
