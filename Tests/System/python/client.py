@@ -1220,3 +1220,12 @@ def test_password_in_the_name_of_the_user(_: Lab) -> None:
                             (Settings(user="a:b", password="given"), ("a:b", "given"))]:
         found = client._settings.Configuration(settings, variables)
         expect("it logs in as the commands do", (found.user, found.password), login)
+
+
+def test_new_consumer_of_a_full_topic(lab: Lab) -> None:
+    with connect(lab.member().start()) as holdfast:
+        holdfast.create_topic("t", max_messages=10)
+        holdfast.publish("t", *["old"] * 10)
+        with holdfast.consume("t", "new", ttl=TTL) as messages:
+            holdfast.publish("t", *["later"] * 100)
+            expect("it starts", messages.next(DEADLINE_SECONDS) is not None)

@@ -64,7 +64,14 @@ class Consumer(_Subscription):
         # Without a stored position it would skip messages that are deleted before its first commit.
         self._delivered = offset if token is None else 0
         await self.commit()
-        self._move_to(*await self._stored())
+        is_new, start = token is None, offset
+        token, offset = await self._stored()
+        self._move_to(token, offset)
+        # In a full topic each publish deletes the oldest message, so the member has to choose it, and at once.
+        if is_new and offset == start:
+            status = await self._client._describe(self._topic)
+            self._offset = 0 if status.get("messages") else offset
+            await self._stream.begin()
 
     async def _stored(self, deadline: float | None = None) -> tuple[int | None, int]:
         """The token and the offset. A new consumer has no token."""
