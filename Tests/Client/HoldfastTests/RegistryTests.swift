@@ -34,6 +34,14 @@ import TimeTestKit
         }
     }
 
+    @Test func `the highest revision does not overflow`() async throws {
+        try await withTestServer { client in
+            try await client.put("key", "")
+            let outcome = try await client.transaction { $0.when(.unchanged("key", since: Revision(.max))) }
+            #expect(outcome.isSuccess)
+        }
+    }
+
     @Test func `of many who want a name one gets it`() async throws {
         try await withTestServer { client in
             let names = client.uniqueNames(in: "users")

@@ -85,7 +85,7 @@ extension Transaction {
                 [
                     Self.exists(key),
                     Compare(
-                        result: .less, target: .mod, key: key.bytes, operand: .modRevision(revision.number + 1)),
+                        result: .less, target: .mod, key: key.bytes, operand: .modRevision(revision.next.number)),
                 ]
             case .comparison(let comparison): [comparison.message]
             }

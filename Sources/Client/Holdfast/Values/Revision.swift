@@ -4,7 +4,8 @@ public struct Revision: Hashable, Comparable, Sendable, CustomStringConvertible 
 
     public init(_ number: Int64) { self.number = number }
 
-    public var next: Revision { Revision(number + 1) }
+    /// The highest revision stays as it is.
+    public var next: Revision { Revision(number == .max ? number : number + 1) }
 
     public static func < (a: Self, b: Self) -> Bool { a.number < b.number }
 

@@ -28,7 +28,7 @@ extension HoldfastClient {
         let current = revision == nil ? try await currentRevision(toWatch: range) : 0
         let range = absolute(range)
         let course = WatchProgress(
-            key: range.start, rangeEnd: range.end, from: revision.map { $0.number + 1 } ?? 0, current: current,
+            key: range.start, rangeEnd: range.end, from: revision?.next.number ?? 0, current: current,
             withPrevious: withPrevious
         )
         let reader = WatchReader(self, course, fields: fields)
