@@ -139,7 +139,9 @@ public struct Topic: Sendable {
             let position = try await status().position(of: request.consumer)
             guard position ?? 0 < request.offset else { return }
             guard position ?? floor >= floor else {
-                throw HoldfastError(.conflict, .notApplied, "consumer \(request.consumer) was reset: start it again")
+                throw HoldfastError(
+                    .conflict, .notApplied,
+                    "consumer \(request.consumer) was reset, or the cluster was restored: start it again")
             }
             request.transaction = Self.condition(key, isStill: record)
         } while !Self.hasHeld(try await client.write(.topicsCommit, request).transaction)
