@@ -7,8 +7,8 @@ extension Session {
     /// A session that expires counts as finished. A client that arrives again with a new session counts twice until the cluster has ended the old
     /// one.
     ///
-    /// - Parameter name: the same for all participants. Use each name only once. The key `NAME/start` stays, so that a participant
-    ///   that comes late or again does not wait for ever. Delete it when none can come.
+    /// - Parameter name: the same for all participants. Use each name only once. The key `NAME/start` is not deleted, because a late or
+    ///   restarted participant would then wait forever. Delete it yourself once all participants have ended.
     @discardableResult
     public func withDoubleBarrier<Result>(
         count: Int, at name: Key, isolation: isolated (any Actor)? = #isolation, _ body: () async throws -> Result
