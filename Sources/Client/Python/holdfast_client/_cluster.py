@@ -1,4 +1,4 @@
-"""Calls and streams that go on when a member fails: the choice of a member, retries, the login and request IDs."""
+"""Calls that go on when a member fails: the choice of a member, retries, the login and request IDs."""
 
 import contextlib
 import logging
@@ -12,7 +12,7 @@ from . import _wire
 from ._runtime import Backoff, Cancelled, Connection, Runtime, Signal
 from ._settings import Configuration
 from ._wire import JSON
-from .errors import HistoryGone, HoldfastError, InvalidRequest, Outcome, PermissionDenied, Unavailable
+from .errors import HoldfastError, InvalidRequest, Outcome, PermissionDenied, Unavailable
 
 log = logging.getLogger("holdfast_client")
 
@@ -24,9 +24,6 @@ _LOGINS_MAX = 10
 _OPEN_WRITES_MAX = 128
 # The cluster rejects a number that is more than 1,024 behind the newest. The rest is for writes that cannot wait.
 _SEQUENCE_SPAN_MAX = 896
-# A restore or a takeover raises revisions above this, so it repeats none.
-_RAISED_REVISIONS_MIN = 1 << 50
-_CHECKS_WITHOUT_HISTORY_MAX = 30
 _LOGIN = "/v3/auth/authenticate"
 
 #: Raises if a wait must not go on. Otherwise it returns the seconds after which it will, unless a lease is renewed.
@@ -432,131 +429,3 @@ class Cluster:
                 await turn.wait(min(deadline - self.runtime.now(), SILENCE_SECONDS, call.check()))
         finally:
             state.leave(turn=turn)
-
-
-def _continues(now: JSON, earlier: JSON) -> bool:
-    """Compares two responses of Time. A cluster that was rebuilt uses the same revisions and offsets for other data."""
-    if now.get("data_id") and earlier.get("data_id") and now["data_id"] != earlier["data_id"]:
-        return False
-    is_successor = now.get("previous_history") == earlier["history"]
-    if is_successor and _wire.revision(earlier) <= _wire.number(now, "previous_revision"):
-        return True
-    # Below feature level 6 a move with --keep-revisions shows only in another cluster ID with the same cluster time.
-    is_move = (
-        _wire.cluster_id(now) != _wire.cluster_id(earlier)
-        and _wire.revision(now) >= _wire.revision(earlier)
-        and _wire.number(now, "milliseconds") + 60_000 >= _wire.number(earlier, "milliseconds")
-    )
-    return now.get("history") == earlier["history"] or is_move or _wire.revision(now) >= _RAISED_REVISIONS_MIN
-
-
-class Stream:
-    """The responses of a streaming call. After a failure it resumes at another member, with a new request."""
-
-    def __init__(self, cluster: Cluster, path: str, request: Callable[[], JSON], check: Check) -> None:
-        self._cluster, self._path, self._request, self._check = cluster, path, request, check
-        self.headers: list[str] = []
-        self._exchange: Exchange | None = None
-        #: The response of Time that names the history of the position. None if that is not compared.
-        self._history: JSON | None = None
-        self._checks_without_history = 0
-        self._heard = cluster.runtime.now()
-        self._retries, self._process = Retries(cluster, check), cluster.runtime.process()
-
-    async def next(self, until: float) -> JSON | None:
-        """None if nothing has come in time."""
-        cluster = self._cluster
-        if self._process != cluster.runtime.process():
-            self._exchange, self._process = None, cluster.runtime.process()
-        while True:
-            self._check()
-            try:
-                return await self._receive(self._exchange or await self._open(until), until)
-            except (HoldfastError, ValueError) as error:
-                await self.resume(error if isinstance(error, HoldfastError) else Unavailable(str(error)))
-            except Cancelled:
-                self._leave_if_silent()
-                raise
-            if cluster.runtime.now() >= until:
-                return None
-
-    def _leave_if_silent(self) -> None:
-        """A reader that is cancelled again and again never completes a probe."""
-        cluster = self._cluster
-        heard = max(self._heard, cluster.state.heard.get(self._retries.member, -math.inf))
-        if cluster.size > 1 and cluster.runtime.now() - heard > 3 * SILENCE_SECONDS:
-            self.close()
-            self._retries.leave()
-            self._heard = cluster.runtime.now()
-
-    async def resume(self, error: HoldfastError) -> None:
-        """Raises the error unless another attempt can succeed."""
-        login = self._exchange.login if self._exchange else None
-        self.close()
-        if not isinstance(error, Unavailable) and not self._cluster.may_log_in_again(error, login):
-            raise error
-        log.debug("resuming %s after: %s", self._path, error.message)
-        await self._retries.next(math.inf)
-
-    async def begin(self) -> None:
-        """Sends the request now. Reading repeats it after a failure, and raises the errors."""
-        self._history = {}
-        with contextlib.suppress(HoldfastError, ValueError):
-            await self._open(0)
-
-    async def _check_history(self, deadline: float) -> None:
-        if self._history is None:
-            return
-        call = Call("/holdfast/v1/operations/time", {}, check=self._check, deadline=deadline)
-        try:
-            now = await self._cluster.call(call)
-        except Unavailable:
-            raise
-        except HoldfastError:
-            # The stream has its own error, if there is one for it.
-            return
-        if self._history.get("history"):
-            # A cluster names its history in its first moments, or never.
-            if not now.get("history") and self._checks_without_history < _CHECKS_WITHOUT_HISTORY_MAX:
-                self._checks_without_history += 1
-                raise Unavailable("the member does not name its history yet")
-            if not _continues(now, self._history):
-                raise HistoryGone("the cluster was rebuilt, and does not continue this stream: read the data again")
-        self._history, self._checks_without_history = now, 0
-
-    async def _open(self, until: float) -> Exchange:
-        cluster = self._cluster
-        deadline = cluster.runtime.now() + cluster.configuration.timeout
-        silence = SILENCE_SECONDS * 2 ** min(self._retries.round, 4)
-        login = await cluster.login(min(deadline, max(until, cluster.runtime.now() + silence)), self._check)
-        exchange = await cluster.connect(self._retries.member, login, min(silence, self._check()))
-        try:
-            await self._check_history(min(deadline, max(until, cluster.runtime.now() + 2 * silence)))
-            await cluster.send(exchange, self._path, self.headers, self._request(), self._retries, deadline)
-        except BaseException:
-            exchange.connection.close()
-            raise
-        self._exchange = exchange
-        return exchange
-
-    async def _receive(self, exchange: Exchange, until: float) -> JSON | None:
-        response = exchange.response
-        while not (line := response.next_line() if response.status == 200 else None):
-            if response.is_complete:
-                raise Unavailable("the stream has ended") if response.status == 200 else _wire.error(response.message())
-            if not await self._cluster.listen(exchange, until, self._check, probes=True):
-                return None
-        self._heard = self._cluster.runtime.now()
-        if "error" in line:
-            raise _wire.error(line["error"])
-        result: JSON = line.get("result", {})
-        if not result.get("created") and not result.get("canceled"):
-            member, self._retries = self._retries.member, Retries(self._cluster, self._check)
-            self._retries.member = member
-        return result
-
-    def close(self) -> None:
-        exchange, self._exchange = self._exchange, None
-        # After a fork the connection is the parent's.
-        if exchange and self._process == self._cluster.runtime.process():
-            exchange.connection.close()

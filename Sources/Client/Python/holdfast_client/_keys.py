@@ -8,8 +8,9 @@ from dataclasses import dataclass
 from typing import Generic, TypeVar
 
 from . import _wire
-from ._cluster import Call, Check, Cluster, Stream
+from ._cluster import Call, Check, Cluster
 from ._holds import Session, Sessions
+from ._streams import Stream
 from ._wire import JSON, Bytes
 from .errors import HistoryGone, HoldfastError, InvalidRequest, LimitReached, Outcome, PermissionDenied
 
