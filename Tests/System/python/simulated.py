@@ -31,7 +31,7 @@ from world import Interrupter, Model, Runtime, World
 
 from harness import Failure, Lab, expect
 
-FAULTS = ["dead", "frozen", "mute", "late", "no leader", "unsure"]
+FAULTS = ["dead", "unreachable", "frozen", "mute", "late", "no leader", "unsure"]
 FAULT_SECONDS, CALM_SECONDS = 120, 90
 SEEDS = range(int(os.environ.get("PYTHON_SEEDS", "15")))
 logging.getLogger("holdfast_client").setLevel(logging.ERROR)
@@ -49,10 +49,15 @@ class Run:
         self.holds: list[Hold] = []
         self.working, self.turns = 0, 0
         for runtime in self.runtimes:
-            client = Core(_cluster.Cluster(Configuration(Settings("m:1,m:2,m:3"), {}), runtime))
-            for work in [self.write(client), self.write(client), self.watch(client), self.take_locks(client)]:
+            client = self.new_client(runtime)
+            for work in [self.write(client), self.write(client), self.watch(client), self.take_locks(client),
+                         self.write_with_new_clients(runtime)]:
                 runtime.spawn(work)
         self.disturb()
+
+    @staticmethod
+    def new_client(runtime: Runtime) -> Core:
+        return Core(_cluster.Cluster(Configuration(Settings("m:1,m:2,m:3"), {"HOLDFAST_USER": "ann:pw"}), runtime))
 
     @property
     def is_calm(self) -> bool:
@@ -92,6 +97,11 @@ class Run:
         while not self.is_calm:
             await self.put(client)
             await self.sleep(client, 2)
+
+    async def write_with_new_clients(self, runtime: Runtime) -> None:
+        while not self.is_calm:
+            await self.put(client := self.new_client(runtime))
+            await self.sleep(client, 10)
 
     async def watch(self, client: Core) -> None:
         self.watched.append(values := [])

@@ -260,6 +260,9 @@ class Model:
             self.results[client, sequence] = failure(9, "holdfast: STALE_TOKEN: -") if is_stale else execute()
         return self.results[client, sequence]
 
+    def auth_authenticate(self, _: JSON) -> JSON:
+        return {"token": "token"}
+
     def operations_open(self, _: JSON) -> JSON:
         self.acknowledged[len(self.acknowledged) + 1] = 0
         return {"client": len(self.acknowledged)}

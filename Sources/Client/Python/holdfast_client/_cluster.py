@@ -210,9 +210,12 @@ class Cluster:
             await retries.next(deadline)
 
     async def _attempt(self, call: Call, retries: Retries, deadline: float) -> JSON:
-        silence = call.silence * 2 ** min(retries.round, 16) if self.size > 1 or call.deadline else math.inf
+        patience = 2 ** min(retries.round, 16) if self.size > 1 or call.deadline else math.inf
+        silence = call.silence * patience
         was_in_doubt, call.sent_at = call.may_be_applied, self.runtime.now()
-        seconds = min(silence, deadline - call.sent_at, call.check())
+        # Only the response may take any time. No probe can tell whether a member that accepts no connection is healthy.
+        seconds = SILENCE_SECONDS * patience if silence == math.inf and self.size > 1 else silence
+        seconds = min(seconds, deadline - call.sent_at, call.check())
         exchange = await self.connect(retries.member, call.login or "", seconds)
         response = exchange.response
         try:
