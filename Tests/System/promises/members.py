@@ -2,6 +2,7 @@
 
 import shutil
 
+from holdfast_client import Client, Settings
 from shell import Shell
 
 from harness import Lab, attempt, expect, skip, wait_until
@@ -54,6 +55,12 @@ def test_endpoint_of_another_cluster(lab: Lab) -> None:
     wait_until("twenty writes in a row reach the cluster", lambda: sh(
         "holdfast del k --prefix >/dev/null; for n in $(seq 20); do holdfast put k$n v >/dev/null; done; "
         f"holdfast get k --prefix --keys-only --endpoints {sh.member.endpoint} | grep -c k || true") == "20")
+
+    def python_reads() -> bool:
+        with Client(Settings(cluster.endpoints, user="root", password="pw")) as client:
+            return client.get("k1") is not None
+
+    wait_until("twenty Python clients in a row read there", lambda: all(python_reads() for _ in range(20)))
     expect("check names it", "belong to different clusters" in sh("! holdfast check"))
 
 

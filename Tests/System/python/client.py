@@ -613,7 +613,7 @@ def test_blocked_loop(lab: Lab) -> None:
         turns = 0
         with raises("a loop that hangs loses its lock", client.LockLost):
             async with holdfast.lock("job", ttl=10):
-                connecting = asyncio.create_task(holdfast._cluster.connect(0, "", 1))
+                connecting = asyncio.create_task(holdfast._cluster._dial(0, "", 1))
                 while turns < 40:
                     await block(1)
                     turns += 1

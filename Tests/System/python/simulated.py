@@ -24,6 +24,7 @@ from holdfast_client import (
     _holds,
     _keys,
     _locks,
+    _majority,
 )
 from holdfast_client._settings import Configuration
 from holdfast_client.aio import Core
@@ -64,13 +65,14 @@ class Run:
         return self.world.time > FAULT_SECONDS
 
     def disturb(self) -> None:
+        faults = [*FAULTS, "other cluster"] if self.is_minority else FAULTS
         for member in [1, 2, 3]:
             is_hit = member == 1 if self.is_minority else self.chance.random() < 0.6
             # A response that the model has dropped is lost for good, which a healthy member never does.
             if self.model.faults[member] in ("frozen", "mute"):
                 for connection in [found for found in self.model.connections if found.member == 0]:
                     connection.close()
-            self.model.set_fault(member, self.chance.choice(FAULTS) if is_hit and not self.is_calm else "")
+            self.model.set_fault(member, self.chance.choice(faults) if is_hit and not self.is_calm else "")
         if not self.is_calm:
             if not self.is_minority and self.chance.random() < 0.3:
                 self.chance.choice(self.runtimes).paused_until = self.world.time + self.chance.uniform(0, 15)
@@ -148,6 +150,8 @@ class Run:
         for value, outcome in self.outcomes.items():
             if counts[value] not in {None: [1], Outcome.NOT_APPLIED: [0], Outcome.UNKNOWN: [0, 1]}[outcome]:
                 raise Failure(f"a write with the outcome {outcome} was applied {counts[value]} times")
+        if self.model.calls_of_stranger:
+            raise Failure("a call went to another cluster")
         if any(values != stored for values in self.watched):
             raise Failure("a watch differs from the history")
         if self.working or self.model.queue or self.model.leases:
@@ -254,12 +258,13 @@ def test_mutations(_: Lab) -> None:
             lambda watch: {"create_request": {**request(watch)["create_request"], "start_revision": 2}},
         ),
         "keeps an entry": mock.patch.object(_locks._LockEntry, "leave", keeps_entry),
+        "another cluster": mock.patch.object(_majority.Majority, "can_outvote", False),
     }
     for finding, mutation in mutations.items():
         found = "nothing"
         with mutation:
             try:
-                play(is_minority=False)
+                play(is_minority=finding == "another cluster")
             except Failure as failure:
                 found = str(failure)
         expect(f"a mutation is detected: {found}", finding in found)

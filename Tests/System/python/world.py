@@ -217,10 +217,11 @@ class Model:
         self.results: dict[tuple[int, int], JSON] = {}
         self.acknowledged: dict[int, int] = {}
         self.listeners: list[Callable[[], bool]] = []
+        self.calls_of_stranger = 0
 
     def set_fault(self, member: int, fault: str) -> None:
         self.faults[member] = fault
-        for connection in self.connections if fault in ("dead", "unreachable") else []:
+        for connection in self.connections if fault in ("dead", "unreachable", "other cluster") else []:
             if connection.member == member:
                 connection.close()
 
@@ -231,7 +232,13 @@ class Model:
             connection.write(f"HTTP/1.1 {status} -\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
 
         method = path.split("/", 2)[2].removeprefix("v1/").replace("/", "_")
-        if self.faults[connection.member] == "no leader":
+        is_stranger = self.faults[connection.member] == "other cluster"
+        if method == "migration_status":
+            reply({"header": {"cluster_id": "2" if is_stranger else "1"}})
+        elif is_stranger:
+            # What the last process had not read ended with it.
+            self.calls_of_stranger += connection.is_open
+        elif self.faults[connection.member] == "no leader":
             reply(failure(14, "etcdserver: no leader"))
         elif method == "watch":
             self.watch(request["create_request"], connection)

@@ -9,6 +9,7 @@ from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, field
 
 from . import _wire
+from ._majority import Majority
 from ._runtime import Backoff, Cancelled, Connection, Runtime, Signal
 from ._settings import Configuration
 from ._wire import JSON
@@ -18,6 +19,8 @@ log = logging.getLogger("holdfast_client")
 
 #: After so much silence a call goes to another member, and a stream asks whether its member is healthy.
 SILENCE_SECONDS = 1.0
+# How long a new connection waits for each other endpoint to name its cluster.
+_VOTE_SECONDS = 0.5
 _IDLE_CONNECTIONS_MAX = 32
 _LOGINS_MAX = 10
 # Each write in progress has a connection. Further ones wait for their turn.
@@ -136,7 +139,7 @@ class Retries:
 class Cluster:
     def __init__(self, configuration: Configuration, runtime: Runtime) -> None:
         self.configuration, self.runtime, self.size = configuration, runtime, len(configuration.endpoints)
-        self._local = runtime.local()
+        self._local, self.majority = runtime.local(), Majority(self.size, runtime.now)
 
     @property
     def state(self) -> _State:
@@ -215,8 +218,8 @@ class Cluster:
         was_in_doubt, call.sent_at = call.may_be_applied, self.runtime.now()
         # Only the response may take any time. No probe can tell whether a member that accepts no connection is healthy.
         seconds = SILENCE_SECONDS * patience if silence == math.inf and self.size > 1 else silence
-        seconds = min(seconds, deadline - call.sent_at, call.check())
-        exchange = await self.connect(retries.member, call.login or "", seconds)
+        seconds = min(seconds, deadline - call.sent_at)
+        exchange = await self.connect(retries.member, call.login or "", seconds, call.check)
         response = exchange.response
         try:
             # Connecting may have taken long.
@@ -251,12 +254,52 @@ class Cluster:
 
     # Connections
 
-    async def connect(self, member: int, login: str, seconds: float) -> Exchange:
+    async def connect(self, member: int, login: str, seconds: float, check: Check) -> Exchange:
+        """A connection to a member of the right cluster. `seconds` limits connecting, and then finding that out."""
         # A member closes idle connections. A write on one of those would have an unknown outcome.
         with contextlib.suppress(IndexError):
             while not (connection := self.state.idle.get(member, []).pop()).is_quiet():
                 connection.close()
             return Exchange(member, connection, login, is_reused=True)
+        exchange = await self._dial(member, login, min(seconds, check()))
+        if not self.majority.can_outvote:
+            return exchange
+        until = self.runtime.now() + seconds
+        try:
+            cluster = await self._identify(exchange, until, check)
+            # The call needs time too.
+            until = min(until, self.runtime.now() + min(self.configuration.timeout, check()) / 2)
+            await self.majority.admit(member, cluster, lambda other: self._vote_of(other, until, check))
+        except BaseException:
+            exchange.connection.close()
+            raise
+        if exchange.response.headers.get("connection") != "close":
+            return Exchange(member, exchange.connection, login, is_reused=False)
+        exchange.connection.close()
+        return await self._dial(member, login, min(seconds, check()))
+
+    async def _identify(self, exchange: Exchange, until: float, check: Check) -> str:
+        """The cluster ID, by the only call that needs neither a login nor a leader. A mirror has no vote."""
+        await self._transmit(exchange, "/holdfast/v1/migration/status", [], {"serializable": True}, until)
+        try:
+            while not exchange.response.is_complete:
+                if not await self.listen(exchange, until, check, probes=False):
+                    raise Unavailable("no response")
+            status = exchange.response.message() if exchange.response.status == 200 else {}
+        except ValueError as error:
+            raise Unavailable(str(error)) from None
+        return "" if status.get("state") == "COPYING" else _wire.cluster_id(status)
+
+    async def _vote_of(self, member: int, until: float, check: Check) -> str:
+        until = min(until, self.runtime.now() + _VOTE_SECONDS)
+        try:
+            exchange = await self._dial(member, "", until - self.runtime.now())
+            with contextlib.closing(exchange.connection):
+                return await self._identify(exchange, until, check)
+        except Unavailable:
+            return ""
+
+    async def _dial(self, member: int, login: str, seconds: float) -> Exchange:
         endpoint = self.configuration.endpoints[member]
         try:
             seconds = max(min(seconds, self.configuration.timeout), 0.001)
@@ -269,12 +312,18 @@ class Cluster:
     async def send(
         self, exchange: Exchange, path: str, headers: list[str], message: JSON, retries: Retries | None, deadline: float
     ) -> None:
-        headers = [*headers, "Grpc-Metadata-Hasleader: true"]
+        headers = list(headers)
         if exchange.login:
             headers.append(f"Authorization: {exchange.login}")
         # If every member declines, one of them has to serve nevertheless.
         if self.size > 1 and (retries is None or retries.round % 2 == 0):
             headers.append("Holdfast-Failover: 1")
+        await self._transmit(exchange, path, headers, message, deadline)
+
+    async def _transmit(
+        self, exchange: Exchange, path: str, headers: list[str], message: JSON, deadline: float
+    ) -> None:
+        headers = [*headers, "Grpc-Metadata-Hasleader: true"]
         request = _wire.request(str(self.configuration.endpoints[exchange.member]), path, headers, message)
         try:
             seconds = min(deadline - self.runtime.now(), self.configuration.timeout / min(self.size, 3))
@@ -319,7 +368,7 @@ class Cluster:
         state, now = self.state, self.runtime.now()
         if now - state.heard.get(waiting.member, -math.inf) < SILENCE_SECONDS:
             return
-        exchange = await self.connect(waiting.member, waiting.login, min(SILENCE_SECONDS, check()))
+        exchange = await self.connect(waiting.member, waiting.login, SILENCE_SECONDS, check)
         try:
             await self.send(exchange, "/v3/maintenance/status", [], {}, None, now + SILENCE_SECONDS)
             while not exchange.response.is_complete:

@@ -110,7 +110,7 @@ class Stream:
         deadline = cluster.runtime.now() + cluster.configuration.timeout
         silence = SILENCE_SECONDS * 2 ** min(self._retries.round, 4)
         login = await cluster.login(min(deadline, max(until, cluster.runtime.now() + silence)), self._check)
-        exchange = await cluster.connect(self._retries.member, login, min(silence, self._check()))
+        exchange = await cluster.connect(self._retries.member, login, silence, self._check)
         try:
             await self._check_history(min(deadline, max(until, cluster.runtime.now() + 2 * silence)))
             await cluster.send(exchange, self._path, self.headers, self._request(), self._retries, deadline)

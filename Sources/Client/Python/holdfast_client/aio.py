@@ -60,6 +60,7 @@ class _Cluster(Cluster):
     def __init__(self, configuration: Configuration) -> None:
         super().__init__(configuration, _Runtime())
         self._blocking = Cluster(configuration, ThreadRuntime())
+        self._blocking.majority = self.majority
 
     async def run_urgent(self, work: Callable[[Cluster], Awaitable[None]], seconds: float) -> None:
         loop, done, errors = asyncio.get_running_loop(), _Signal(), list[Exception]()
