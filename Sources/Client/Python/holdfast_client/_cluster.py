@@ -441,13 +441,17 @@ class Cluster:
 
         return await self._once(self.state, "login", deadline, check, ask) if self.configuration.user else ""
 
-    async def id(self, check: Check) -> str:
+    async def knows_tokens_of(self, other: "Cluster", cluster_id: str, check: Check) -> bool:
+        """Whether the other client has this cluster. A restored one has a new ID, and must reject the old tokens."""
+        if other is self or set(map(str, other.configuration.endpoints)) & set(map(str, self.configuration.endpoints)):
+            return True
         deadline = self.runtime.now() + self.configuration.timeout
 
         async def ask() -> str:
             return _wire.cluster_id(await self.call(Call("/v3/maintenance/status", {}, check=check)))
 
-        return await self._once(self.state, "cluster ID", deadline, check, ask)
+        # Once for each ID of the other, because an earlier response may be from before a restore.
+        return cluster_id == await self._once(self.state, f"comparison with cluster {cluster_id}", deadline, check, ask)
 
     def may_log_in_again(self, error: HoldfastError, login: str | None) -> bool:
         if not _wire.is_stale_login(error.message):

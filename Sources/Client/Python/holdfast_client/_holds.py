@@ -310,7 +310,7 @@ class Sessions:
         own = [
             hold.fence
             for hold in dict.fromkeys([*self._holds(), *others])
-            if hold.fence and (hold._cluster is self._cluster or hold._cluster_id == await self._cluster.id(check))
+            if hold.fence and await self._cluster.knows_tokens_of(hold._cluster, hold._cluster_id, check)
         ]
         headers = [f"Holdfast-Fence: {fence}" for fence in (*self._cluster.configuration.fences, *own)]
         return Call(path, message, is_write=True, headers=headers, check=check)
