@@ -71,6 +71,30 @@ import Testing
         #expect(zip(before, try numbers(&log)).allSatisfy { $0 + 1 << 39 < $1 && $1 < 1 << 53 })
     }
 
+    @Test("numbers rise after a return from etcd without the registries", arguments: [false, true])
+    func returnFromEtcd(wasRestored: Bool) throws {
+        var log = wasRestored ? try restore(CoordinationState(), atUnixSecond: Self.day) : Log()
+        let before = try numbers(&log)
+        log.state.removeRegistries(at: Revision(log.state.revision.number + 1_000))
+        #expect(TopicStatus(of: topic, in: log.state.view) == nil)
+        let backup = log.state
+        let returned = try numbers(&log)
+        #expect(zip(before, returned).allSatisfy { $0 < $1 && $1 < 1 << 53 }, "\(before), then \(returned)")
+        log = try restore(backup, atUnixSecond: Self.day + 1)
+        #expect(zip(returned, try numbers(&log)).allSatisfy { $0 < $1 && $1 < 1 << 53 })
+    }
+
+    @Test("a restore repeats no offset of a cluster that got high revisions from etcd")
+    func highRevisionsOfEtcd() throws {
+        var log = Log()
+        log.state.removeRegistries(at: Revision(Int64(Self.day) * 1_000_000))
+        _ = try numbers(&log)
+        let backup = log.state
+        let lost = try numbers(&log)
+        log = try restore(backup, atUnixSecond: Self.day + 1)
+        #expect(zip(lost, try numbers(&log)).allSatisfy { $0 < $1 })
+    }
+
     @Test("later leaders change neither the revision nor the ID")
     func once() throws {
         var log = try restore(CoordinationState(), atUnixSecond: Self.day)

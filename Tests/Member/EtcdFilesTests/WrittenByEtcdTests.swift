@@ -56,7 +56,8 @@ import Testing
         put(bytes("new"), at: 5)
         let dropped = try read(file.snapshot)
         #expect(dropped.source == .etcd(.dropped(Revision(4))))
-        #expect(try dropped.state.reopened().registryKeyCount == 0 && dropped.state.view.keyCount == 2)
+        // Only the end of the topics stays, which the registry journal has advanced.
+        #expect(try dropped.state.reopened().registryKeyCount == 1 && dropped.state.view.keyCount == 2)
         let kept = try read(file.snapshot, .init(keepsOutdatedRegistries: true))
         #expect(kept.source == .etcd(.outdated(Revision(4))) && kept.revision == Revision(5))
         #expect(try kept.state.reopened().registryKeyCount == ours.registryKeyCount)

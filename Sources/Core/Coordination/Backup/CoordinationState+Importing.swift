@@ -20,14 +20,28 @@ extension CoordinationState {
         return state
     }
 
-    /// Removes all keys and request IDs. The counters of leases and client IDs stay, so that no number is used twice.
+    /// Removes all keys and request IDs. Sequences stay, and so do the counters of offsets, leases and client IDs,
+    /// so that no number is used twice.
     public mutating func removeRegistries(at revision: Revision) {
-        replaceStore(with: StoreView(emptyAt: revision))
+        replaceStore(with: revision > self.revision ? counters(at: revision) : StoreView(emptyAt: revision))
         leases.attach(LeasedKeys())
         registryHistory = RegistryHistory()
         let issued = operations.issued
         operations = ClientRequestTable()
         operations.issued = issued
+    }
+
+    private func counters(at revision: Revision) -> StoreView {
+        let sequences = ClaimName.sequenceKey([])
+        var others: [[UInt8]] = []
+        view.scan(.prefix(SystemKeyspace.prefix)) { key, _ in
+            let isCounter = key.starts(with: sequences) || key.elementsEqual(TopicEnd.floorKey)
+            if !isCounter, !key.elementsEqual(Topic.deletedKey) { others.append(Array(key)) }
+            return true
+        }
+        let end = TopicEnd.highest(in: view)
+        let puts = end > 1 ? [TopicEnd.storingDeleted(end)] : []
+        return VersionedStore(goingOnFrom: view, at: revision, deleting: others, putting: puts).view.withoutUsersKeys
     }
 
     /// Replaces the users' keys, the leases, users and roles by those of an etcd.

@@ -84,6 +84,8 @@ public enum Feature: CaseIterable, Sendable {
     case hashWithoutRegistries
     /// For a day after a takeover, the outcome of a request ID that the cluster does not have is unknown.
     case outcomesAfterTakeover
+    /// A new history raises the offsets of topics also if its data has come back from etcd.
+    case offsetsAfterEtcd
 
     /// The feature level that introduced it. It never changes after a release.
     @inlinable
@@ -98,7 +100,8 @@ public enum Feature: CaseIterable, Sendable {
         case .delayPerHolder, .partitionSuccessors, .nameRules, .replacementByLoad, .exactQuotas,
             .revisionForCompaction, .raisedAuthRevision, .reclaimKeys, .checkpointsOfCopies, .dataBelowLocks,
             .leasesOfOwners, .promptRetention, .hashWithoutRegistries, .transactionsOfCommitsRunOnce, .semaphoresWait,
-            .dataID, .predecessors, .healthReports, .auditRules, .shortQueueIDs, .outcomesAfterTakeover:
+            .dataID, .predecessors, .healthReports, .auditRules, .shortQueueIDs, .outcomesAfterTakeover,
+            .offsetsAfterEtcd:
             6
         }
     }

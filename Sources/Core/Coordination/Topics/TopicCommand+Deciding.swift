@@ -1,4 +1,3 @@
-internal import Bytes
 internal import MVCC
 
 extension TopicCommand {
@@ -29,7 +28,8 @@ extension TopicCommand {
         if let known = TopicRecord(of: topic, in: registry.store) {
             record.first = known.first
         } else {
-            record.first = max(registry.deletedEnd, TopicEnd.floor(at: registry.revision, in: registry.store))
+            record.first = max(
+                TopicEnd.ofDeleted(in: registry.store), TopicEnd.floor(at: registry.revision, in: registry.store))
         }
         var changes: [MVCC.Operation] = [.put(PutOperation(key: topic.recordKey, value: record.value))]
         if registry.featureLevel >= Feature.promptRetention.level, topic != .audit,
@@ -53,14 +53,8 @@ extension TopicCommand {
     private static func delete(_ topic: Topic, in registry: RegistryView) -> RegistryDecision {
         guard !topic.isReserved else { return .rejected(topic.reservation) }
         guard let tail = TopicTail(of: topic, in: registry.store) else { return .rejected(topic.absence) }
-        let end = max(tail.end.next, registry.deletedEnd)
-        var value: [UInt8] = []
-        value.appendBigEndian(end)
-        return .done(
-            [
-                .deleteRange(DeleteRangeOperation(topic.keys)),
-                .put(PutOperation(key: Topic.deletedKey, value: value)),
-            ], .topic(.deleted))
+        let end = TopicEnd.storingDeleted(max(tail.end.next, TopicEnd.ofDeleted(in: registry.store)))
+        return .done([.deleteRange(DeleteRangeOperation(topic.keys)), .put(end)], .topic(.deleted))
     }
 }
 
@@ -73,9 +67,4 @@ extension Topic {
 
     /// The name, for people.
     public var text: String { String(decoding: name, as: UTF8.self) }
-}
-
-extension RegistryView {
-    /// The highest end of all deleted topics.
-    fileprivate var deletedEnd: Int64 { self[Topic.deletedKey].map { Topic.offset(inKey: $0.value) } ?? 1 }
 }

@@ -29,7 +29,7 @@ struct TopicEnd: Hashable, Sendable {
     }
 
     /// The key with the lowest offset of this history.
-    private static let floorKey = SystemKeyspace.prefix + Array("topic-floor".utf8)
+    static let floorKey = SystemKeyspace.prefix + Array("topic-floor".utf8)
 
     /// The first revision of the history, if a restore or a takeover began it.
     static func firstRevision(in store: StoreView) -> Revision? { store.get(floorKey)?.modified }
@@ -43,16 +43,36 @@ struct TopicEnd: Hashable, Sendable {
     /// The floor of a history that begins at this revision. Offsets start at the same time of day, beyond any floor of restores by 2⁴⁰.
     ///
     /// - Parameter store: its revision is raised already, see `CoordinationState.firstRaise(of:)`.
-    static func floor(from first: Revision, after store: StoreView) -> PutOperation {
+    static func floor(from first: Revision, after store: StoreView, featureLevel: UInt32) -> PutOperation {
         var base: Int64 = 0
         if let known = store.get(floorKey) {
             base = max(Topic.offset(inKey: known.value), known.modified.number) - known.modified.number
         } else if store.revision.number < CoordinationState.timedRevisionsMin {
             base = floor(afterRestores: restores(store.revision) - 1)
+        } else if featureLevel >= Feature.offsetsAfterEtcd.level {
+            // The revisions have come from etcd without the key, so offsets have begun far above the time of day.
+            base = highest(in: store) - 1
         }
         var value: [UInt8] = []
         value.appendBigEndian(min(base, 1 << 61) + min(first.number, 1 << 61))
         return PutOperation(key: floorKey, value: value)
+    }
+
+    /// The highest end of all deleted topics.
+    static func ofDeleted(in store: StoreView) -> Int64 {
+        store.get(Topic.deletedKey).map { Topic.offset(inKey: $0.value) } ?? 1
+    }
+
+    static func storingDeleted(_ end: Int64) -> PutOperation {
+        var value: [UInt8] = []
+        value.appendBigEndian(end)
+        return PutOperation(key: Topic.deletedKey, value: value)
+    }
+
+    /// The highest end of all topics, including the deleted ones.
+    static func highest(in store: StoreView) -> Int64 {
+        let ends = Topic.all(after: [], atMost: .max, in: store).compactMap { TopicTail(of: $0, in: store)?.end.next }
+        return ends.reduce(ofDeleted(in: store), max)
     }
 
     private static func restores(_ revision: Revision) -> Int64 {
