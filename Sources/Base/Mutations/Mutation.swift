@@ -305,6 +305,8 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case repeatedCommitRunsTransaction = 469
     case completionDeletesNewerItem = 470
     case newPasswordPreventsRevocation = 471
+    case renewsByOldState = 472
+    case renewalWaitsAtFollower = 473
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

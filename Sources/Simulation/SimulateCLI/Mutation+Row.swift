@@ -298,6 +298,10 @@
             case .newPasswordEndsKeepAlive: Row("a new password ends a session", whole: "revocation", seeds: 100)
             case .newPasswordPreventsRevocation:
                 Row("a session cannot end after a new password", whole: "revocation", seeds: 100)
+            case .renewsByOldState:
+                Row("a member that lags renews a lease without a read", whole: "revocation", seeds: 100)
+            case .renewalWaitsAtFollower:
+                Row("a late renewal is not sent to the leader", minority: "slow-network", seeds: 40)
             case .reservationShortensClaim:
                 Row("a repeated reservation shortens a confirmed claim", whole: "name-rules", seeds: 100)
             case .repeatedCommitRunsTransaction:

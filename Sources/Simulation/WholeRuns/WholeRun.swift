@@ -158,6 +158,10 @@ package final class WholeRun: WorkloadSite {
         return phases[place].began...(place + 1 < phases.count ? phases[place + 1].began : now)
     }
 
+    package var hasOnlySlowNetwork: Bool {
+        if isMinorityRun, case .slowNetwork = world.phases.last?.fault { true } else { false }
+    }
+
     package func seed(named name: String) -> UInt64 {
         var random = world.options.stream(named: name)
         return random.next()

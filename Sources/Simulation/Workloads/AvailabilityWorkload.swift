@@ -34,7 +34,7 @@ package final class AvailabilityWorkload: Workload {
         try await together([
             { try await self.call(worker) }, { try await self.startClients(worker) }, { try await self.watch(worker) },
             { try await self.lock(worker) }, { try await self.subscribe(worker) },
-            { try await self.startWatches(worker) },
+            { try await self.startWatches(worker) }, { try await self.keepShortSession(worker) },
         ])
     }
 
@@ -135,6 +135,18 @@ package final class AvailabilityWorkload: Workload {
                         lastRelease.change { $0 = host.now }
                     }
                 }
+            }
+        }
+    }
+
+    /// Commands stop their program when a quarter of the TTL is left. A slow network, unlike an election, is no reason for that.
+    private func keepShortSession(_ worker: Worker) async throws {
+        try await worker.keep("a short session") { [host] in
+            try await worker.client.withRenewedSessions(timeToLive: .seconds(5)) { session in
+                while !host.hasOnlySlowNetwork || session.remaining > session.timeToLive / 4 {
+                    try await worker.client.clock.sleep(for: .milliseconds(100))
+                }
+                host.violate(.available, "a session has only \(session.remaining) left while one network is slow")
             }
         }
     }

@@ -36,6 +36,8 @@ package protocol WorkloadSite: Sendable {
     func keepsPromises(of type: any Workload.Type) -> Bool
     /// The phase so far, between beginnings and ends of faults, that contains this time. Nil unless a quorum is known to be healthy in it.
     func healthyPhase(at time: Duration) -> ClosedRange<Duration>?
+    /// Whether the only fault now is the slow network of a minority.
+    var hasOnlySlowNetwork: Bool { get }
     /// The seed of the random stream with this name.
     func seed(named name: String) -> UInt64
     func violate(_ promise: Promise, _ finding: String)
@@ -75,6 +77,8 @@ package struct WorkloadHost: Sendable {
     package func choose(below bound: Int) -> Int { random.change { $0.draw(below: bound) } }
 
     func healthyPhase(at time: Duration) -> ClosedRange<Duration>? { site.healthyPhase(at: time) }
+
+    var hasOnlySlowNetwork: Bool { site.hasOnlySlowNetwork }
 
     package func violate(_ promise: Promise, _ finding: String) { if isChecked { site.violate(promise, finding) } }
 

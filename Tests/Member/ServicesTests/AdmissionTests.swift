@@ -64,14 +64,18 @@ import Testing
         #expect(call.error == nil && call.responses.count == 1)
     }
 
-    @Test func `a keepalive is checked again before it is retried with a new leader`() throws {
+    @Test(arguments: [false, true])
+    func `a keepalive is checked again before it is retried with a new leader`(leads: Bool) throws {
         let member = try MemberInMemory()
         try SampleRequests.prepare(member)
         let call = try SampleRequests.begin(.leaseKeepAlive, at: member)
         member.host.services.lease.proposeRenewals()
-        let read = try #require(member.host.inputs.takeRequests().last)
-        member.host.complete(RequestResult(id: read.id, result: .readable))
+        for reply in leads ? [] : [Reply.rejected(.noLeader), .readable] {
+            let request = try #require(member.host.inputs.takeRequests().last)
+            member.host.complete(RequestResult(id: request.id, result: reply))
+        }
         let renewal = try #require(member.host.inputs.takeRequests().last)
+        #expect((renewal.checkedAt > 0) == leads)
         try member.apply(.auth(.enable))
         member.host.complete(RequestResult(id: renewal.id, result: .rejected(.leaderLost)))
         member.finish(call)

@@ -53,6 +53,7 @@ final class FeatureClients: WorkloadSite {
     // A real machine may stall at any time, so checks that need these are left out.
     var calmSince: Duration? { nil }
     var timeWithoutQuorum: Duration { .zero }
+    var hasOnlySlowNetwork: Bool { false }
     func healthyPhase(at time: Duration) -> ClosedRange<Duration>? { nil }
 
     /// The members' histories are compared at the end.

@@ -49,13 +49,23 @@ final class LeaseKeeper {
         timer = nil
         guard session.clock.isAlive else { return loseForLackOfTime() }
         dueAt = engine.configuration.time.now + session.remaining.nanoseconds
-        // With a slow leader every member is slow, so the first call stays open beside a second one, which takes the shortest way.
         send(attemptFor: session.timeToLive)
         guard !calls.isEmpty else { return }
         guard engine.channels.count > 1 else { return openSpareConnection(after: session.timeToLive / 6) }
-        timer = engine.schedule(after: session.timeToLive / 6) { [unowned self] in
+        #if Mutations
+            if hasMutation(.renewalWaitsAtFollower) { return }
+        #endif
+        // With a slow leader every member is slow, so calls stay open. The second takes the shortest way, and the third tries all members.
+        unlessRenewed(within: session.timeToLive / 20) { [unowned self] in
+            unlessRenewed(within: session.timeToLive / 8) { [unowned self] in send(attemptFor: session.timeToLive / 5) }
+            send(attemptFor: session.timeToLive, prefersLeader: true)
+        }
+    }
+
+    private func unlessRenewed(within time: Duration, _ action: @escaping () -> Void) {
+        timer = engine.schedule(after: time) { [unowned self] in
             timer = nil
-            if session.clock.isAlive { send(attemptFor: session.timeToLive / 5, prefersLeader: true) }
+            if session.clock.isAlive { action() }
         }
     }
 

@@ -39,6 +39,7 @@ extension ReplicaNode {
     private func rejection(of request: Request, whilePending count: Int, bytes: Int) -> RequestFailureReason? {
         if mode != .serving { return .stopping(handedOver: false) }
         if request.requiresLeader, raft.facts.leader == nil { return .noLeader }
+        if request.checkedAt > 0, !leads(at: request.checkedAt) { return .noLeader }
         let reserved = request.usesReserve ? options.requestsReserved : 0
         if count - reserved >= options.requestsPendingMax { return .tooManyRequests }
         switch request.operation {
@@ -51,6 +52,15 @@ extension ReplicaNode {
             return .tooManyRequests
         }
         return isDiskFull ? .diskFull : nil
+    }
+
+    /// Whether this member leads, and knows of no committed entry after this index.
+    public func leads(at index: UInt64) -> Bool {
+        let leads = raft.mayServeReads && raft.commitIndex.position == index
+        #if Mutations
+            if !leads, hasMutation(.renewsByOldState) { return true }
+        #endif
+        return leads
     }
 
     /// Hands writes to the leader in order. Holds them while there is none.
@@ -143,7 +153,7 @@ extension ReplicaNode {
         for request in requests {
             if mode != .serving {
                 effects.reject(request.id, .stopping(handedOver: false))
-            } else if request.requiresLeader, raft.facts.leader == nil {
+            } else if request.checkedAt > 0 || (request.requiresLeader && raft.facts.leader == nil) {
                 effects.reject(request.id, .noLeader)
             } else {
                 pending.held.append(request)

@@ -133,7 +133,7 @@ extension ServiceHost {
     @discardableResult
     public func submit(
         _ operation: Request.Operation, deadline: Instant? = nil, requiresLeader: Bool = false,
-        usesReserve: Bool = false,
+        usesReserve: Bool = false, checkedAt: UInt64 = 0,
         then completion: @escaping (Reply) -> Void = { _ in }
     ) -> RequestID {
         internalRequests &+= 1
@@ -143,7 +143,7 @@ extension ServiceHost {
         var request = Request(
             id: id, operation: operation, deadline: deadline ?? loop.now + requestTimeout,
             requiresLeader: requiresLeader)
-        request.usesReserve = usesReserve
+        (request.usesReserve, request.checkedAt) = (usesReserve, checkedAt)
         inputs.append(request)
         loop.requestTurn()
         return id

@@ -107,7 +107,12 @@ extension LeaseService {
         guard let due = keepAlives.renewals.nextDue else { return }
         guard due <= member.loop.now else { return wake(at: due) }
         guard keepAlives.renewals.begin(now: member.loop.now, timeLimit: member.requestTimeout) else { return }
-        readBeforeRenewals(outcome: .notApplied)
+        let applied = member.node.appliedIndex.position
+        guard member.node.leads(at: applied), let batch = keepAlives.renewals.underway,
+            batch.allSatisfy({ stream, lease in renewalError(lease, on: stream) == nil })
+        else { return readBeforeRenewals(outcome: .notApplied) }
+        // A read would make the renewal up to three times as slow, which costs locks while the leader's network is slow.
+        submit(batch.leases, checkedAt: applied)
     }
 
     /// The entry has no user and no tokens, so only this member checks them. It may be behind, and not even know of the first user.
@@ -133,15 +138,17 @@ extension LeaseService {
         }
     }
 
-    private func submit(_ batch: [LeaseID]) {
+    private func submit(_ batch: [LeaseID], checkedAt index: UInt64 = 0) {
         guard let deadline = keepAlives.renewals.underway?.deadline else { return }
         guard !batch.isEmpty else {
             // A batch that has only errors needs no log entry. The next one may be due already.
             respondToRenewals([], member.header())
             return member.loop.requestTurn()
         }
-        member.submit(.write(command: Command.renewLeases(batch).encode()), deadline: deadline, usesReserve: true) {
-            [unowned self] reply in completed(reply)
+        let write = Request.Operation.write(command: Command.renewLeases(batch).encode())
+        member.submit(write, deadline: deadline, usesReserve: true, checkedAt: index) { [unowned self] reply in
+            if index > 0, case .rejected(.noLeader) = reply { return readBeforeRenewals(outcome: .notApplied) }
+            completed(reply)
         }
     }
 

@@ -30,6 +30,12 @@ struct RenewalQueue<Requester> {
         /// When the clients get a timeout error.
         var deadline: Instant
 
+        func allSatisfy(_ isAllowed: (Requester, LeaseID) -> Bool) -> Bool {
+            results.allSatisfy { requester, result in
+                if case .renewed(let position) = result { isAllowed(requester, leases[position]) } else { false }
+            }
+        }
+
         fileprivate mutating func add(_ renewal: Renewal, _ positions: inout [LeaseID: Int]) {
             let position = positions[renewal.lease] ?? leases.count
             if position == leases.count {

@@ -8,6 +8,7 @@ extension FaultKind: CustomStringConvertible {
         case .filter(let shape): "filter \(shape)"
         case .degradedNetwork: "degraded network"
         case .slowLink(let bytesPerSecond): "slow link, \(bytesPerSecond) B/s"
+        case .slowNetwork(let target): "slow network of \(target)"
         case .reset(let target): "reset connections of \(target)"
         case .replay(let count): "replay, \(count) of 1000 messages"
         case .fragile(let target): "fragile connections of \(target)"

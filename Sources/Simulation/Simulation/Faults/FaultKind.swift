@@ -79,6 +79,8 @@ package enum FaultKind: Hashable {
     case degradedNetwork
     /// Limits the bandwidth of a link.
     case slowLink(bytesPerSecond: UInt64)
+    /// Messages to and from the other members take a fifth of an election timeout.
+    case slowNetwork(Target)
     /// Closes all connections of one member.
     case reset(Target)
     /// Delivers old messages again.
@@ -172,7 +174,7 @@ package enum FaultKind: Hashable {
     package var `class`: Class {
         switch self {
         case .cut, .flap, .swizzle, .filter, .degradedNetwork, .slowLink, .reset, .replay, .fragile, .cutClients,
-            .leaseScenario, .missedElection, .isolateClients, .delayClients:
+            .leaseScenario, .missedElection, .isolateClients, .delayClients, .slowNetwork:
             .network
         case .stop, .losePower, .losePowerWithin, .crashLoop, .pause, .slow, .depart, .reconfigure, .trigger,
             .killClients, .pauseClients:

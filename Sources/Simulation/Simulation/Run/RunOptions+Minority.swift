@@ -40,6 +40,7 @@ extension RunOptions {
         case .powerLoss: .losePower(target)
         case .pause: .pause(target)
         case .slow: .slow(target, nanoseconds: 200_000_000)
+        case .slowNetwork: .slowNetwork(target)
         case .slowDisk: .slowDisk(target, factor: factor)
         case .stalledDisk: .stall(target)
         case .fullDisk: .full(target)
@@ -57,6 +58,7 @@ package enum MinorityFault: String, CaseIterable, Sendable {
     case powerLoss = "power-loss"
     case pause
     case slow
+    case slowNetwork = "slow-network"
     case slowDisk = "slow-disk"
     case stalledDisk = "stalled-disk"
     case fullDisk = "full-disk"

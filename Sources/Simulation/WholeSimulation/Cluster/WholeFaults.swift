@@ -138,6 +138,10 @@ final class WholeFaults {
             lay(
                 .limits(bytesPerSecond: Int(bytesPerSecond)), on: .oneWay(from: NodeSet([sender.node]), to: receiver),
                 fault)
+        case .slowNetwork(let target):
+            let slow = NodeSet(members(target, fault).map(\.machine.node))
+            let delay = DelayDistribution.exactly(Int(world.options.electionNanoseconds) / 5)
+            lay(.delays(delay), on: .between(slow, and: memberNodes.subtracting(slow)), fault)
         case .reset(let target):
             for member in members(target, fault) {
                 for case let socket as SimulatedSocket in kernel.descriptors.all where socket.connects(member.machine) {
