@@ -36,7 +36,9 @@ struct ClusterHealth {
     private func summary(_ severity: Severity) -> String {
         let (running, count) = (members.count(where: \.isReachable), members.count)
         guard let leader else {
-            return "No leader: \(observer) reaches \(running) of \(count) members, and cannot write."
+            // For some seconds the last reports of the others hide that the observer is cut off.
+            let reach = running < count ? "reaches \(running) of \(count) members, and " : ""
+            return "No leader: \(observer) \(reach)cannot write."
         }
         let state =
             (count == 1 ? "\(leader) is the only member" : "\(running) of \(count) members run, and \(leader) leads")
