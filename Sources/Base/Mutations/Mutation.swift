@@ -307,6 +307,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case newPasswordPreventsRevocation = 471
     case renewsByOldState = 472
     case renewalWaitsAtFollower = 473
+    case releaseFailsFinishedWork = 474
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

@@ -302,6 +302,8 @@
                 Row("a member that lags renews a lease without a read", whole: "revocation", seeds: 100)
             case .renewalWaitsAtFollower:
                 Row("a late renewal is not sent to the leader", minority: "slow-network", seeds: 40)
+            case .releaseFailsFinishedWork:
+                Row("a session that ends during the release fails the call", whole: "lock", seeds: 100)
             case .reservationShortensClaim:
                 Row("a repeated reservation shortens a confirmed claim", whole: "name-rules", seeds: 100)
             case .repeatedCommitRunsTransaction:

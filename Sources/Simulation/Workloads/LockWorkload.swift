@@ -23,7 +23,7 @@ package final class LockWorkload: Workload {
             try await worker.withSession { [self] session in
                 try await worker.waitForBeat()
                 let askedAt = worker.host.now
-                try await session.withLock("lock-2") { _ in
+                try await hold("lock-2", in: session, worker) {
                     checkHandedOn(freeSince: max(askedAt, lastUse.value), worker)
                     lastUse.change { $0 = worker.host.now }
                     defer { lastUse.change { $0 = worker.host.now } }
@@ -33,6 +33,27 @@ package final class LockWorkload: Workload {
                 }
             }
         }
+    }
+
+    /// The call succeeds exactly if the session is valid when `body` returns, whatever happens to the release.
+    private func hold(_ name: String, in session: Session, _ worker: Worker, _ body: () async throws -> Void)
+        async throws
+    {
+        var (left, pauses) = (Duration.zero, worker.host.pausesOfCaller)
+        do {
+            try await session.withLock(name) { _ in
+                try await body()
+                (left, pauses) = (session.remaining, worker.host.pausesOfCaller)
+                // Its entry may be gone, as after a restore.
+                try Task.checkCancellation()
+            }
+        } catch let error as HoldfastError {
+            guard left > .milliseconds(500), pauses == worker.host.pausesOfCaller, !worker.host.isCallerDead,
+                error.message.contains("may have expired")
+            else { throw error }
+            return worker.host.violate(.goesOn, "the release of \(name) has failed finished work: \(error)")
+        }
+        if left == .zero { worker.host.violate(.oneHolder, "work under \(name) has succeeded without its session") }
     }
 
     /// Without faults, a waiter gets a free lock at once. The sessions of dead clients have ended after eight seconds.

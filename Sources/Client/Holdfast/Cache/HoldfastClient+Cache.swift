@@ -19,16 +19,11 @@ extension HoldfastClient {
         let file = path.map { CacheFile($0, of: absolute(range), prefix: prefix, configuration) }
         let cache = try await openCache(of: range, file)
         defer { file?.saveOrLog(cache.current) }
-        return try await withThrowingTaskGroup(of: Success?.self) { group in
-            group.addTask { try await body(cache) }
-            group.addTask {
-                async let _ = file?.keepSaving(cache)
-                try await update(cache, range, listener)
-                return nil
-            }
-            defer { group.cancelAll() }
-            guard case let result?? = try await group.next() else { throw CancellationError() }
-            return result
+        return try await run {
+            try await body(cache)
+        } beside: {
+            async let _ = file?.keepSaving(cache)
+            try await update(cache, range, listener)
         }
     }
 

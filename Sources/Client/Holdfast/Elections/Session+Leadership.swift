@@ -14,7 +14,7 @@ extension Session {
         of election: Key, announcing value: Value, isolation: isolated (any Actor)? = #isolation,
         _ body: (Leadership) async throws -> Result
     ) async throws -> Result {
-        try await whileAlive { try await lead(election, announcing: value, body) }
+        try await whileAlive(keepsResult: true) { try await lead(election, announcing: value, body) }
     }
 
     private func lead<Result>(
@@ -39,7 +39,7 @@ extension Session {
             let result = try await client.run(
                 {
                     try await afterLockDelay(of: election) {
-                        try await FencingContext.$current.withValue(grants) { try await body(leadership) }
+                        try await holding(grants) { try await body(leadership) }
                     }
                 },
                 until: { await candidate.loss(since: entered, of: name) }
@@ -61,7 +61,7 @@ extension HoldfastClient {
         of election: Key, announcing value: Value, timeToLive: Duration = .seconds(10), lockDelay: Duration = .zero,
         isolation: isolated (any Actor)? = #isolation, _ body: @escaping (Leadership) async throws -> Success
     ) async throws -> Success {
-        try await withSession(timeToLive: timeToLive, lockDelay: lockDelay) { session in
+        try await withSession(timeToLive: timeToLive, lockDelay: lockDelay, keepsResult: true) { session in
             try await session.withLeadership(of: election, announcing: value, body)
         }
     }
@@ -74,7 +74,7 @@ extension HoldfastClient {
         in election: Key, announcing value: Value, timeToLive: Duration = .seconds(10), lockDelay: Duration = .zero,
         isolation: isolated (any Actor)? = #isolation, _ body: @escaping (Leadership) async throws -> Success
     ) async throws -> Success {
-        try await withRenewedSessions(timeToLive: timeToLive, lockDelay: lockDelay) { session in
+        try await withRenewedSessions(timeToLive: timeToLive, lockDelay: lockDelay, keepsResult: true) { session in
             try await session.withLeadership(of: election, announcing: value, body)
         }
     }

@@ -16,7 +16,7 @@ extension HoldfastClient {
         timeToLive: Duration = .seconds(10), lockDelay: Duration = .zero, isolation: isolated (any Actor)? = #isolation,
         _ body: @escaping (HeldLock) async throws -> Success
     ) async throws -> Success {
-        try await withSession(timeToLive: timeToLive, lockDelay: lockDelay) { session in
+        try await withSession(timeToLive: timeToLive, lockDelay: lockDelay, keepsResult: true) { session in
             try await session.withLock(name, mode, waitAtMost: time, label: label, body)
         }
     }
@@ -30,7 +30,7 @@ extension HoldfastClient {
         timeToLive: Duration = .seconds(10), lockDelay: Duration = .zero, isolation: isolated (any Actor)? = #isolation,
         _ body: @escaping (HeldLock) async throws -> Success
     ) async throws -> Success {
-        try await withSession(timeToLive: timeToLive, lockDelay: lockDelay) { session in
+        try await withSession(timeToLive: timeToLive, lockDelay: lockDelay, keepsResult: true) { session in
             try await session.withLock(name, mode, timeout: timeout, label: label, body)
         }
     }
@@ -42,7 +42,7 @@ extension HoldfastClient {
         timeToLive: Duration = .seconds(10), lockDelay: Duration = .zero, isolation: isolated (any Actor)? = #isolation,
         _ body: @escaping ([String: HeldLock]) async throws -> Success
     ) async throws -> Success {
-        try await withSession(timeToLive: timeToLive, lockDelay: lockDelay) { session in
+        try await withSession(timeToLive: timeToLive, lockDelay: lockDelay, keepsResult: true) { session in
             try await session.withLocks(names, mode, timeout: timeout, label: label, body)
         }
     }
@@ -93,7 +93,19 @@ extension Session {
             throw HoldfastError(
                 .invalidArgument, .notApplied, "at most 16 locks can be held together, not \(ordered.count)")
         }
-        return try await withLocks(ordered[...], held: [:], mode, until: timeout.map { .now + $0 }, label, body)
+        var finished: Result?
+        do {
+            return try await withLocks(ordered[...], held: [:], mode, until: timeout.map { .now + $0 }, label) {
+                let value = try await body($0)
+                try clock.check()
+                if Holding.current?.isLost != true { finished = .some(value) }
+                return value
+            }
+        } catch {
+            // An outer lock was lost while an inner one was released.
+            guard let finished else { throw error }
+            return finished
+        }
     }
 
     private func withLocks<Result>(

@@ -34,7 +34,7 @@ extension Session {
     ) async throws -> Result {
         try names.take("lock \(name)")
         defer { names.release("lock \(name)") }
-        return try await whileAlive {
+        return try await whileAlive(keepsResult: true) {
             let place = try await enter(name, mode, label, tryOnly: false, isBounded: time != nil)
             afterEntry()
             return try await hold(place, mode, waitAtMost: time, body)
@@ -55,7 +55,7 @@ extension Session {
             guard error.code == .taken else { throw error }
             return nil
         }
-        return try await whileAlive { try await hold(place, mode, body) }
+        return try await whileAlive(keepsResult: true) { try await hold(place, mode, body) }
     }
 
     /// Holds a lock of etcd's own clients, which is a key, even if the cluster has fenced locks.
@@ -187,7 +187,7 @@ extension Session {
             let grants = FencingContext.current.adding(
                 place.lock.token, of: client, while: place.condition, isExclusive: mode == .exclusive)
             let result = try await client.run(
-                { try await FencingContext.$current.withValue(grants) { try await body(place.lock) } },
+                { try await holding(grants) { try await body(place.lock) } },
                 until: { await place.loss() }
             ).get()
             await beginDelay(after: place.lock, isLoss: false)

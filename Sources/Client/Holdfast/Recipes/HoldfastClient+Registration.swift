@@ -10,21 +10,15 @@ extension HoldfastClient {
         of key: Key, as value: Value, timeToLive: Duration = .seconds(10),
         _ body: @escaping @Sendable () async throws -> Success
     ) async throws -> Success {
-        try await withThrowingTaskGroup(of: Success?.self) { group in
-            group.addTask { try await body() }
-            group.addTask {
+        try await run(
+            body,
+            beside: {
                 try await withRenewedSessions(timeToLive: timeToLive) { session in
                     let registration = Registration(of: key, as: value, in: session)
                     while true {
                         _ = try await registration.waitForEnd(isOwn: registration.write())
                     }
                 }
-            }
-            defer { group.cancelAll() }
-            while let ended = try await group.next() {
-                if let result = ended { return result }
-            }
-            throw CancellationError()
-        }
+            })
     }
 }

@@ -53,6 +53,25 @@ extension HoldfastClient {
         }
     }
 
+    /// Runs `service` for as long as `body` does. Its error cancels `body`. After a cancellation of the caller, `body` decides the result.
+    func run<Success: Sendable>(
+        _ body: @escaping @Sendable () async throws -> Success,
+        beside service: @escaping @Sendable () async throws -> Void
+    ) async throws -> Success {
+        try await withThrowingTaskGroup(of: Success?.self) { group in
+            group.addTask { .some(try await body()) }
+            group.addTask {
+                do { try await service() } catch { guard Task.isCancelled else { throw error } }
+                return nil
+            }
+            defer { group.cancelAll() }
+            while let ended = try await group.next() {
+                if let result = ended { return result }
+            }
+            throw CancellationError()
+        }
+    }
+
     /// Returns an error once the key with which this client holds something is gone; nil if the task is cancelled.
     ///
     /// - Parameters:

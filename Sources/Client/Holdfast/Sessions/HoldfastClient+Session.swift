@@ -26,6 +26,14 @@ extension HoldfastClient {
         timeToLive: Duration = .seconds(10), lockDelay: Duration = .zero, isolation: isolated (any Actor)? = #isolation,
         _ body: @escaping (Session) async throws -> Success
     ) async throws -> Success {
+        try await withSession(timeToLive: timeToLive, lockDelay: lockDelay, keepsResult: false, body)
+    }
+
+    /// - Parameter keepsResult: for a `body` that only holds a lock or leads, and so has checked the session itself.
+    func withSession<Success>(
+        timeToLive: Duration, lockDelay: Duration, keepsResult: Bool, isolation: isolated (any Actor)? = #isolation,
+        _ body: @escaping (Session) async throws -> Success
+    ) async throws -> Success {
         let lease = SessionLease(client: self, timeToLive: timeToLive)
         guard (.zero...Session.lockDelayMax).contains(lockDelay) else {
             throw HoldfastError(.invalidArgument, .notApplied, "a lock delay can be up to ten minutes")
@@ -33,7 +41,7 @@ extension HoldfastClient {
         let session = try await lease.begin().with(lockDelay: lockDelay)
         let result: Result<Success, any Error>
         do {
-            result = .success(try await session.whileAlive { try await body(session) })
+            result = .success(try await session.whileAlive(keepsResult: keepsResult) { try await body(session) })
         } catch {
             result = .failure(error)
         }
@@ -69,13 +77,15 @@ extension HoldfastClient {
 
     /// Runs `body` in a session. Starts again with a new one when that or something it holds is lost, or the cluster is unavailable.
     package func withRenewedSessions<Success>(
-        timeToLive: Duration, lockDelay: Duration = .zero, isolation: isolated (any Actor)? = #isolation,
+        timeToLive: Duration, lockDelay: Duration = .zero, keepsResult: Bool = false,
+        isolation: isolated (any Actor)? = #isolation,
         _ body: @escaping (Session) async throws -> Success
     ) async throws -> Success {
         var backoff = Backoff()
         while true {
             do {
-                return try await withSession(timeToLive: timeToLive, lockDelay: lockDelay) { session in
+                return try await withSession(timeToLive: timeToLive, lockDelay: lockDelay, keepsResult: keepsResult) {
+                    session in
                     do {
                         return try await body(session)
                     } catch let error as HoldfastError {

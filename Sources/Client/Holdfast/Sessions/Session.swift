@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Synchronization
 
 /// A lease that this client renews, and everything that depends on it: locks, leaderships and attached keys.
@@ -61,12 +65,36 @@ public struct Session: Sendable {
 
     /// Runs `body`, and cancels it when the session is lost or ends. Each public call that holds something goes through here,
     /// because its task need not be a child of the session's own.
+    ///
+    /// - Parameter keepsResult: for a `body` that runs the user's code in `holding`, and then releases something.
+    ///   A loss during that release must not fail work that is done.
     func whileAlive<Success>(
-        isolation: isolated (any Actor)? = #isolation, _ body: () async throws -> Success
+        keepsResult: Bool = false, isolation: isolated (any Actor)? = #isolation, _ body: () async throws -> Success
     ) async throws -> Success {
         try await FencingContext.$current.withValue(FencingContext.current.adding(clock)) {
-            try await client.run(body, until: { await clock.waitForLoss() }).get()
+            var kept: Result<Success, any Error>?
+            let result = await client.run(
+                {
+                    let value = try await body()
+                    if keepsResult { kept = .success(value) } else { try clock.check() }
+                    return value
+                },
+                until: { await clock.waitForLoss() })
+            #if Mutations
+                if kept != nil, !clock.isAlive, hasMutation(.releaseFailsFinishedWork) { kept = nil }
+            #endif
+            return try (kept ?? result).get()
         }
+    }
+
+    /// Runs the user's code with these tokens. It succeeds only if the session is valid at its start and at its end.
+    func holding<Success>(
+        _ grants: FencingContext, isolation: isolated (any Actor)? = #isolation, _ body: () async throws -> Success
+    ) async throws -> Success {
+        try clock.check()
+        let value = try await FencingContext.$current.withValue(grants) { try await body() }
+        try clock.check()
+        return value
     }
 
     /// How long the session stays valid if no further renewal succeeds.

@@ -20,6 +20,15 @@ final class SessionClock: Sendable {
 
     var isAlive: Bool { time.now < end.load(ordering: .acquiring) }
 
+    /// Throws unless the session is valid. After a pause of the process, that is known before the loss is reported.
+    func check() throws(HoldfastError) {
+        guard !isAlive else { return }
+        throw loss.withLock { $0.reason }
+            ?? HoldfastError(
+                .sessionExpired, .unknown,
+                "the lease may have expired: this process was paused, or had no response from the cluster in time")
+    }
+
     /// How long the session stays valid if no further renewal succeeds.
     var remaining: Duration {
         let (end, now) = (end.load(ordering: .acquiring), time.now)
