@@ -76,4 +76,22 @@ import TimeTestKit
             #expect(count == 0)
         }
     }
+
+    @Test func `local reads need the revision of any response, until the cluster no longer has it`() async throws {
+        try await withTestServer { client in
+            try await client.topic("t").createIfMissing()
+            try await client.topic("t").publish("m")
+            let seen = client.runtime.lastSeen
+            #expect(try await client.count(.all).revision == seen)
+            var configuration = client.configuration
+            configuration.requestTimeout = .seconds(1)
+            try await HoldfastClient.connected(with: configuration) { old in
+                // A header with revision 100.
+                old.runtime.saw([0x0A, 2, 0x18, 100])
+                #expect(old.runtime.lastSeen == Revision(100))
+                try await eventually { (try? await old.get("k", .local)) != nil }
+                #expect(old.runtime.lastSeen == seen)
+            }
+        }
+    }
 }

@@ -218,6 +218,7 @@ extension HoldfastClient {
     }
 
     func decode<Response: ProtobufMessage>(_ response: CallResponse) throws(HoldfastError) -> Response {
+        runtime.saw(response.message)
         do throws(ProtobufError) {
             return try Response(decoding: response.message, limits: .response)
         } catch {
@@ -262,11 +263,5 @@ extension HoldfastClient {
         }
     }
 
-    /// Records the revision in a response header, and returns it.
-    func revision(_ header: ResponseHeader?) -> Revision {
-        let number = header?.revision ?? 0
-        runtime.saw(number)
-        if let id = header?.clusterID, id != 0 { runtime.clusterID = id }
-        return Revision(number)
-    }
+    func revision(_ header: ResponseHeader?) -> Revision { Revision(header?.revision ?? 0) }
 }

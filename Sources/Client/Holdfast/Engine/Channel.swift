@@ -360,23 +360,14 @@ final class Channel: ConnectionHandler {
         call.place = nil
         call.end = (status.recognized, trailers)
         if status.code != .deadlineExceeded { call.cause = status.recognized.message }
-        if !hasReportedTerm, call.request.isWrite, let term = call.result.flatMap(Self.term) {
+        // A new term means that another member may lead.
+        if !hasReportedTerm, call.request.isWrite, let term = call.result.flatMap(ResponseHeader.first)?.raftTerm {
             hasReportedTerm = true
             engine.feed(.received(term: term))
         }
         let end = CallEnd(status, reach, trailers: trailers, hasID: call.hasID)
         if case .declined = end { call.attempts -= 1 }
         engine.feed(.ended(call.ticket, end))
-    }
-
-    /// The term in the header, which is the first field of a response. A new one means that another member may lead.
-    private static func term(in response: [UInt8]) -> UInt64? {
-        response.withUnsafeBytes { bytes in
-            var reader = ProtobufReader(bytes, limits: .response)
-            var header: ResponseHeader?
-            guard (try? reader.nextField()) == 1, (try? reader.read(into: &header)) != nil else { return nil }
-            return header?.raftTerm
-        }
     }
 }
 

@@ -36,7 +36,17 @@ final class ClientRuntime: Sendable {
 
     var lastSeen: Revision { Revision(seen.load(ordering: .acquiring)) }
 
-    func saw(_ revision: Int64) { seen.max(revision, ordering: .acquiringAndReleasing) }
+    /// Call this for each response, before the application can learn anything from it.
+    func saw(_ response: [UInt8]) {
+        guard let header = ResponseHeader.first(in: response) else { return }
+        seen.max(header.revision, ordering: .acquiringAndReleasing)
+        if header.clusterID != 0 { clusterID = header.clusterID }
+    }
+
+    /// For a revision that the cluster no longer has, because it was rebuilt.
+    func forget(_ revision: Revision) {
+        _ = seen.compareExchange(expected: revision.number, desired: 0, ordering: .acquiringAndReleasing)
+    }
 
     /// That of the last response; 0 before the first.
     var clusterID: UInt64 {

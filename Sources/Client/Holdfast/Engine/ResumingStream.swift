@@ -91,6 +91,7 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
             do throws(HoldfastError) {
                 let next = try await stream.inbox.next()
                 if next.mayResume { runtime.resume(stream.ticket) }
+                runtime.saw(next.message)
                 let response = try Self.decode(next.message)
                 if let earlier = state.withLock({ $0.hasMoved ? $0.history : nil }) {
                     try await checkHistory(continues: earlier)

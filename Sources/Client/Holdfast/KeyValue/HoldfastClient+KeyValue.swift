@@ -24,11 +24,28 @@ extension HoldfastClient {
         var request = RangeRequest(key: range.start, rangeEnd: range.end)
         request.limit = Int64(limit ?? 0)
         request.revision = revision?.number ?? 0
-        request.serializable = consistency == .local
         request.keysOnly = !withValues
-        let response: RangeResponse = try await read(
-            .kvRange, request, minRevision: consistency == .local ? runtime.lastSeen : nil)
+        let response = consistency == .local ? try await readLocally(request) : try await read(.kvRange, request)
         return Read(response.kvs.map(KeyValue.init), at: revision ?? self.revision(response.header))
+    }
+
+    /// No member of a rebuilt cluster has the last revision that this client saw. A linearizable read tells that from a lag.
+    private func readLocally(_ request: RangeRequest) async throws(HoldfastError) -> RangeResponse {
+        let (seen, timeout) = (runtime.lastSeen, configuration.requestTimeout)
+        var local = request
+        local.serializable = true
+        do throws(HoldfastError) {
+            return try await read(.kvRange, local, minRevision: seen, within: timeout / 2)
+        } catch {
+            guard error.kind == .unavailable else { throw error }
+        }
+        let deadline = clock.now + timeout / 2
+        let current = try? await read(.kvRange, request, within: timeout / 8)
+        guard let current else { return try await read(.kvRange, local, minRevision: seen, within: deadline - .now) }
+        guard revision(current.header) < seen else { return current }
+        runtime.forget(seen)
+        // This records the revision of the writes that other tasks have made meanwhile.
+        return try await read(.kvRange, request, within: deadline - .now)
     }
 
     /// Counts keys.

@@ -206,7 +206,6 @@ public final class TransactionScope: Sendable {
             if !guards.isEmpty, let loss = await client.staleTokenError() { throw loss }
             return false
         }
-        client.runtime.saw(response.header?.revision ?? 0)
         state.withLock { $0.offset = response.offset }
         return true
     }
