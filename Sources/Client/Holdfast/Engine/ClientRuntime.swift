@@ -31,6 +31,8 @@ final class ClientRuntime: Sendable {
     /// The highest revision that any response contained.
     private let seen = Atomic<Int64>(0)
     private let cluster = Atomic<UInt64>(0)
+    /// The IDs of clusters whose fencing tokens this client's cluster does not know.
+    let otherClusters = Mutex<Set<UInt64>>([])
 
     init(_ configuration: HoldfastClient.Configuration) { self.configuration = configuration }
 

@@ -121,7 +121,12 @@ extension HoldfastClient {
         guard Set(configuration.endpoints).isDisjoint(with: other.configuration.endpoints), other.clusterID != 0 else {
             return false
         }
-        let own = runtime.clusterID != 0 ? runtime.clusterID : try await status().cluster
-        return own != other.clusterID
+        let theirs = other.clusterID
+        guard runtime.clusterID != theirs else { return false }
+        guard !runtime.otherClusters.withLock({ $0.contains(theirs) }) else { return true }
+        // This client's last response may be from before a restore.
+        guard try await status().cluster != theirs else { return false }
+        runtime.otherClusters.withLock { _ = $0.insert(theirs) }
+        return true
     }
 }
