@@ -388,7 +388,8 @@ class Partitions(Keys):
                     errors = joined.errors
                     await joined.run(stop)
             except RESTARTING as error:
-                if isinstance(error, LockLost) and error.code and self._cluster.configuration.fences:
+                # Before the member has joined, only a token of the parent process can be stale.
+                if isinstance(error, LockLost) and error.code and not joined and self._cluster.configuration.fences:
                     raise
                 if not all(isinstance(each, RESTARTING) for each in errors):
                     break
@@ -409,6 +410,7 @@ class Partitions(Keys):
             return int((await self._write(f"{_PARTITIONS}/join", {**request, "wait": True}))["member"])
         except (Conflict, NotFound) as error:
             # An older cluster cannot queue a successor. A lease may have expired meanwhile.
-            if "needs feature level 6" not in error.message and "lease" not in error.message:
+            is_of_lease = error.code != "NOT_FOUND" and "lease" in error.message
+            if "needs feature level 6" not in error.message and not is_of_lease:
                 raise
             raise Unavailable(error.message) from None
