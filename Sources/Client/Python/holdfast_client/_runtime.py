@@ -98,6 +98,9 @@ def keep_alive(connection: socket.socket) -> None:
 
 
 def is_readable(connection: socket.socket) -> bool:
+    # eventlet removes poll, and its own select takes any descriptor.
+    if not hasattr(select, "poll"):
+        return bool(select.select([connection], [], [], 0)[0])
     waiting = select.poll()
     waiting.register(connection, select.POLLIN)
     return bool(waiting.poll(0))
