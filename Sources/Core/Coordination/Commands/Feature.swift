@@ -86,6 +86,8 @@ public enum Feature: CaseIterable, Sendable {
     case outcomesAfterTakeover
     /// A new history raises the offsets of topics also if its data has come back from etcd.
     case offsetsAfterEtcd
+    /// The client IDs of a new cluster begin at a random number.
+    case randomClientIDs
 
     /// The feature level that introduced it. It never changes after a release.
     @inlinable
@@ -101,7 +103,7 @@ public enum Feature: CaseIterable, Sendable {
             .revisionForCompaction, .raisedAuthRevision, .reclaimKeys, .checkpointsOfCopies, .dataBelowLocks,
             .leasesOfOwners, .promptRetention, .hashWithoutRegistries, .transactionsOfCommitsRunOnce, .semaphoresWait,
             .dataID, .predecessors, .healthReports, .auditRules, .shortQueueIDs, .outcomesAfterTakeover,
-            .offsetsAfterEtcd:
+            .offsetsAfterEtcd, .randomClientIDs:
             6
         }
     }

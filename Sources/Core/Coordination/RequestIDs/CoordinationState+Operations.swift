@@ -92,6 +92,9 @@ extension CoordinationState {
         operations.forget(dueBy: time)
         switch command {
         case .open:
+            // A client may outlive its cluster. In a rebuilt one, its ID must not be that of another client.
+            // The hash covers the random IDs of the members' directories.
+            if operations.issued == 0, allows(.randomClientIDs) { operations.issued = hash >> 30 }
             switch operations.open(for: user, at: time, evicts: allows(.reclaim)) {
             case .success(let client): return finish(.operation(.opened(client: client)), at: place, about: payload)
             case .failure(let rejection): return finish(.rejected(rejection), at: place, about: payload)
