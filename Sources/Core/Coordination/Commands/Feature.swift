@@ -82,7 +82,7 @@ public enum Feature: CaseIterable, Sendable {
     case transactionsOfCommitsRunOnce
     /// HashKV leaves out the registries, whose compactions its response does not show.
     case hashWithoutRegistries
-    /// For a day after a takeover, the outcome of a request ID that the cluster does not have is unknown.
+    /// For a day after a takeover or a restore, the outcome of a request ID that the cluster does not have is unknown.
     case outcomesAfterTakeover
     /// A new history raises the offsets of topics also if its data has come back from etcd.
     case offsetsAfterEtcd

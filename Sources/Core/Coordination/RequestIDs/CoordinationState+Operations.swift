@@ -117,10 +117,10 @@ extension CoordinationState {
                 visible, revision: outcome.revision, isWhole: outcome.replay == .whole && visible == outcome.result)
         case .unknown:
             if let rejection = operations.storedTokenError(id) { return .forgotten(rejection) }
-            if case .named = id, hasTakenOverLately(at: time) {
+            if case .named = id, isHistoryNew(at: time) {
                 return .forgotten(
                     RegistryError(
-                        .operationForgotten, "the request may have been applied at the first site, before the takeover")
+                        .operationForgotten, "the request may have been applied before the takeover or the restore")
                 )
             }
             operations.remember(id, of: user, ClientRequestRecord(digest: 0, revision: revision, result: .abandoned))
@@ -128,10 +128,11 @@ extension CoordinationState {
         }
     }
 
-    /// A mirror has the first site's writes, but not their request IDs, which last for up to a day.
-    /// Its revision began as the microseconds since 1970 at the takeover, and rises much more slowly than they do.
-    private func hasTakenOverLately(at time: UInt64) -> Bool {
-        guard case .finished = migration, allows(.outcomesAfterTakeover), let now = history.unixNanoseconds(at: time)
+    /// A mirror has the first site's writes, but not their request IDs, which last for up to a day. So have its backups.
+    /// The revision began as the microseconds since 1970 at the takeover or the restore, and rises much more slowly than they do.
+    private func isHistoryNew(at time: UInt64) -> Bool {
+        guard revision.number >= Self.timedRevisionsMin, allows(.outcomesAfterTakeover),
+            let now = history.unixNanoseconds(at: time)
         else { return false }
         return Int64(now / 1_000) - revision.number < 86_400 * 1_000_000
     }
