@@ -11,10 +11,12 @@ extension ArchiveFolder {
     ///
     /// If `copy` is given up, the file is compared with what a second pass writes instead.
     ///
-    /// - Parameter isCancelled: asked between the pieces.
+    /// - Parameters:
+    ///   - isCancelled: asked between the pieces.
+    ///   - deletedLog: called for each log file that had to make room.
     public func save(
         _ state: CoordinationState, clusterID: UInt64, as backup: Backup, _ space: SpaceGuard,
-        copy: SecondCopy = SecondCopy(), isCancelled: () -> Bool
+        copy: SecondCopy = SecondCopy(), isCancelled: () -> Bool, deletedLog: () -> Void = {}
     ) throws(ArchiveError) {
         defer { copy.end() }
         func checkCancelled() throws { if isCancelled() { throw ArchiveError("the member is stopping") } }
@@ -22,14 +24,20 @@ extension ArchiveFolder {
             let directory = try Directory.create(path)
             try? directory.remove(Self.temporaryName)
             do {
-                let output = try AgeWriter(directory.open(Self.temporaryName, .createNew), to: recipients)
-                var (writer, offset) = (BackupWriter(state, clusterID: clusterID), 0)
-                while case let step = writer.next(bytesMax: Self.pieceBytes), step != .ended {
+                var (writer, step) = (BackupWriter(state, clusterID: clusterID), BackupWriter.Step.counting)
+                while step == .counting {
                     try checkCancelled()
-                    guard case .piece(let bytes, let remaining) = step else { continue }
-                    if offset == 0 { try space.check(writing: bytes.count + remaining, to: self) }
+                    step = writer.next(bytesMax: Self.pieceBytes)
+                }
+                if case .piece(let bytes, let remaining) = step {
+                    try makeRoom(for: bytes.count + remaining, of: backup, space, deletedLog)
+                    try space.check(writing: bytes.count + remaining, to: self)
+                }
+                let output = try AgeWriter(directory.open(Self.temporaryName, .createNew), to: recipients)
+                while case .piece(let bytes, _) = step {
+                    try checkCancelled()
                     try output.append(bytes)
-                    offset += bytes.count
+                    step = writer.next(bytesMax: Self.pieceBytes)
                 }
                 try output.finish()
                 let file = try output.readBack()
@@ -46,6 +54,37 @@ extension ArchiveFolder {
                 throw error
             }
         }
+    }
+
+    /// For the blocks of the file system and the header of an encrypted file.
+    private static let fileOverheadBytes = 64 << 10
+
+    /// Deletes the oldest log files if the backup fits only then. Otherwise the log of one busy hour could fill the disk for good,
+    /// because only a new backup releases it. A quarter of the log goes in addition, so that there is room for the next entries.
+    private func makeRoom(for bytes: Int, of backup: Backup, _ space: SpaceGuard, _ deletedLog: () -> Void) throws {
+        // Encryption adds 16 bytes to each 64 KiB.
+        var missing = try bytes + bytes / 4_096 + Self.fileOverheadBytes - space.room(in: self)
+        guard missing > 0 else { return }
+        let sizes = Dictionary(try items().map { ($0.name, $0.size) }, uniquingKeysWith: max)
+        let old = try logs().filter { $0.first <= backup.index }.map { (name: $0.name, bytes: sizes[$0.name] ?? 0) }
+        let total = old.reduce(0) { $0 + $1.bytes }
+        // Network file systems that do not know their size report no free space.
+        guard total >= missing, try space.room(in: self) != 0 || !acceptsBlock() else { return }
+        missing += total / 4
+        for log in old where missing > 0 {
+            try Directory.open(path).remove(log.name)
+            if marksPending { removeMarker(of: log.name) }
+            missing -= log.bytes
+            deletedLog()
+        }
+    }
+
+    private func acceptsBlock() throws -> Bool {
+        let directory = try Directory.open(path)
+        let block = [UInt8](repeating: 1, count: Self.fileOverheadBytes)
+        defer { try? directory.remove(Self.temporaryName) }
+        guard let file = try? directory.open(Self.temporaryName, .createNew) else { return false }
+        return (try? file.write(block, at: 0)) != nil && (try? file.flushData()) != nil
     }
 
     /// Nil if the copy was given up.

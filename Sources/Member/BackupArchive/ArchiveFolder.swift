@@ -5,7 +5,7 @@ internal import LinuxSystem
 public struct ArchiveError: Error, Hashable, Sendable {
     public let message: String
     /// Whether a file is encrypted, and none of the given keys opens it.
-    private(set) var lacksKey = false
+    public private(set) var lacksKey = false
 
     public init(_ message: String) { self.message = message }
 
@@ -44,7 +44,7 @@ public struct ArchiveFolder: Hashable, Sendable {
         }
     }
 
-    public let path: String
+    public private(set) var path: String
     /// New files are encrypted to these keys, if there are any.
     public var recipients: [AgeRecipient] = []
     /// Whether new files are ``pending()``.
@@ -64,15 +64,36 @@ public struct ArchiveFolder: Hashable, Sendable {
         path = "\(directory)/\(String(name))-\(String(storeID, radix: 16))"
     }
 
+    /// The folder that takes this one's place when the cluster has lost entries that this one has. It has the next ID.
+    public var successor: ArchiveFolder {
+        let digits = path.split(separator: "-").last ?? ""
+        var next = self
+        next.path = path.dropLast(digits.count) + String((UInt64(digits, radix: 16) ?? 0) &+ 1, radix: 16)
+        return next
+    }
+
+    private static let successorsMax = 64
+
+    /// The last of its successors that exists, or this folder. An operator may have deleted earlier ones.
+    public var latest: ArchiveFolder {
+        Array(sequence(first: self, next: \.successor).prefix(Self.successorsMax)).last { $0.has(".") } ?? self
+    }
+
     /// The folder at this path if it has backups, or else those of its subfolders that have some.
     public static func all(at path: String, identities: [AgeIdentity] = []) throws(ArchiveError) -> [ArchiveFolder] {
         guard try Self(path: path).backups().isEmpty else { return [Self(path: path, identities: identities)] }
-        let names = try ArchiveError.translating { try Directory.open(path).items() }.filter { $0.kind == .directory }
+        let names = try ArchiveError.translating { try Directory.open(path).items() }.filter { $0.kind != .file }
             .map(\.name)
-        // A subfolder such as lost+found may be unreadable.
-        return names.sorted().map { Self(path: "\(path)/\($0)", identities: identities) }.filter {
-            (try? $0.backups().isEmpty) == false
-        }
+        let folders = names.sorted().map { Self(path: "\(path)/\($0)", identities: identities) }
+        let found = folders.filter { (try? $0.backups().isEmpty) == false }
+        // Another subfolder, such as lost+found, may well be unreadable.
+        for folder in folders where found.isEmpty && isOfMember(folder.path) { _ = try folder.backups() }
+        return found
+    }
+
+    private static func isOfMember(_ path: String) -> Bool {
+        let words = path.split(separator: "/").last?.split(separator: "-") ?? []
+        return words.count == 2 && words[1].count > 8 && UInt64(words[1], radix: 16) != nil
     }
 
     /// Where files of the same cluster may be, the widest first. Only the current directory and the names that members give lead to the directory above.
@@ -80,9 +101,7 @@ public struct ArchiveFolder: Hashable, Sendable {
         var parts = path.split(separator: "/").map(String.init)
         if parts.last.flatMap({ ArchiveName($0, kind: "backup") }) != nil { parts.removeLast() }
         let folder = (path.hasPrefix("/") ? "/" : "./") + parts.joined(separator: "/")
-        let words = parts.last?.split(separator: "-") ?? []
-        let isOfMember = words.count == 2 && words[1].count > 8 && UInt64(words[1], radix: 16) != nil
-        return isOfMember || parts.allSatisfy { $0 == "." } ? ["\(folder)/..", folder] : [folder]
+        return isOfMember(folder) || parts.allSatisfy { $0 == "." } ? ["\(folder)/..", folder] : [folder]
     }
 
     /// Oldest first.

@@ -81,10 +81,12 @@ public struct RecoveryPoint: Sendable {
     {
         let folders = Set(ranges.map(\.folder)).sorted { $0.path < $1.path }
         guard folders.count > 1 else { return }
-        let histories = folders.map { historyID(of: $0, among: all) }
+        let histories = folders.map { folder in
+            all.contains { [next = folder.successor] in $0.folder == next } ? .max : historyID(of: folder, among: all)
+        }
         guard Set(histories).subtracting([0]).count > 1 else { return }
         throw ArchiveError(
-            "these folders have different histories, because the cluster was started again without its data or restored twice. Name the one to restore: "
+            "these folders have different histories, because the cluster was started again without its data, set back to an earlier copy, or restored twice. Name the one to restore: "
                 + periods(of: ranges, among: all))
     }
 

@@ -16,8 +16,10 @@ public struct RestorableRange: Hashable, Sendable {
     public private(set) var lastUnixMilliseconds: Int64
     /// Whether the log has no gap up to the next backup of the folder.
     public private(set) var reachesNext = false
-    /// Set if the backup, or the rest of its log, needs a key that was not given, or the backup cannot be read.
+    /// Set if the backup, or the rest of its log, needs a key that was not given, or cannot be read.
     public private(set) var keyError: ArchiveError?
+    /// Whether the backup is shorter than its header says. Only a restore finds other damage behind the header.
+    public private(set) var isTruncated = false
 
     /// Whether the log ends with the member's finding that nothing else was committed.
     private var endsIdle = false
@@ -41,7 +43,7 @@ public struct RestorableRange: Hashable, Sendable {
             for (position, backup) in backups.enumerated() {
                 logs = logs.drop { ($0.closed?.last ?? .max) < backup.index }
                 let next = backups.dropFirst(position + 1).first
-                ranges.append(try RestorableRange(backup, in: folder, logs, before: next))
+                ranges.append(RestorableRange(backup, in: folder, logs, before: next))
             }
         }
         guard !ranges.isEmpty else {
@@ -54,13 +56,13 @@ public struct RestorableRange: Hashable, Sendable {
     private init(
         _ backup: ArchiveFolder.Backup, in folder: ArchiveFolder, _ logs: ArraySlice<ArchiveFolder.LogFile>,
         before next: ArchiveFolder.Backup?
-    )
-        throws(ArchiveError)
-    {
+    ) {
         (self.folder, self.backup, lastUnixMilliseconds) = (folder, backup, backup.unixSeconds * 1_000)
         var reader = BackupReader()
         do {
-            reader.add(try open().read(512, at: 0))
+            let file = try open()
+            reader.add(try file.read(512, at: 0))
+            isTruncated = file.size < reader.header?.fileBytes ?? 0
         } catch let error as AgeError {
             if !error.isDamage { keyError = ArchiveError(error) }
         } catch {
@@ -77,7 +79,6 @@ public struct RestorableRange: Hashable, Sendable {
                 return !reachesNext
             }
         } catch {
-            guard error.lacksKey else { throw error }
             keyError = keyError ?? error
         }
         (self.lastRevision, lastUnixMilliseconds, self.reachesNext) = (lastRevision, lastTime, reachesNext)

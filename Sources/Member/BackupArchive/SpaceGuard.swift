@@ -10,10 +10,17 @@ public struct SpaceGuard: Sendable {
         (self.dataDirectory, reservedBytes) = (dataDirectory, (512 << 20) + 2 * storeBytes)
     }
 
+    private func sharesDisk(_ folder: ArchiveFolder) throws -> Bool {
+        try FileStamp(of: folder.path).device == FileStamp(of: dataDirectory).device
+    }
+
+    /// The bytes that may still be written. Negative if the member's reserve is in use.
+    func room(in folder: ArchiveFolder) throws -> Int {
+        try Directory.open(folder.path).freeBytes() - (sharesDisk(folder) ? reservedBytes : 0)
+    }
+
     func check(writing bytes: Int, to folder: ArchiveFolder) throws {
-        guard try FileStamp(of: folder.path).device == FileStamp(of: dataDirectory).device,
-            try Directory.open(folder.path).freeBytes() < reservedBytes + bytes
-        else { return }
+        guard try sharesDisk(folder), try room(in: folder) < bytes else { return }
         throw ArchiveError(
             "\(folder.path) is on the disk of the data directory, which needs the last \(reservedBytes >> 20) MiB of free space"
         )

@@ -20,10 +20,13 @@ struct BackupList {
                 let hasLog =
                     range.lastUnixMilliseconds > range.backup.unixSeconds * 1_000
                     || range.lastRevision != range.revision
-                let rest = range.keyError == nil ? "" : "; more needs another --identity"
+                let rest =
+                    range.keyError.map { $0.lacksKey ? "; more needs another --identity" : "; \($0.message.printable)" }
+                    ?? ""
+                let problem = range.keyError.map { $0.lacksKey ? "no key" : "unreadable" } ?? "damaged"
                 return [
                     range.path.split(separator: "/").suffix(2).joined(separator: "/").printable,
-                    range.revision.map(String.init) ?? (range.keyError == nil ? "damaged" : "no key"),
+                    range.isTruncated ? "damaged" : range.revision.map(String.init) ?? problem,
                     SizeText.decimal(range.backup.bytes),
                     range.reachesNext ? "the next backup" : (hasLog ? end : "none") + rest,
                 ]
@@ -34,7 +37,8 @@ struct BackupList {
         let objects: [JSONValue] = ranges.map { range in
             .members([
                 "path": .text(range.path), "time": .text(Self.time(range.backup.unixSeconds * 1_000)),
-                "revision": range.revision.map { .number($0) }, "bytes": .number(range.backup.bytes),
+                "revision": range.isTruncated ? nil : range.revision.map { .number($0) },
+                "bytes": .number(range.backup.bytes),
                 "last_time": .text(Self.time(range.listedEndUnixMilliseconds)),
                 "last_revision": range.lastRevision.map { .number($0) },
                 "reaches_next": .flag(range.reachesNext),

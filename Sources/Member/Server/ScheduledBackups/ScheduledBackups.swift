@@ -40,11 +40,15 @@ final class ScheduledBackups {
         }
     }
 
-    private enum Phase { case scanning, idle, saving }
+    private enum Phase: Equatable {
+        case scanning, idle, saving
+        /// The folder has entries up to this index, and the member's log ends before it.
+        case ahead(end: UInt64)
+    }
 
     private unowned let member: MemberServer
     private let settings: BackupSettings
-    private let folder: ArchiveFolder
+    private var folder: ArchiveFolder
     private let shared: Shared
     private let backupThread: WorkerThread
     private let logThread: WorkerThread
@@ -82,17 +86,46 @@ final class ScheduledBackups {
         commandThread =
             settings.command == nil
             ? nil : try WorkerThread(name: "backup-command", hasLowPriority: true, for: member.loop)
-        submit(to: backupThread) { [folder] in
+        open(folder)
+    }
+
+    /// Continues in this folder, or in its latest successor.
+    @_optimize(none)
+    private func open(_ first: ArchiveFolder) {
+        submit(to: backupThread) { [shared, settings] in
+            let folder = first.latest
+            shared.appender.withLock { $0 = LogAppender(folder, closesFiles: settings.logSeconds != nil) }
             if folder.marksPending { folder.removeStrayMarkers() }
             let last = try? folder.backups().last
             // With the log alone, a new key or a new command could restore nothing. Nor could the old ones, if they come back.
             let isNew = (last == nil ? "" : folder.destination) != settings.destination
             if isNew, last != nil { folder.record(destination: "changing\n") }
-            return (last?.unixSeconds, try? folder.end(), isNew)
-        } then: { [unowned self] time, end, isNew in
-            hasNewDestination = isNew
+            return (folder, last?.unixSeconds, try? folder.end(), isNew)
+        } then: { [unowned self] opened, time, end, isNew in
+            (folder, hasNewDestination) = (opened, isNew)
             (phase, schedule.lastGood, schedule.hasGap) = (.idle, time, end == nil || hasNewDestination)
-            if let end { beginCollecting(after: end) }
+            guard let end else { return }
+            beginCollecting(after: end)
+            if end > member.host.node.raft.lastIndex.position { phase = .ahead(end: end) }
+            checkFolderIsNotAhead()
+        }
+    }
+
+    /// The other members usually have the entries that only the folder has here. If all disks went back to an earlier copy, they do not.
+    /// The cluster then uses those indexes for other entries, which must not be in the same folder.
+    @_optimize(none)
+    private func checkFolderIsNotAhead() {
+        guard case .ahead(let end) = phase else { return }
+        phase = .scanning
+        member.host.submit(.read) { [weak self] reply in
+            guard let self, !shared.isStopping.load(ordering: .relaxed) else { return }
+            guard case .readable = reply else { return phase = .ahead(end: end) }
+            guard member.host.node.appliedIndex.position < end else { return phase = .idle }
+            member.log.error(
+                "the backups have writes that the cluster has lost, as when all disks go back to an earlier copy; new backups go to another folder",
+                ["folder": .text(folder.path), "new_folder": .text(folder.successor.path)])
+            chunk = nil
+            open(folder.successor)
         }
     }
 
@@ -106,6 +139,7 @@ final class ScheduledBackups {
         let members = node.raft.configuration.members.sorted()
         schedule.place = (members.firstIndex(of: member.id) ?? 0, max(members.count, 1))
         idleSeconds += 1
+        checkFolderIsNotAhead()
         if node.state.isMigrating { schedule.lastPaused = Self.unixSeconds }
         if chunk?.entries.isEmpty == false { writeChunk() } else if idleSeconds >= Self.idleSeconds { confirmIdle() }
         openSeconds? += 1
@@ -283,13 +317,22 @@ final class ScheduledBackups {
         let copy = SecondCopy()
         (self.copy, delaysSnapshotSince) = (copy, nil)
         submit(to: backupThread) { [shared, folder, clusterID = member.clusterID, space = space(for: state)] in
-            Result { () throws(ArchiveError) in
+            var deletedLogs = 0
+            let result = Result { () throws(ArchiveError) in
                 try folder.save(state, clusterID: clusterID, as: backup, space, copy: copy) {
                     shared.isStopping.load(ordering: .relaxed)
+                } deletedLog: {
+                    deletedLogs += 1
                 }
             }
-        } then: { [unowned self] result in
+            return (result, deletedLogs)
+        } then: { [unowned self] (result: Result<Void, ArchiveError>, deletedLogs: Int) in
             self.copy = nil
+            if deletedLogs > 0 {
+                member.log.warn(
+                    "the backup disk is full: deleted the oldest log files, so moments between those backups cannot be restored",
+                    ["files": .count(deletedLogs)])
+            }
             guard case .failure(let error) = result else {
                 (schedule.lastGood, schedule.hasGap) = (now, metrics.logGaps > gaps)
                 return saved(backup, after: Clocks.monotonic() - began)

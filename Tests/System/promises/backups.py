@@ -1,0 +1,65 @@
+"""Scheduled backups whose disk or folder does not fit the cluster."""
+
+import json
+import shutil
+from pathlib import Path
+
+from shell import Shell
+
+from harness import Lab, expect, skip, wait_until
+
+
+def put_and_wait(sh: Shell, value: str, known: str = "") -> tuple[int, str]:
+    """Returns the revision of a new write, and the folder that can restore it, which is not the known one."""
+    revision = sh.member.put("key", value)
+
+    def folders() -> set[str]:
+        ranges = json.loads(sh("holdfast snapshot list backups -w json || echo []"))
+        return {str(Path(one["path"]).parent) for one in ranges if one.get("last_revision", 0) >= revision} - {known}
+
+    return revision, wait_until("the write can be restored", folders).pop()
+
+
+def test_data_directory_is_set_back(lab: Lab) -> None:
+    sh = Shell(member := lab.member("--backup-directory", "backups", "--backup-interval", "8760h").start())
+    put_and_wait(sh, "first")
+    member.stop()
+    shutil.copytree(member.directory, "copy")
+    member.start()
+    for _ in range(30):
+        member.put("key", "abandoned")
+    _, old = put_and_wait(sh, "abandoned")
+    member.stop()
+    shutil.rmtree(member.directory)
+    shutil.copytree("copy", member.directory)
+    member.start().process.wait_for_output("new backups go to another folder")
+    revision, new = put_and_wait(sh, "current", old)
+    sh.fails(f"holdfast snapshot restore backups --to-revision {revision} --single-member --data-dir x", "Name the one")
+    expect("the new folder has the write", lab.cluster(1).restore(new, "--to-revision", revision).start()[0].get("key"),
+           "current")
+    member.stop()
+    shutil.rmtree(old)
+    member.start()
+    expect("the member stays there", put_and_wait(sh, "later")[1], new)
+
+
+def test_log_fills_the_disk(lab: Lab) -> None:
+    with lab.small_disk("backups", "4m") as is_mounted:
+        if not is_mounted:
+            return skip("a small disk")
+        member = lab.member("--backup-directory", "backups", "--backup-interval", "10s", "--backup-keep", 100)
+        put_and_wait(sh := Shell(member.start()), "first")
+        for _ in range(200):
+            member.call("kv/compaction", revision=member.put("large", "x" * 30_000))
+        member.process.wait_for_output("deleted the oldest log files")
+        put_and_wait(sh, "later")
+        member.kill()
+
+
+def test_truncated_backup_behind_a_link(lab: Lab) -> None:
+    sh = Shell(lab.member("--backup-directory", "backups").start())
+    _, folder = put_and_wait(sh, "first")
+    sh.member.stop()
+    sh(f"mkdir links; ln -s ../{folder} links/")
+    expect("a whole one is listed", "damaged" in sh("holdfast snapshot list links"), False)
+    expect("a short one is marked", "damaged" in sh("truncate -s -1 links/*/*.backup; holdfast snapshot list links"))
