@@ -29,9 +29,7 @@ package struct SecondSite: Sendable {
                     throw MirrorError("the second site has taken over, or another `holdfast mirror` has claimed it")
                 }
                 if error.code == .unsupported { throw MirrorError("--to is etcd, or an older release of Holdfast") }
-                // The copy stays as it is until the alarm is disarmed.
-                let isAlarm = error.message == EtcdError.corrupt.message
-                guard error.isPassing || isAlarm || error.code == .compacted else { throw error }
+                guard error.isPassing || error.code == .compacted else { throw error }
                 if error.code == .compacted { lostAt = copy.complete }
                 if error.message != lastProblem {
                     observer.note("trying again: \(error.message)" + (error.clusterRole.map { " (at \($0))" } ?? ""))

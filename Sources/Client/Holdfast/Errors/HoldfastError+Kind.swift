@@ -64,12 +64,14 @@ extension HoldfastError {
 
     var isWriteRate: Bool { isQuota && message.contains(" writes per second") }
 
-    /// Whether the cluster is unavailable, overloaded or out of space. As with etcd, only the message tells these from other limits.
+    /// Whether the cluster is unavailable, overloaded, out of space or stopped by a CORRUPT alarm, as in a planned move.
+    /// As with etcd, only the message tells these from other limits.
     var isOutage: Bool {
         let shortages = [
             EtcdError.noSpace.message, EtcdError.tooManyRequests.message,
             Failover.diskFull,
         ]
         return (kind == .unavailable && !isLockBusy) || (kind == .limit && shortages.contains(message))
+            || message == EtcdError.corrupt.message
     }
 }

@@ -170,6 +170,8 @@ _BY_STATUS: dict[int, type[errors.HoldfastError]] = {
     11: errors.InvalidRequest,
     12: errors.InvalidRequest,
     14: errors.Unavailable,
+    # A CORRUPT alarm, which also stops the writes for a planned move.
+    15: errors.Unavailable,
     16: errors.PermissionDenied,
 }
 _STALE_LOGINS = ("invalid auth token", "revision of auth store is old", "user name is empty",
