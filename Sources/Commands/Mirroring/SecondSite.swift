@@ -88,9 +88,16 @@ package struct SecondSite: Sendable {
     package func takeOver(from source: HoldfastClient?, isForced: Bool, note: (String) -> Void = { _ in }) async throws
         -> Takeover
     {
-        let id = try await status().source
-        let began = client.clock.now
-        let first = try await source?.askWhetherAlive()
+        let copy = try await status()
+        let (id, began) = (copy.source, client.clock.now)
+        var first = try await source?.askWhetherAlive()
+        // The second site knows a first one that has moved by its earlier ID.
+        if ![id, 0, nil].contains(first?.clusterID), copy.sourceHistory != 0,
+            let time = try? await source?.timeAndHistory(),
+            time.history == copy.sourceHistory || time.continues(copy.sourceHistory, through: copy.revision)
+        {
+            first?.clusterID = id
+        }
         if let first, !isForced {
             let text =
                 first.clusterID == id || first.clusterID == 0

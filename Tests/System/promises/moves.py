@@ -57,3 +57,19 @@ def test_readers_ahead_of_the_backup_end(lab: Lab) -> None:
     move(sh.member)
     sh("for n in 1 2 3 4; do holdfast topic publish t other; holdfast put other $n; done")
     expect("all fail", [reader.exit_code() for reader in readers], [1] * 3)
+
+
+def test_readers_wait_through_the_alarm(lab: Lab) -> None:
+    sh, readers, second, third = start_readers(lab)
+    readers.append(sh.start("subscriber", "holdfast topic subscribe t --from oldest"))
+    write_and_wait(sh, second, third, "before")
+    readers[-1].wait_for_output("before")
+    sh.member.call("maintenance/alarm", action="ACTIVATE", alarm="CORRUPT")
+    sh("holdfast snapshot save move.db")
+    readers[0].wait_for_output("corrupt cluster")
+    move(sh.member)
+    write_and_wait(sh, second, third, "after")
+    readers[-1].wait_for_output("after")
+    readers[0].stop()
+    second.fails(f"holdfast mirror takeover --from {sh.member.endpoint} --to {second.member.endpoint}",
+                 "the first site responds")
