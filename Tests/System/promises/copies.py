@@ -9,7 +9,7 @@ from pathlib import Path
 from holdfast_client import Client, HistoryGone
 from shell import Shell
 
-from harness import Lab, Member, expect, programs, wait_until
+from harness import Lab, Member, expect, programs, rejection, wait_until
 from harness.api import ALL_KEYS, encode
 
 
@@ -417,3 +417,19 @@ def test_mirror_waits_through_an_alarm(lab: Lab) -> None:
     mirror.wait_for_output("trying again.*at the first site")
     sh("holdfast alarm disarm; holdfast put a b")
     sh.until(f"holdfast mirror status --to {second.endpoint} | grep 'At revision 2'")
+
+
+def test_mirror_of_a_full_queue(lab: Lab) -> None:
+    sh, second = (Shell(lab.member("--quota-backend-bytes", 2_000_000).start()) for _ in range(2))
+    mirror = sh.start("mirror", f"holdfast mirror start --from {sh.member.endpoint} --to {second.member.endpoint}")
+    mirror.wait_for_output("and following")
+    sh("holdfast put k v --request-id first")
+    for number in range(110):
+        rejection(sh.member.put, f"q/{number:03}", "x" * 20_000)
+    sh("holdfast queue work q --attempts 1 --limit 2 -- false || true; holdfast queue work q --limit 10 -- true")
+    revision, status = sh.member.revision(), f"holdfast mirror status --to {second.member.endpoint} -w json"
+    wait_until("the mirror is level", lambda: json.loads(second(status))["revision"] >= revision)
+    second(f"holdfast mirror takeover --force --to {second.member.endpoint}")
+    second.member.stop()
+    second.member.start("--force-new-cluster")
+    expect("no later history denies a write", "not applied" in second("holdfast outcome first 2>&1 || true"), False)
