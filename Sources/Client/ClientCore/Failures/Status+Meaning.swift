@@ -7,6 +7,10 @@ extension Status {
     ///
     /// etcd sends a few errors of that table, such as "too many requests", with the code Unknown.
     public var recognized: Status {
+        // Its snapshots and some other calls pass on the internal form of this error.
+        if code == .unknown, message == "auth: permission denied" {
+            return Status(.permissionDenied, EtcdError.permissionDenied.message)
+        }
         guard code == .unknown, let error = EtcdError(rawValue: message),
             let known = StatusCode(rawValue: Int(error.code.rawValue))
         else { return self }
