@@ -62,8 +62,8 @@ import Testing
     @Test mutating func `a full disk is the result only if every member has one`() {
         call()
         step(.connected(two))
-        #expect(step(.ended(ticket, .diskFull)).count { if case .send(_, two, _, _) = $0 { true } else { false } } == 1)
-        #expect(step(.ended(ticket, .diskFull)) == [.settle(ticket, mayBeApplied: false)])
+        #expect(step(.ended(ticket, .unfit)).count { if case .send(_, two, _, _) = $0 { true } else { false } } == 1)
+        #expect(step(.ended(ticket, .unfit)) == [.settle(ticket, mayBeApplied: false)])
     }
 
     @Test mutating func `an error about the login does not confirm a member`() {

@@ -27,7 +27,9 @@ extension CallEnd {
         if effect != .unknown, let health = status.declinedHealth {
             self = .declined(health)
         } else if effect != .unknown, status.message == Failover.diskFull {
-            self = .diskFull
+            self = .unfit
+        } else if status.message == EtcdError.corrupt.message, Self.reportsNotApplied(trailers) != false {
+            self = .unfit
         } else {
             self = .failed(isPassing: status.isPassing, effect)
         }

@@ -4,8 +4,8 @@ public enum CallEnd: Hashable, Sendable {
     case failed(isPassing: Bool, Effect)
     /// The member has not applied the attempt, because it is sick.
     case declined(MemberHealth)
-    /// The same because of a full disk, which is the result of the call unless another member is better.
-    case diskFull
+    /// The same because of a full disk or a CORRUPT alarm, which is the result of the call unless another member is better.
+    case unfit
 
     /// The effect of a failed call on the data.
     public enum Effect: Hashable, Sendable {

@@ -71,7 +71,9 @@ extension CallRouter {
     ///
     /// It doubles with each slow attempt, so that overloaded members do not get every call again and again.
     private func timeLimit(for call: RoutedCall, at endpoint: EndpointID) -> Duration {
-        guard call.plan.isRepeatable, !call.plan.isStream, hasAlternative(to: endpoint) else {
+        // Nothing moves a call away from an older member that hides its health before the login. The others may recover meanwhile.
+        let mayBeSick = members[endpoint.index].confirmedAt == nil && members.count(where: \.isReady) > 1
+        guard call.plan.isRepeatable, !call.plan.isStream, mayBeSick || hasAlternative(to: endpoint) else {
             return .seconds(1 << 32)
         }
         return (call.plan.attemptFor ?? limits.attemptFor) * (1 << min(call.slowAttempts, 16))
@@ -114,7 +116,7 @@ extension CallRouter {
             members[member.index].heardAt = now
             (isRetried, isImmediate) = (true, call.patience == .failsOver)
             if isImmediate { (call.attempts, call.member) = (call.attempts - 1, nil) }
-        case .diskFull:
+        case .unfit:
             members[member.index].setHealth(.unable, at: now)
             isRetried = hasAlternative(to: member) && call.attempts <= members.count
         case .failed(let isPassing, let effect):

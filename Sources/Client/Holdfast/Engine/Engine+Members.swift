@@ -62,7 +62,8 @@ extension Engine {
             let member = status.header?.memberID
         else { return .serving }
         feed(.learned(endpoint, member: member, leader: status.leader, term: status.raftTerm))
-        return status.leader == 0 || status.errors.contains(Failover.diskFull) ? .unable : .serving
+        let isCorrupt = status.errors.contains { $0.hasPrefix("memberID:\(member) alarm:CORRUPT") }
+        return status.leader == 0 || isCorrupt || status.errors.contains(Failover.diskFull) ? .unable : .serving
     }
 
     /// Stops new calls on this connection.
