@@ -1,4 +1,5 @@
 import ClientCore
+import HoldfastAPI
 import Testing
 
 @Suite struct ClusterMajorityTests {
@@ -14,16 +15,29 @@ import Testing
         var majority = try #require(ClusterMajority(endpoints: responses.count))
         for (index, response) in responses.enumerated() where response != "?" {
             let endpoint = EndpointID(index: index)
-            majority.identified(endpoint, as: UInt64(String(response)))
+            majority.identified(endpoint, as: UInt64(String(response)).map { ClusterIdentity(cluster: $0, data: 0) })
             if response == "-" { majority.disconnected(endpoint) }
         }
         #expect(majority.verdict(on: EndpointID(index: 0)) == verdict)
     }
 
+    @Test(
+        arguments: [([7, 8, 8], true), ([0, 8, 8], false), ([8, 0, 0], false), ([7, 8, 0], false)] as [([UInt64], Bool)]
+    )
+    func `the same cluster ID with other data is another cluster`(data: [UInt64], isRejected: Bool) throws {
+        var majority = try #require(ClusterMajority(endpoints: 3))
+        for (index, id) in data.enumerated() {
+            majority.identified(EndpointID(index: index), as: ClusterIdentity(cluster: 1, data: id))
+        }
+        #expect(majority.verdict(on: EndpointID(index: 0)) == (isRejected ? .reject(majority: 1) : .use))
+    }
+
     @Test func `a majority lasts through a restart, and ends with its last member`() throws {
         var majority = try #require(ClusterMajority(endpoints: 3))
         let endpoints = (0..<3).map { EndpointID(index: $0) }
-        for (endpoint, cluster) in zip(endpoints, [1, 2, 2] as [UInt64]) { majority.identified(endpoint, as: cluster) }
+        for (endpoint, cluster) in zip(endpoints, [1, 2, 2] as [UInt64]) {
+            majority.identified(endpoint, as: ClusterIdentity(cluster: cluster, data: 0))
+        }
         majority.disconnected(endpoints[1])
         #expect(majority.verdict(on: endpoints[0]) == .reject(majority: 2))
         majority.disconnected(endpoints[2])

@@ -6,6 +6,7 @@ from holdfast_client import Client, Settings
 from shell import Shell
 
 from harness import Lab, attempt, expect, skip, wait_until
+from harness.ports import free_port
 
 
 def test_wrong_peer_url(lab: Lab) -> None:
@@ -140,3 +141,25 @@ def test_etcdctl_leaves_a_corrupt_member(lab: Lab) -> None:
     etcdctl = f"etcdctl --command-timeout 60s --dial-timeout 60s --endpoints {cluster.endpoints}"
     sh(f"for n in $(seq 10); do {etcdctl} put a value; {etcdctl} get a; done")
     sh.fails(f"etcdctl --endpoints {corrupt.endpoint} put a b", "corrupt cluster")
+
+
+def test_first_member_starts_without_its_disk(lab: Lab) -> None:
+    cluster = lab.cluster(1).start()
+    first, sh = cluster[0], Shell(cluster[0])
+    for _ in range(2):
+        added = cluster.add()
+        sh.until(f"holdfast member add {added.name} --peer-urls {added.peer_url}")
+        added.start("--initial-cluster-state", "existing")
+    sh.variables["HOLDFAST_ENDPOINTS"] = cluster.endpoints
+    sh.until("holdfast check")
+    revision = first.put("old")
+    first.kill()
+    shutil.rmtree(first.directory)
+    first.launch(among=[first]).process.wait_for_output("belong to another cluster with the same ID")
+    first.process.exit_code()
+    # Now no peer tells it.
+    sh.until(f"holdfast member remove {first.name}")
+    first.launch("--listen-peer-urls", f"http://127.0.0.1:{free_port()}", among=[first]).wait_until_ready()
+    sh.until("holdfast check | grep 'a second cluster with the ID'")
+    sh.until("for n in $(seq 20); do holdfast get old | grep old; done")
+    sh.until(f"holdfast snapshot save s.db; holdfast snapshot status s.db -w json | grep '.revision.:{revision},'")

@@ -1,3 +1,5 @@
+public import HoldfastAPI
+
 /// Keeps a client from an endpoint that belongs to another cluster than most of its endpoints.
 ///
 /// That is typically a member that lost its disk and was started as a new cluster. It would acknowledge writes and grant locks.
@@ -14,7 +16,7 @@ public struct ClusterMajority: Sendable {
     private enum State { case undecided, identified, disconnected }
 
     /// The cluster is the last one that the endpoint has named; nil for etcd, and for a cluster that serves no clients.
-    private var endpoints: [(state: State, cluster: UInt64?)]
+    private var endpoints: [(state: State, cluster: ClusterIdentity?)]
 
     /// Nil if there are too few endpoints to outvote one.
     public init?(endpoints count: Int) {
@@ -24,7 +26,7 @@ public struct ClusterMajority: Sendable {
 
     public mutating func connected(_ endpoint: EndpointID) { endpoints[endpoint.index].state = .undecided }
 
-    public mutating func identified(_ endpoint: EndpointID, as cluster: UInt64?) {
+    public mutating func identified(_ endpoint: EndpointID, as cluster: ClusterIdentity?) {
         endpoints[endpoint.index] = (.identified, cluster)
     }
 
@@ -36,11 +38,11 @@ public struct ClusterMajority: Sendable {
         guard let cluster = own.cluster else { return .use }
         let undecided = endpoints.count { $0.state == .undecided }
         var mostVotes = 0
-        for other in Set(endpoints.compactMap(\.cluster)).sorted() where other != cluster {
-            let voters = endpoints.filter { $0.cluster == other }
+        for other in endpoints.compactMap(\.cluster) where other.differs(from: cluster) {
+            let voters = endpoints.filter { cluster.differs(from: $0.cluster) && !other.differs(from: $0.cluster) }
             // A cluster that is gone as a whole may have been restored with fewer members.
             if voters.count > endpoints.count / 2, voters.contains(where: { $0.state == .identified }) {
-                return .reject(majority: other)
+                return .reject(majority: other.cluster)
             }
             mostVotes = max(mostVotes, voters.count { $0.state != .undecided })
         }

@@ -16,7 +16,7 @@ final class Channel: ConnectionHandler {
         /// A status request of the client itself, to find the leader and to see whether the member serves.
         case probe(sentAt: Instant, found: MemberHealth)
         /// A request for the ID of the member's cluster.
-        case cluster(found: UInt64?)
+        case cluster(found: ClusterIdentity?)
     }
 
     let endpoint: EndpointID
@@ -294,7 +294,7 @@ final class Channel: ConnectionHandler {
         case .probe(let sentAt, _): owners[id] = .probe(sentAt: sentAt, found: engine.learn(from: message, endpoint))
         case .cluster:
             let status = try? MigrationResponse(decoding: message, limits: .response)
-            owners[id] = .cluster(found: status?.state == .copying ? nil : status?.header?.clusterID)
+            owners[id] = .cluster(found: status.flatMap(ClusterIdentity.init))
         case .batch(let batch): batch.take(message, end)
         case .call(let call):
             guard let inbox = call.inbox else {

@@ -1,4 +1,6 @@
 internal import ClientCore
+internal import EtcdAPI
+package import HoldfastAPI
 internal import Reactor
 
 /// A new connection gets calls only when ``ClusterMajority`` allows it.
@@ -16,7 +18,7 @@ extension Engine {
     }
 
     /// - Parameter cluster: nil if the member names none.
-    func identified(_ channel: Channel, as cluster: UInt64?) {
+    func identified(_ channel: Channel, as cluster: ClusterIdentity?) {
         guard channels[channel.endpoint.index] === channel else { return }
         majority?.identified(channel.endpoint, as: cluster)
         applyVerdicts()
@@ -39,5 +41,16 @@ extension Engine {
         guard channels[channel.endpoint.index] === channel, !channel.isAdmitted, !isClosed else { return }
         channel.isAdmitted = true
         feed(.connected(channel.endpoint))
+    }
+}
+
+extension HoldfastClient {
+    /// The cluster of most endpoints, for commands that then choose one member. Nil for etcd, for a mirror, and without a quick response.
+    package func clusterIdentity() async -> ClusterIdentity? {
+        var request = MigrationStatusRequest()
+        request.serializable = true
+        let time = min(configuration.requestTimeout, .seconds(2))
+        return (try? await read(.migrationStatus, request, attemptFor: time / 4, within: time)).flatMap(
+            ClusterIdentity.init)
     }
 }

@@ -288,7 +288,10 @@ class Cluster:
             status = exchange.response.message() if exchange.response.status == 200 else {}
         except ValueError as error:
             raise Unavailable(str(error)) from None
-        return "" if status.get("state") == "COPYING" else _wire.cluster_id(status)
+        if status.get("state") == "COPYING" or not _wire.cluster_id(status):
+            return ""
+        # A first member that has lost its disk starts a cluster with the same ID, but not with the same data ID.
+        return f"{_wire.cluster_id(status)}/{status.get('data_id', '')}"
 
     async def _vote_of(self, member: int, until: float, check: Check) -> str:
         until = min(until, self.runtime.now() + _VOTE_SECONDS)

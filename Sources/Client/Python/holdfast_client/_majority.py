@@ -40,6 +40,5 @@ class Majority:
             return
         # A cluster that is gone as a whole may have been restored with fewer members.
         if self._cluster and votes[self._cluster]:
-            majority = f"{int(self._cluster):x}"
-            raise Unavailable(f"it belongs to another cluster than most endpoints, which have the ID {majority}")
+            raise Unavailable("it belongs to another cluster than most endpoints")
         self._undecided_cluster, self._undecided_until = cluster, self._now() + _UNDECIDED_SECONDS

@@ -76,8 +76,10 @@ struct CheckCommand: ClientCommand {
         return ExitCode(rawValue: severity.rawValue)
     }
 
-    /// `clusters` has the given endpoints that have responded, by the IDs of their clusters.
-    private typealias Visits = (visits: [ClusterDiagnosis.Visit], clusters: [UInt64: [String]])
+    /// `clusters` has the given endpoints that have responded, by their clusters.
+    private typealias Visits = (
+        visits: [ClusterDiagnosis.Visit], clusters: [(identity: ClusterIdentity, endpoints: [String])]
+    )
 
     /// Queries the members until all have applied the entries that were committed at the first query, or the time limit has passed.
     /// A healthy member needs milliseconds for this.
@@ -102,12 +104,15 @@ struct CheckCommand: ClientCommand {
     /// Behind a gateway the advertised addresses may be unreachable.
     private func visit(_ members: [Member], _ context: CommandContext) async -> Visits {
         let survey = EndpointSurvey(context: context)
-        typealias Found = (status: MemberStatus, overview: ClusterOverview?)
+        typealias Found = (status: MemberStatus, overview: ClusterOverview?, data: UInt64)
         func ask(_ endpoints: [String]) async -> [EndpointSurvey.Response<Found>] {
             await survey.ask(endpoints) { client throws(HoldfastError) in
                 let status = try await client.status()
                 // etcd and older releases have no overview, and a member that joins has none yet.
-                return (status, status.appliedIndex > 0 ? try? await TopCommand.overview(client) : nil)
+                let overview = status.appliedIndex > 0 ? try? await TopCommand.overview(client) : nil
+                // A learner and a member without a leader may not respond to that call.
+                let isAsked = overview != nil && status.leader != nil && !status.isLearner
+                return (status, overview, isAsked ? await client.clusterIdentity()?.data ?? 0 : 0)
             }
         }
         var visits = members.map { ClusterDiagnosis.Visit(member: $0, result: nil) }
@@ -117,10 +122,16 @@ struct CheckCommand: ClientCommand {
             let again = await ask(given.filter { (try? $0.result.get()) != nil }.map(\.endpoint))
             given = again + given.filter { (try? $0.result.get()) == nil }
         }
-        var clusters: [UInt64: [String]] = [:]
+        var clusters: [(identity: ClusterIdentity, endpoints: [String])] = []
         for response in given {
             guard case .success(let found) = response.result else { continue }
-            clusters[found.status.cluster, default: []].append(response.endpoint)
+            let identity = ClusterIdentity(cluster: found.status.cluster, data: found.data)
+            if let known = clusters.firstIndex(where: { !identity.differs(from: $0.identity) }) {
+                clusters[known].endpoints.append(response.endpoint)
+                if identity.data != 0 { clusters[known].identity = identity }
+            } else {
+                clusters.append((identity, [response.endpoint]))
+            }
             guard let place = members.firstIndex(where: { $0.id == found.status.id }) else { continue }
             (visits[place].result, visits[place].overview) = (.success(found.status), found.overview)
         }

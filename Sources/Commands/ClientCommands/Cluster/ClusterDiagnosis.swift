@@ -70,9 +70,12 @@ struct ClusterDiagnosis: Sendable {
     }
 
     /// For endpoints of several clusters.
-    init(clusters: [UInt64: [String]]) {
-        let parts = clusters.sorted { $0.key < $1.key }
-            .map { "\($0.value.joined(separator: ", ")) in cluster \(String($0.key, radix: 16))" }
+    init(clusters: [(identity: ClusterIdentity, endpoints: [String])]) {
+        var named: Set<UInt64> = []
+        let parts = clusters.map { identity, endpoints in
+            let cluster = named.insert(identity.cluster).inserted ? "cluster" : "a second cluster with the ID"
+            return "\(endpoints.joined(separator: ", ")) in \(cluster) \(String(identity.cluster, radix: 16))"
+        }
         let text =
             "the endpoints belong to different clusters: \(parts.joined(separator: "; ")). "
             + "If a member was started as a new cluster, stop it, and replace it with `holdfast member remove` and `add`."

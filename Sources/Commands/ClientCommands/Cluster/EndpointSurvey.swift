@@ -1,4 +1,5 @@
 internal import Holdfast
+internal import HoldfastAPI
 
 /// Queries several members in parallel. Each has its own client, so that no other member can respond in its place.
 struct EndpointSurvey: Sendable {
@@ -18,6 +19,11 @@ struct EndpointSurvey: Sendable {
         guard isWhole else { return context.options.endpoints }
         let members = try await context.withClient { try await $0.members() }
         return members.flatMap(\.clientURLs)
+    }
+
+    /// A client of one endpoint does not notice that it belongs to another cluster than the others. Nil if there are too few to tell.
+    func clusterOfMajority() async throws -> ClusterIdentity? {
+        context.options.endpoints.count < 3 ? nil : try await context.withClient { await $0.clusterIdentity() }
     }
 
     /// The results, in the order of the endpoints.
@@ -60,5 +66,12 @@ struct EndpointSurvey: Sendable {
             result = .failure(HoldfastError(.failed, .notApplied, "\(error)"))
         }
         return Response(endpoint: endpoint, result: result, time: .now - start)
+    }
+}
+
+extension HoldfastClient {
+    func requireMember(of cluster: ClusterIdentity?) async throws(HoldfastError) {
+        guard let cluster, cluster.differs(from: await clusterIdentity()) else { return }
+        throw HoldfastError(.failed, .notApplied, "it belongs to another cluster than most endpoints")
     }
 }

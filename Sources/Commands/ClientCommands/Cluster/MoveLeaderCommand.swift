@@ -18,8 +18,10 @@ struct MoveLeaderCommand: ResponseCommand {
         let survey = EndpointSurvey(context: context)
         // Includes all members, because only the leader accepts the request, and it may not be among the given endpoints.
         let endpoints = context.options.endpoints + members.flatMap(\.clientURLs)
+        let cluster = try await survey.clusterOfMajority()
         let leader = await survey.first(of: endpoints, where: { $0.leader == $0.id }) { client throws(HoldfastError) in
-            try await client.status()
+            try await client.requireMember(of: cluster)
+            return try await client.status()
         }
         guard let leader, let id = try? leader.result.get().id else {
             throw CommandError(

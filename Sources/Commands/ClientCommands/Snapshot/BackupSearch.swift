@@ -3,6 +3,7 @@
 #endif
 
 internal import Holdfast
+internal import HoldfastAPI
 
 /// Probes the sources of a backup in their order. It does not wait for one that is sick before it begins with the next.
 struct BackupSearch {
@@ -15,13 +16,14 @@ struct BackupSearch {
     private static let headStart = Duration.seconds(1)
 
     private let ignoresAlarm: Bool
+    private let cluster: ClusterIdentity?
     /// Nil for those whose probe has ended.
     private var sources: [BackupSource?]
     private(set) var unproved: [(source: BackupSource, status: MemberStatus)] = []
     var failures: [String] = []
 
-    init(_ options: ClientOptions, ignoresAlarm: Bool) throws {
-        self.ignoresAlarm = ignoresAlarm
+    init(_ options: ClientOptions, ignoresAlarm: Bool, of cluster: ClusterIdentity?) throws {
+        (self.ignoresAlarm, self.cluster) = (ignoresAlarm, cluster)
         sources = try BackupSource.all(of: options, failures: &failures)
     }
 
@@ -33,7 +35,7 @@ struct BackupSearch {
                 return first
             }
         #endif
-        return try await withThrowingTaskGroup(of: Event.self) { [ignoresAlarm] group in
+        return try await withThrowingTaskGroup(of: Event.self) { [ignoresAlarm, cluster] group in
             defer { group.cancelAll() }
             var (latest, open) = (-1, 0)
             var isNextDue = true
@@ -44,7 +46,8 @@ struct BackupSearch {
                     (latest, open) = (place, open + 1)
                     group.addTask {
                         do {
-                            return .probed(place: place, .success(try await source.probe(ignoresAlarm: ignoresAlarm)))
+                            return .probed(
+                                place: place, .success(try await source.probe(ignoresAlarm: ignoresAlarm, of: cluster)))
                         } catch {
                             return .probed(place: place, .failure(error))
                         }

@@ -1,5 +1,6 @@
 internal import EtcdAPI
 internal import Holdfast
+internal import HoldfastAPI
 internal import LinuxSystem
 
 /// One address from which `snapshot save` can download a backup.
@@ -54,13 +55,14 @@ struct BackupSource {
     /// Throws a ``HoldfastError`` if the member's data must not be saved, or if it does not respond.
     ///
     /// Members of older releases and of etcd send any state that they have, so the command checks for itself.
-    func probe(ignoresAlarm: Bool) async throws -> Standing {
+    func probe(ignoresAlarm: Bool, of cluster: ClusterIdentity?) async throws -> Standing {
         var configuration = try options.configuration
         configuration.retries = false
         // A member that accepts the connection and then hangs must not use up the hour that a download may take.
         configuration.requestTimeout = min(options.timeout, configuration.connectTimeout + Self.proofTimeout)
         return try await HoldfastClient.connected(with: configuration) { client in
             let status = try await client.status()
+            try await client.requireMember(of: cluster)
             let alarms: [Alarm]
             do throws(HoldfastError) {
                 // The list of alarms is a linearizable read, and is served in spite of any alarm.

@@ -83,7 +83,8 @@ package struct SnapshotSaveCommand: ClientCommand {
     let recipients: [AgeRecipient]
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        var search = try BackupSearch(context.options, ignoresAlarm: ignoresAlarm)
+        let cluster = try await EndpointSurvey(context: context).clusterOfMajority()
+        var search = try BackupSearch(context.options, ignoresAlarm: ignoresAlarm, of: cluster)
         while let source = try await search.nextCurrent() {
             do {
                 return try await save(from: source, warning: nil, context)

@@ -72,8 +72,14 @@ extension ReplicaNode {
     /// One member that is left over must not stop a cluster, so it takes a majority.
     private mutating func stopIfOutnumbered(by peer: MemberID, _ effects: inout Effects) {
         let configuration = raft.configuration
-        let strangers = lifecycle.rejectedAsStranger(by: peer).count(where: configuration.isVoter)
-        if strangers > configuration.members.count(where: configuration.isVoter) / 2 { fail(.otherCluster, &effects) }
+        let (strangers, voters) = (
+            lifecycle.rejectedAsStranger(by: peer), configuration.members.count(where: configuration.isVoter)
+        )
+        // The first member of a cluster that has grown knows none of the others, if it starts without its disk.
+        let outside = strangers.count { !configuration.contains($0) }
+        if strangers.count(where: configuration.isVoter) > voters / 2 || outside > voters {
+            fail(.otherCluster, &effects)
+        }
     }
 
     /// One peer may be left over from a cluster with the same ID. Its word counts when most others agree, or when no member sends anything.
