@@ -178,7 +178,7 @@ def test_threads_begin_together(lab: Lab) -> None:
         return 0
 
     with mock.patch.object(cluster.runtime, "random", random), ThreadPoolExecutor(4) as pool:
-        expect("they number their writes together", len(set(pool.map(lambda _: id(cluster.state.open), range(4)))), 1)
+        expect("they number their writes together", len(set(pool.map(lambda _: id(cluster.state.writes.open), range(4)))), 1)
 
 
 def test_enclosing_holds(lab: Lab) -> None:
@@ -1188,10 +1188,14 @@ def test_many_writes_while_a_member_ends(lab: Lab) -> None:
             await holdfast.put("first", "")
             writes = [asyncio.create_task(holdfast.put(f"many/{number}", "")) for number in range(1_500)]
             await asyncio.wait(writes, return_when=asyncio.FIRST_COMPLETED)
-            expect("the others wait for their turn", len(holdfast._cluster.state.open) <= 128)
+            expect("the others wait for their turn", len(holdfast._cluster.state.writes.open) <= 128)
             cluster[holdfast._cluster.state.member].kill()
             expect("each is applied once", len(set(await asyncio.gather(*writes))), 1_500)
             expect("and none twice", all(item.created == item.modified for item in await holdfast.get_prefix("many/")))
+            reads = [asyncio.create_task(holdfast.get("first")) for _ in range(500)]
+            await asyncio.sleep(0)
+            expect("reads take turns too", len(holdfast._cluster.state.reads.open), 128)
+            expect("and all succeed", all(await asyncio.gather(*reads)))
 
     asyncio.run(write())
 

@@ -3,8 +3,6 @@
 import contextlib
 import logging
 import math
-import threading
-from collections import OrderedDict
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, field
 
@@ -12,6 +10,7 @@ from . import _wire
 from ._majority import Majority
 from ._runtime import Backoff, Cancelled, Connection, Runtime, Signal
 from ._settings import Configuration
+from ._turns import Turns
 from ._wire import JSON
 from .errors import HoldfastError, InvalidRequest, Outcome, PermissionDenied, Unavailable
 
@@ -23,8 +22,6 @@ SILENCE_SECONDS = 1.0
 _VOTE_SECONDS = 0.5
 _IDLE_CONNECTIONS_MAX = 32
 _LOGINS_MAX = 10
-# Each write in progress has a connection. Further ones wait for their turn.
-_OPEN_WRITES_MAX = 128
 # The cluster rejects a number that is more than 1,024 behind the newest. The rest is for writes that cannot wait.
 _SEQUENCE_SPAN_MAX = 896
 _LOGIN = "/v3/auth/authenticate"
@@ -73,31 +70,15 @@ class _State:
     """What belongs to one process and event loop."""
 
     member: int
-    lock: threading.Lock = field(default_factory=threading.Lock)
     idle: dict[int, list[Connection]] = field(default_factory=dict)
     #: When each member last served a call.
     heard: dict[int, float] = field(default_factory=dict)
     #: The login and the client ID, and the requests for them that are under way.
     known: dict[str, str] = field(default_factory=dict)
     asking: dict[str, Signal] = field(default_factory=dict)
-    sequence: int = 0
-    #: The sequence numbers of the writes that have not ended, oldest first.
-    open: dict[int, None] = field(default_factory=dict)
-    #: The writes that wait for a number, in the order of their arrival.
-    waiting: OrderedDict[Signal, None] = field(default_factory=OrderedDict)
-
-    def has_room(self) -> bool:
-        span = self.sequence - next(iter(self.open), self.sequence)
-        return len(self.open) < _OPEN_WRITES_MAX and span < _SEQUENCE_SPAN_MAX
-
-    def leave(self, sequence: int = 0, turn: Signal | None = None) -> None:
-        """Ends a write, or its wait for a number, and wakes the next one."""
-        with self.lock:
-            self.open.pop(sequence, None)
-            if turn:
-                self.waiting.pop(turn, None)
-            if self.waiting and self.has_room():
-                next(iter(self.waiting)).set()
+    #: The writes with request IDs, and all other calls.
+    writes: Turns = field(default_factory=lambda: Turns(_SEQUENCE_SPAN_MAX))
+    reads: Turns = field(default_factory=Turns)
 
 
 class _Broken(Unavailable):
@@ -156,7 +137,8 @@ class Cluster:
 
     async def call(self, call: Call) -> JSON:
         """Repeats a call until it has a result, or its deadline."""
-        state, sequence = self.state, 0
+        state, sequence, takes_id = self.state, 0, call.is_write and call.takes_id
+        turns = state.writes if takes_id else state.reads
         deadline = self.runtime.now() + self.configuration.timeout if call.deadline is None else call.deadline
         retries, logins = Retries(self, call.check), 0
         try:
@@ -164,9 +146,11 @@ class Cluster:
                 call.check()
                 if call.login is None:
                     call.login = "" if call.path == _LOGIN else await self.login(deadline, call.check)
-                if call.is_write and call.takes_id and not call.request_id:
-                    state.leave(sequence)
+                if takes_id and not call.request_id:
+                    turns.leave(sequence)
                     sequence, call.request_id = await self._number(state, deadline, call)
+                elif not sequence and call.deadline is None:
+                    sequence, _ = await self._turn(turns, deadline, call)
                 try:
                     return await self._attempt(call, retries, deadline)
                 except Unavailable as error:
@@ -197,7 +181,7 @@ class Cluster:
                 retries.leave()
             raise
         finally:
-            state.leave(sequence)
+            turns.leave(sequence)
 
     async def run_urgent(self, work: Callable[["Cluster"], Awaitable[None]], seconds: float) -> None:
         """Runs work where the application cannot delay it. If that is another thread, it waits only for `seconds`."""
@@ -393,7 +377,7 @@ class Cluster:
     async def close(self) -> None:
         state = self.state
         try:
-            if not state.open and (client := state.known.pop("client", None)):
+            if not state.writes.open and (client := state.known.pop("client", None)):
                 closing = Call("/holdfast/v1/operations/close", {"client": client})
                 closing.deadline = self.runtime.now() + SILENCE_SECONDS
                 await self.call(closing)
@@ -465,26 +449,23 @@ class Cluster:
         return True
 
     async def _number(self, state: _State, deadline: float, call: Call) -> tuple[int, str]:
-        """A write with a deadline of its own, such as the revocation of a lease, does not wait behind others."""
-
         async def ask() -> str:
             opening = Call("/holdfast/v1/operations/open", {}, check=call.check, deadline=deadline)
             return str((await self.call(opening))["client"])
 
+        client = await self._once(state, "client", deadline, call.check, ask)
+        sequence, oldest = await self._turn(state.writes, deadline, call)
+        # The last part lets the cluster drop earlier results, and reject late attempts of ended writes.
+        return sequence, f"c/{state.known.get('client', client)}/{sequence}/{oldest - 1}"
+
+    async def _turn(self, turns: Turns, deadline: float, call: Call) -> tuple[int, int]:
+        """A call with a deadline of its own, such as the revocation of a lease, does not wait behind others."""
         turn = self.runtime.signal()
         try:
-            while True:
-                client = await self._once(state, "client", deadline, call.check, ask)
-                with state.lock:
-                    if call.deadline is not None or (state.has_room() and next(iter(state.waiting), turn) is turn):
-                        state.sequence += 1
-                        state.open[state.sequence] = None
-                        # The last part lets the cluster drop earlier results, and reject late attempts of ended writes.
-                        return state.sequence, f"c/{client}/{state.sequence}/{next(iter(state.open)) - 1}"
-                    state.waiting[turn] = None
-                    turn.clear()
+            while not (numbers := turns.take(turn, is_urgent=call.deadline is not None)):
                 if self.runtime.now() >= deadline:
-                    raise Unavailable("the earlier writes of this client have not ended in time")
+                    raise Unavailable("the earlier calls of this client have not ended in time")
                 await turn.wait(min(deadline - self.runtime.now(), SILENCE_SECONDS, call.check()))
+            return numbers
         finally:
-            state.leave(turn=turn)
+            turns.leave(turn=turn)
