@@ -103,6 +103,9 @@ extension ReplicaNode {
     /// Longer than it takes to detect a broken connection to a machine without power.
     private static let inUseNanoseconds: UInt64 = 10_000_000_000
 
+    /// Whether this member has learned that its removal is committed, from its log or from its peers.
+    public var isRemoved: Bool { lifecycle.isRemoved(forAtLeast: 0, at: ticks) }
+
     /// Starts leaving the cluster. The member closes after an election timeout:
     /// as a leader it may have to notify other removed members, and responses are pending.
     mutating func beRemoved(_ effects: inout Effects) {

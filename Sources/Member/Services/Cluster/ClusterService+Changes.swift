@@ -46,6 +46,10 @@ extension ClusterService {
             // As in etcd, the header has no revision.
             case .configuration(let configuration):
                 call.respond(response(member.header(.zero), member.members(of: configuration)))
+            // The peers reject this member as soon as they have committed its removal, so it may never get the result.
+            case .rejected where step == .remove(member.id) && member.node.isRemoved:
+                let others = member.members(of: member.node.raft.configuration).filter { $0.id != member.id.rawValue }
+                call.respond(response(member.header(.zero), others))
             case .rejected(let rejection): throw RequestError(rejection)
             case .applied, .readable, .leader:
                 throw member.unexpected("a change of the members has the result of another request")
