@@ -13,7 +13,12 @@ extension ReplicaNode {
     /// What is slow at this member: compared with another voter, or a flush that takes a quarter of an election timeout, as it may on all.
     public var slowness: Impairment? {
         guard !isDiskFull else { return nil }
-        if health.impairment?.isOnlySlow == true { return health.impairment }
+        switch health.impairment {
+        case .slowDisk: return health.impairment
+        // A member that is not meant to lead may be distant on purpose.
+        case .slowNetwork where options.leaderPriority > 0: return health.impairment
+        default: break
+        }
         let flush = Duration.microseconds(ownHealth.flushMicroseconds)
         return flush >= health.monitor.election / 4 ? .slowDisk(flush) : nil
     }
@@ -99,7 +104,9 @@ extension ReplicaNode {
         if raft.facts.leader != nil, reachableLeader == nil || leaderReport?.heard.contains(id) == false {
             return .unheardByLeader
         }
-        let own = ownHealth
+        var own = ownHealth
+        // No write waits for a learner, and its clients have chosen it for being near to them.
+        if !raft.configuration.isVoter(id) { own.roundTripMicroseconds = 0 }
         let isSlow = ranking.isSlow(own)
         // A slow disk is the cause of a lag, but a stalled one serves nothing.
         if health.monitor.isBehind || isSetBack, !isSlow || health.monitor.isStalled(own) { return .behind }
