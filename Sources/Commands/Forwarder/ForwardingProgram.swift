@@ -59,6 +59,7 @@ public enum ForwardingProgram {
             try loop.onSignals([.terminate, .interrupt]) { [unowned loop] _ in loop.stop() }
             let proxy = TCPProxy(endpoints, avoidedFor: settings.retryDelay, on: loop, log: log)
             let place = try proxy.listen(on: address)
+            proxy.beginProbes()
             log.info(
                 "ready to proxy client requests",
                 ["listen": .text(place.description), "endpoints": .text(endpoints.joined(separator: ","))])

@@ -11,6 +11,7 @@ final class TCPProxy {
     private let destinations: [Destination]
     private var targets: ForwardingTargets
     private var listener: Listener?
+    private var links: [Int: [ObjectIdentifier: ForwardedLink]] = [:]
 
     private static let timeLimit: Duration = .seconds(5)
 
@@ -33,6 +34,23 @@ final class TCPProxy {
         return listener.address
     }
 
+    /// A member that is frozen, cut off or corrupt still accepts connections, so each is asked whether it is ready.
+    func beginProbes() { for target in destinations.indices where destinations.count > 1 { probe(target) } }
+
+    /// - Parameter doubts: how often in a row the member has not understood the probe. It may just have been stopped.
+    private func probe(_ target: Int, doubts: Int = 0) {
+        ReadinessProbe.ask(destinations[target], named: places[target], on: loop) { [unowned self] result in
+            if targets.probed(target, result), let open = links.removeValue(forKey: target), !open.isEmpty {
+                log.warn(
+                    "a member is not ready; closing its connections, so that their clients get another one",
+                    ["endpoint": .text(places[target])])
+                for link in open.values { link.abort() }
+            }
+            let doubts = result == .unsupported ? doubts + 1 : 0
+            if doubts < 3 { loop.schedule(after: .seconds(1)) { [unowned self] in probe(target, doubts: doubts) } }
+        }
+    }
+
     private func connect(_ link: ForwardedLink, _ order: ArraySlice<Int>) {
         guard link.isWanted else { return }
         guard let target = order.first else { return link.fail() }
@@ -41,6 +59,10 @@ final class TCPProxy {
             case .success(let connection):
                 targets.succeeded(target)
                 link.connected(connection)
+                guard link.isWanted else { return }
+                let id = ObjectIdentifier(link)
+                links[target, default: [:]][id] = link
+                link.onEnd = { [weak self] in self?.links[target]?[id] = nil }
             case .failure(let failure):
                 if targets.failed(target, at: loop.now) {
                     log.warn(
@@ -59,6 +81,7 @@ private final class ForwardedLink: ConnectionHandler {
     private var member: Connection?
     /// The side that has finished sending, once one of them has.
     private weak var finished: Connection?
+    var onEnd = {}
 
     init(_ client: Connection) {
         self.client = client
@@ -77,6 +100,8 @@ private final class ForwardedLink: ConnectionHandler {
     }
 
     func fail() { client?.close() }
+
+    func abort() { for connection in [member, client] { connection?.close() } }
 
     private func other(of connection: Connection) -> Connection? { connection === client ? member : client }
 
@@ -102,15 +127,19 @@ private final class ForwardedLink: ConnectionHandler {
         let other = other(of: connection)
         if connection === client { client = nil } else { member = nil }
         other?.closeAfterFlush()
+        onEnd()
     }
 }
 
-/// Chooses the member for the next connection: round-robin, and members that could not be reached lately after all others.
+/// Chooses the member for the next connection: round-robin, and members that are not ready or could not be reached lately after all others.
 struct ForwardingTargets {
     private let count: Int
     private let avoidedFor: Duration
     private var next = 0
     private var avoidedUntil: [Int: Instant] = [:]
+    /// Nil for a member that has not responded to a probe, 0 for one that is ready. Otherwise 1, and 1 more for each probe that it has
+    /// failed since while another member was ready. So an election, which all fail, closes no connection.
+    private var failedProbes: [Int: Int] = [:]
 
     init(count: Int, avoidedFor: Duration) {
         self.count = count
@@ -122,7 +151,16 @@ struct ForwardingTargets {
         let turn = (0..<count).map { (next + $0) % count }
         next = (next + 1) % count
         let isAvoided = { [avoidedUntil] (target: Int) in avoidedUntil[target].map { now < $0 } ?? false }
-        return turn.filter { !isAvoided($0) } + turn.filter(isAvoided)
+        let order = turn.filter { !isAvoided($0) } + turn.filter(isAvoided)
+        return order.filter { failedProbes[$0] ?? 0 == 0 } + order.filter { failedProbes[$0] ?? 0 > 0 }
+    }
+
+    /// Returns whether the member's connections should move to another one.
+    mutating func probed(_ target: Int, _ result: ReadinessProbe.Result) -> Bool {
+        let before = failedProbes.removeValue(forKey: target) ?? 0
+        if result == .ready { failedProbes[target] = 0 }
+        if result == .notReady { failedProbes[target] = failedProbes.values.contains(0) ? before + 1 : 1 }
+        return failedProbes[target] ?? 0 > 2
     }
 
     /// Returns true if the member was not avoided before.

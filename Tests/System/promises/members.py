@@ -163,3 +163,14 @@ def test_first_member_starts_without_its_disk(lab: Lab) -> None:
     sh.until("holdfast check | grep 'a second cluster with the ID'")
     sh.until("for n in $(seq 20); do holdfast get old | grep old; done")
     sh.until(f"holdfast snapshot save s.db; holdfast snapshot status s.db -w json | grep '.revision.:{revision},'")
+
+
+def test_gateway_leaves_a_corrupt_member(lab: Lab) -> None:
+    cluster, port = lab.cluster().start(), free_port()
+    sh = Shell(cluster[1])
+    gateway = sh.start("gateway", f"holdfast gateway start --listen-addr 127.0.0.1:{port} "
+                                  f"--endpoints {cluster.endpoints}")
+    gateway.wait_for_output("ready to proxy")
+    member = cluster[0].call("maintenance/status")["header"]["member_id"]
+    sh.member.call("maintenance/alarm", action="ACTIVATE", alarm="CORRUPT", memberID=member)
+    sh.until(f"for n in $(seq 9); do holdfast get k --endpoints 127.0.0.1:{port}; done")

@@ -76,6 +76,14 @@ import TimeTestKit
         #expect(isNewAgain)
     }
 
+    @Test func `connections leave a member that is not ready, but not in an election`() {
+        var targets = ForwardingTargets(count: 2, avoidedFor: .seconds(60))
+        #expect((0..<10).map { targets.probed($0 % 2, .notReady) }.contains(true) == false)
+        _ = targets.probed(1, .ready)
+        #expect((0..<2).map { _ in targets.probed(0, .notReady) } == [false, true])
+        #expect((0..<2).map { _ in targets.order(at: Instant(nanoseconds: 0)) } == [[1, 0], [1, 0]])
+    }
+
     /// A gateway on a separate thread.
     private final class Gateway {
         let address: SocketAddress
