@@ -31,7 +31,8 @@ import Testing
     @Test mutating func `a declined call waits for a member that is still connecting`() {
         #expect(call() == [.send(ticket, to: one, within: .seconds(2), .failsOver)])
         #expect(step(.ended(ticket, .declined(.unable))) == [])
-        #expect(step(.connected(two)).last == .send(ticket, to: two, within: .seconds(60), .waits))
+        // No probe has confirmed its health, so the call returns to the other member if it gets no response.
+        #expect(step(.connected(two)).last == .send(ticket, to: two, within: .seconds(2), .waits))
     }
 
     @Test mutating func `without a better member a call waits at the sick one, until another serves`() {
