@@ -41,7 +41,10 @@ extension CoordinationState {
         }
         let end = TopicEnd.highest(in: view)
         let puts = end > 1 ? [TopicEnd.storingDeleted(end)] : []
-        return VersionedStore(goingOnFrom: view, at: revision, deleting: others, putting: puts).view.withoutUsersKeys
+        let kept = VersionedStore(goingOnFrom: view, at: view.revision.next, deleting: others, putting: puts).view
+        // The tombstones go with the next revision.
+        let swept = kept.revision < revision ? VersionedStore(goingOnFrom: kept, at: revision, deleting: []).view : kept
+        return swept.withoutUsersKeys
     }
 
     /// Replaces the users' keys, the leases, users and roles by those of an etcd.
