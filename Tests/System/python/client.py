@@ -178,7 +178,7 @@ def test_threads_begin_together(lab: Lab) -> None:
         return 0
 
     with mock.patch.object(cluster.runtime, "random", random), ThreadPoolExecutor(4) as pool:
-        expect("they number their writes together", len(set(pool.map(lambda _: id(cluster.state.writes.open), range(4)))), 1)
+        expect("they number their writes together", len(set(pool.map(lambda _: id(cluster.state.writes), range(4)))), 1)
 
 
 def test_enclosing_holds(lab: Lab) -> None:
