@@ -2,12 +2,13 @@
 
 import shutil
 import threading
+from unittest import mock
 
-from holdfast_client import Client, HoldfastError, LockLost, NotFound, Partition, Settings
+from holdfast_client import Busy, Client, HoldfastError, LimitReached, LockLost, NotFound, Partition, Settings
 from holdfast_client._threads import run_blocking
 from shell import Shell
 
-from harness import Lab, expect
+from harness import Lab, expect, wait_until
 from harness.checks import DEADLINE_SECONDS
 
 TTL = 600
@@ -66,3 +67,21 @@ def test_join_under_a_lock_of_the_parent(lab: Lab) -> None:
         expect("it joins again after its own loss", (error_of(child, "orders"), len(tokens)), (None, 2))
     expect("but not after that of the parent", error_of(child, "orders"), LockLost)
     expect("a missing group may have any name", error_of(parent, "releases"), NotFound)
+
+
+def test_waits_leave_descriptors_for_renewals(lab: Lab) -> None:
+    member = lab.member().start()
+    holdfast = connect(member.endpoint)
+    Shell(member).start("holder", "holdfast lock job --ttl 10m -- sh -c 'echo held; sleep 600'").wait_for_output("held")
+
+    def error_of_wait() -> type | None:
+        try:
+            with holdfast.lock("job", wait=1, ttl=TTL):
+                return None
+        except HoldfastError as error:
+            return type(error)
+
+    with mock.patch("resource.getrlimit", lambda _: (4, 4)), holdfast.watch("a"):
+        with holdfast.watch("b"):
+            wait_until("a third one is rejected", lambda: error_of_wait() is LimitReached)
+        expect("one that has ended makes room", error_of_wait(), Busy)

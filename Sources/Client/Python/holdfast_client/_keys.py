@@ -11,6 +11,7 @@ from . import _wire
 from ._cluster import Call, Check, Cluster
 from ._holds import Session, Sessions
 from ._streams import Stream
+from ._turns import end_lasting
 from ._wire import JSON, Bytes
 from .errors import HistoryGone, HoldfastError, InvalidRequest, LimitReached, Outcome, PermissionDenied
 
@@ -167,6 +168,7 @@ class Reader(Generic[_Item]):
 
     def close(self) -> None:
         self._is_closed = True
+        end_lasting(self._stream)
         self._stream.close()
 
     def __aiter__(self) -> "Reader[_Item]":

@@ -14,6 +14,7 @@ from ._cluster import Call, Check, log, unchecked
 from ._holds import BRIEF_SECONDS, PASSING, SCOPE, Hold, Session, check_of, release_seconds
 from ._keys import Keys, KeyValue, Put, key_values
 from ._runtime import Backoff
+from ._turns import begin_lasting, end_lasting
 from ._wire import JSON, Bytes
 from .errors import Busy, Conflict, HoldfastError, InvalidRequest, LockLost, NotFound, PermissionDenied, Unavailable
 
@@ -83,9 +84,13 @@ class _LockEntry(_Entry):
             return
         waiting = Call(f"{_LOCKS}/wait", {"name": self.name, "token": self.token}, check=self.check)
         waiting.deadline, waiting.silence = until, math.inf
-        with contextlib.suppress(Unavailable):
-            await client._cluster.call(waiting)
-            return
+        begin_lasting(self)
+        try:
+            with contextlib.suppress(Unavailable):
+                await client._cluster.call(waiting)
+                return
+        finally:
+            end_lasting(self)
         # A timeout is no answer. Only the cluster can say that others are ahead.
         asking = Call(
             f"{_LOCKS}/describe", {"name": self.name}, check=self.check, deadline=client._until(BRIEF_SECONDS)

@@ -7,6 +7,7 @@ from collections.abc import Callable
 from . import _wire
 from ._cluster import SILENCE_SECONDS, Call, Check, Cluster, Exchange, Retries, log
 from ._runtime import Cancelled
+from ._turns import begin_lasting
 from ._wire import JSON
 from .errors import HistoryGone, HoldfastError, Unavailable
 
@@ -106,6 +107,7 @@ class Stream:
         self._history, self._checks_without_history = now, 0
 
     async def _open(self, until: float) -> Exchange:
+        begin_lasting(self)
         cluster = self._cluster
         deadline = cluster.runtime.now() + cluster.configuration.timeout
         silence = SILENCE_SECONDS * 2 ** min(self._retries.round, 4)

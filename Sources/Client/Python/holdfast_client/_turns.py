@@ -1,12 +1,32 @@
-"""Limits the calls that are in progress, because each has a connection."""
+"""Limits the calls and streams that are in progress, because each has a connection."""
 
 import math
+import resource
 import threading
+import weakref
 from collections import OrderedDict
 
 from ._runtime import Signal
+from .errors import LimitReached
 
 _OPEN_CALLS_MAX = 128
+# The waits and streams of all clients of this process.
+_LASTING = weakref.WeakSet[object]()
+
+
+def begin_lasting(user: object) -> None:
+    """Counts a connection that may stay open for any time. They must leave file descriptors for renewals."""
+    files = resource.getrlimit(resource.RLIMIT_NOFILE)[0]
+    if user not in _LASTING and 0 < files <= 2 * len(_LASTING):
+        raise LimitReached(
+            f"this process has {len(_LASTING)} watches, subscriptions and waits for locks, "
+            "which is half of its limit of open files: raise that with `ulimit -n`"
+        )
+    _LASTING.add(user)
+
+
+def end_lasting(user: object) -> None:
+    _LASTING.discard(user)
 
 
 class Turns:
