@@ -33,6 +33,8 @@ class Names(Sessions):
 
         holdfast.create_namespace("users", ["unicode", "lookalike"])
         """
+        if not namespace:
+            raise ValueError("the name of the namespace is empty")
         try:
             if (await self._read(f"{_UNIQUE}/namespaces", {"name": namespace})).get("namespaces"):
                 return False
