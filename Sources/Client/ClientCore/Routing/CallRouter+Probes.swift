@@ -91,6 +91,9 @@ extension CallRouter {
     /// How long a call stays before it is moved. A large call can make its member look slow or silent, and must still finish somewhere.
     private func stay(of call: RoutedCall, at member: MemberLink) -> Duration {
         let growing = call.moves == 0 ? .zero : limits.probeInterval * (1 << min(call.moves - 1, 4))
-        return member.health >= .unable ? growing : max(growing, limits.stayAtSlowMember)
+        // A slow leader serves until it has handed over, so it has been slow for seconds when it first says so.
+        let hasHandedOver =
+            member.health == .slow && member.ledAt.map { call.sentAt <= $0 + limits.idleProbeInterval } == true
+        return member.health >= .unable || hasHandedOver ? growing : max(growing, limits.stayAtSlowMember)
     }
 }

@@ -191,6 +191,7 @@ extension CallRouter {
 
     mutating func learned(_ endpoint: EndpointID, _ member: UInt64, leader: UInt64, term: UInt64, _ now: Instant) {
         members[endpoint.index].identity = member
+        if member == leader { members[endpoint.index].ledAt = now }
         guard term >= self.term else { return }
         if leader != 0 || term > self.term { self.leader = leader }
         self.term = term

@@ -34,6 +34,8 @@ struct MemberLink: Sendable {
     var worsenedAt = Instant(nanoseconds: 0)
     /// When a probe last found it sick.
     var sickAt = Instant(nanoseconds: 0)
+    /// When it last said that it leads.
+    var ledAt: Instant?
     /// When the last probe was sent.
     var askedAt = Instant(nanoseconds: 0)
     /// When the last probe was sent that the member has responded to.
