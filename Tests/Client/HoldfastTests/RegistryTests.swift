@@ -82,6 +82,21 @@ import TimeTestKit
         }
     }
 
+    @Test func `those who may write a file may use its token and its lock`() async throws {
+        try await withTestServer { client in
+            let path = "/tmp/holdfast-file-\(UInt64.random(in: 0 ... .max))"
+            defer { for end in ["", ".fence", ".lock"] { unlink(path + end) } }
+            try "old".write(toFile: path, atomically: false, encoding: .utf8)
+            let owner: uid_t = getuid() == 0 ? 65_534 : getuid()
+            #expect(chmod(path, 0o664) == 0 && chown(path, owner, getgid()) == 0)
+            try await client.withLock("file") { try await FencedFile(path).replace(with: "new", under: $0.token) }
+            for end in [".fence", ".lock"] {
+                var status = stat()
+                #expect(stat(path + end, &status) == 0 && status.st_mode & 0o777 == 0o660 && status.st_uid == owner)
+            }
+        }
+    }
+
     @Test func `a file keeps what the newest holder of the lock wrote`() async throws {
         try await withTestServer { client in
             let path = "/tmp/holdfast-file-\(UInt64.random(in: 0 ... .max))"

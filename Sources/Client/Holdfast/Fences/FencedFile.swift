@@ -45,7 +45,11 @@ public struct FencedFile: Sendable {
         try await alone { folder in
             // Store the token first, so that after a crash there are never contents with a higher token than the stored one.
             try raise(to: token, in: folder)
-            try file.replace(with: contents.bytes, in: folder, .unchanged)
+            do throws(SystemError) {
+                try file.replace(with: contents.bytes, in: folder, .unchanged)
+            } catch {
+                throw HoldfastError(.failed, .unknown, "\(error)")
+            }
         }
     }
 
@@ -67,7 +71,7 @@ public struct FencedFile: Sendable {
             throw HoldfastError(
                 .cancelled, .notApplied, "the task was cancelled while it waited for another process to write \(path)")
         } catch {
-            throw HoldfastError(.failed, .unknown, "\(error)")
+            throw HoldfastError(.failed, .notApplied, "\(error)")
         }
     }
 
@@ -85,7 +89,7 @@ public struct FencedFile: Sendable {
             throw error
         }
         if token.number > highest {
-            try ReplacedFile("\(path).fence").replace(with: Array("\(token.number)".utf8), in: folder, .usual)
+            try ReplacedFile("\(path).fence").replace(with: Array("\(token.number)".utf8), in: folder, .like(path))
         }
     }
 
@@ -111,6 +115,7 @@ public struct FencedFile: Sendable {
     }
 
     private func lock(_ folder: borrowing Directory) async throws -> DirectoryLock {
+        ReplacedFile("\(path).lock").create(in: folder, .like(path))
         while true {
             do throws(DirectoryLock.Failure) {
                 return try DirectoryLock(folder, name: "\(name).lock")

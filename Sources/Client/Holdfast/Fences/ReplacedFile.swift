@@ -4,10 +4,12 @@ internal import LinuxSystem
 /// A file that is replaced as a whole: after a crash it has the old contents or the new ones.
 struct ReplacedFile: Sendable {
     enum Permissions {
-        case usual
+        /// The owner stays if it also owns the folder. Otherwise any user could get the contents by creating the file first.
         case ownerOnly
         /// The permissions, owner and group of the file that is replaced, as far as this process may set them.
         case unchanged
+        /// The same of the file at this path, so that its users are not locked out by one run of another user.
+        case like(String)
     }
 
     let path: String
@@ -44,11 +46,28 @@ struct ReplacedFile: Sendable {
         try folder.flush()
     }
 
+    /// Creates the file without contents, unless it exists.
+    func create(in folder: borrowing Directory, _ permissions: Permissions) {
+        try? folder.open(name, .createNew).withRaw { set(permissions, of: $0) }
+    }
+
     private func set(_ permissions: Permissions, of raw: Int32) {
-        var status = stat()
-        if permissions == .ownerOnly { _ = fchmod(raw, 0o600) }
-        guard permissions == .unchanged, stat(path, &status) == 0 else { return }
-        var mode = status.st_mode & 0o777
+        var (status, ofFolder) = (stat(), stat())
+        var mode: mode_t = 0o600
+        switch permissions {
+        case .ownerOnly:
+            _ = fchmod(raw, mode)
+            guard stat(path, &status) == 0, stat(folder, &ofFolder) == 0, status.st_uid == ofFolder.st_uid else {
+                return
+            }
+        case .unchanged:
+            guard stat(path, &status) == 0 else { return }
+            mode = status.st_mode & 0o777
+        case .like(let other):
+            guard stat(other, &status) == 0 || stat(path, &status) == 0 else { return }
+            // A user who may only read that file must not be able to lock it.
+            for shift: mode_t in [0, 3] where status.st_mode >> shift & 2 != 0 { mode |= 6 << shift }
+        }
         // If the file gets another group, that group must not get the old group's permissions.
         if fchown(raw, uid_t.max, status.st_gid) != 0 { mode &= ~0o070 }
         // Only root can change the owner of a file.
