@@ -3,20 +3,30 @@ internal import EtcdAPI
 /// Tells clusters apart. The ID alone does not: it follows from the flags, so a first member that has lost its disk starts a cluster with the same one.
 public struct ClusterIdentity: Hashable, Sendable {
     public let cluster: UInt64
-    /// Random. 0 in the first moments of a cluster, and if it began below feature level 6.
-    public let data: UInt64
+    /// Random. 0 from a member that is still starting, from release 0.2.0, and below feature level 5.
+    public let history: UInt64
+    /// Whether all members name the history, as from feature level 6.
+    private let isNamedByAll: Bool
 
-    public init(cluster: UInt64, data: UInt64) { (self.cluster, self.data) = (cluster, data) }
+    public init(cluster: UInt64, history: UInt64, isNamedByAll: Bool = false) {
+        (self.cluster, self.history, self.isNamedByAll) = (cluster, history, isNamedByAll)
+    }
 
     /// Nil for a cluster that serves no clients.
     public init?(_ status: MigrationResponse) {
         guard status.state != .copying, let cluster = status.header?.clusterID else { return nil }
-        self.init(cluster: cluster, data: status.dataID)
+        self.init(cluster: cluster, history: status.history, isNamedByAll: status.featureLevel >= 6)
     }
 
     /// Whether the other one is certainly another cluster.
     public func differs(from other: ClusterIdentity?) -> Bool {
         guard let other else { return false }
-        return cluster != other.cluster || (data != other.data && data != 0 && other.data != 0)
+        return cluster != other.cluster || (history != other.history && history != 0 && other.history != 0)
+    }
+
+    /// Whether one of the two members has yet to name its history, if they belong to one cluster.
+    public func awaitsComparison(with other: ClusterIdentity?) -> Bool {
+        guard let other, !differs(from: other) else { return false }
+        return history != other.history && (isNamedByAll || other.isNamedByAll)
     }
 }

@@ -15,28 +15,33 @@ import Testing
         var majority = try #require(ClusterMajority(endpoints: responses.count))
         for (index, response) in responses.enumerated() where response != "?" {
             let endpoint = EndpointID(index: index)
-            majority.identified(endpoint, as: UInt64(String(response)).map { ClusterIdentity(cluster: $0, data: 0) })
+            majority.identified(endpoint, as: UInt64(String(response)).map { ClusterIdentity(cluster: $0, history: 0) })
             if response == "-" { majority.disconnected(endpoint) }
         }
         #expect(majority.verdict(on: EndpointID(index: 0)) == verdict)
     }
 
     @Test(
-        arguments: [([7, 8, 8], true), ([0, 8, 8], false), ([8, 0, 0], false), ([7, 8, 0], false)] as [([UInt64], Bool)]
-    )
-    func `the same cluster ID with other data is another cluster`(data: [UInt64], isRejected: Bool) throws {
+        arguments: [
+            ([7, 8, 8], false, .reject(majority: 1)), ([7, 8, 0], true, .use), ([0, 8, 8], true, .askAgain),
+            ([8, 0, 0], true, .askAgain), ([0, 8, 8], false, .use), ([8, 8, 0], true, .use),
+        ] as [([UInt64], Bool, ClusterMajority.Verdict)])
+    func `the history decides between clusters with one ID`(
+        histories: [UInt64], isNamedByAll: Bool, verdict: ClusterMajority.Verdict
+    ) throws {
         var majority = try #require(ClusterMajority(endpoints: 3))
-        for (index, id) in data.enumerated() {
-            majority.identified(EndpointID(index: index), as: ClusterIdentity(cluster: 1, data: id))
+        for (index, id) in histories.enumerated() {
+            majority.identified(
+                EndpointID(index: index), as: ClusterIdentity(cluster: 1, history: id, isNamedByAll: isNamedByAll))
         }
-        #expect(majority.verdict(on: EndpointID(index: 0)) == (isRejected ? .reject(majority: 1) : .use))
+        #expect(majority.verdict(on: EndpointID(index: 0)) == verdict)
     }
 
     @Test func `a majority lasts through a restart, and ends with its last member`() throws {
         var majority = try #require(ClusterMajority(endpoints: 3))
         let endpoints = (0..<3).map { EndpointID(index: $0) }
         for (endpoint, cluster) in zip(endpoints, [1, 2, 2] as [UInt64]) {
-            majority.identified(endpoint, as: ClusterIdentity(cluster: cluster, data: 0))
+            majority.identified(endpoint, as: ClusterIdentity(cluster: cluster, history: 0))
         }
         majority.disconnected(endpoints[1])
         #expect(majority.verdict(on: endpoints[0]) == .reject(majority: 2))

@@ -75,7 +75,7 @@ public struct MigrationResponse: DescribedMessage {
     /// The time since the mirror last reported, which it does only while it reaches the source. At least 1; 0 from an earlier release.
     public var silentMilliseconds: UInt64 = 0
     /// As in the response of Time. It is set in every state.
-    public var dataID: UInt64 = 0
+    public var history: UInt64 = 0
 
     public init() {}
 
@@ -87,7 +87,7 @@ public struct MigrationResponse: DescribedMessage {
         .uint64(9, "lag_milliseconds", \.lagMilliseconds), .uint64(10, "source_history", \.sourceHistory),
         .bool(11, "authenticates", \.authenticates), .uint64(12, "feature_level", \.featureLevel),
         .bool(13, "mirrors_users", \.mirrorsUsers), .uint64(14, "silent_milliseconds", \.silentMilliseconds),
-        .uint64(15, "data_id", \.dataID),
+        .uint64(15, "history", \.history),
     ]
 }
 

@@ -9,6 +9,8 @@ public struct ClusterMajority: Sendable {
         case use
         /// The endpoints that have not responded yet could still decide against it.
         case wait
+        /// Most endpoints have named their cluster, and this one cannot be compared with them yet.
+        case askAgain
         /// Most endpoints belong to the cluster with this ID, and this one does not.
         case reject(majority: UInt64)
     }
@@ -34,18 +36,33 @@ public struct ClusterMajority: Sendable {
 
     public func verdict(on endpoint: EndpointID) -> Verdict {
         let own = endpoints[endpoint.index]
-        guard own.state == .identified else { return .wait }
+        let others = endpoints.indices.filter { $0 != endpoint.index }.map { endpoints[$0] }
+        guard own.state == .identified else {
+            return isMajority(others.filter { $0.cluster?.history ?? 0 != 0 }) ? .askAgain : .wait
+        }
         guard let cluster = own.cluster else { return .use }
         let undecided = endpoints.count { $0.state == .undecided }
         var mostVotes = 0
         for other in endpoints.compactMap(\.cluster) where other.differs(from: cluster) {
             let voters = endpoints.filter { cluster.differs(from: $0.cluster) && !other.differs(from: $0.cluster) }
-            // A cluster that is gone as a whole may have been restored with fewer members.
-            if voters.count > endpoints.count / 2, voters.contains(where: { $0.state == .identified }) {
+            if isMajority(voters) {
                 return .reject(majority: other.cluster)
             }
             mostVotes = max(mostVotes, voters.count { $0.state != .undecided })
         }
+        let doubters = others.filter { cluster.awaitsComparison(with: $0.cluster) }
+        if isMajority(doubters) { return .askAgain }
+        mostVotes = max(mostVotes, doubters.count { $0.state != .undecided })
         return undecided > 0 && mostVotes + undecided > endpoints.count / 2 ? .wait : .use
+    }
+
+    /// A cluster that is gone as a whole may have been restored with fewer members.
+    private func isMajority(_ voters: [(state: State, cluster: ClusterIdentity?)]) -> Bool {
+        voters.count > endpoints.count / 2 && voters.contains { $0.state == .identified }
+    }
+
+    /// Whether the endpoint may know more now than in its last response.
+    public func lacksHistory(_ endpoint: EndpointID) -> Bool {
+        endpoints[endpoint.index].state == .identified && endpoints[endpoint.index].cluster?.history == 0
     }
 }

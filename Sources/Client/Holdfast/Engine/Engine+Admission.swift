@@ -12,8 +12,22 @@ extension Engine {
         guard majority != nil else { return admit(channel) }
         majority?.connected(channel.endpoint)
         channel.askForCluster()
+        awaitVerdict(on: channel)
+    }
+
+    private func awaitVerdict(on channel: Channel) {
+        for case let other? in channels where other.isReady && majority?.lacksHistory(other.endpoint) == true {
+            other.askForCluster()
+        }
         _ = schedule(after: admissionTimeout) { [unowned self, weak channel] in
-            if let channel { admit(channel) }
+            guard let channel, channels[channel.endpoint.index] === channel, !channel.isAdmitted, !isClosed else {
+                return
+            }
+            if majority?.verdict(on: channel.endpoint) == .askAgain {
+                awaitVerdict(on: channel)
+            } else {
+                admit(channel)
+            }
         }
     }
 
@@ -32,7 +46,7 @@ extension Engine {
                 channel.close(
                     "it belongs to another cluster than most endpoints, which have the ID \(String(cluster, radix: 16))"
                 )
-            case .wait, nil: continue
+            case .wait, .askAgain, nil: continue
             }
         }
     }

@@ -274,8 +274,10 @@ class Cluster:
             raise Unavailable(str(error)) from None
         if status.get("state") == "COPYING" or not _wire.cluster_id(status):
             return ""
-        # A first member that has lost its disk starts a cluster with the same ID, but not with the same data ID.
-        return f"{_wire.cluster_id(status)}/{status.get('data_id', '')}"
+        # A first member that has lost its disk starts a cluster with the same ID, but not with the same history.
+        # Below feature level 6 some members may not name that.
+        history = _wire.number(status, "history") if _wire.number(status, "feature_level") >= 6 else 0
+        return f"{_wire.cluster_id(status)}/{history}"
 
     async def _vote_of(self, member: int, until: float, check: Check) -> str:
         until = min(until, self.runtime.now() + _VOTE_SECONDS)

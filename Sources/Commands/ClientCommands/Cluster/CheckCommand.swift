@@ -104,7 +104,7 @@ struct CheckCommand: ClientCommand {
     /// Behind a gateway the advertised addresses may be unreachable.
     private func visit(_ members: [Member], _ context: CommandContext) async -> Visits {
         let survey = EndpointSurvey(context: context)
-        typealias Found = (status: MemberStatus, overview: ClusterOverview?, data: UInt64)
+        typealias Found = (status: MemberStatus, overview: ClusterOverview?, history: UInt64)
         func ask(_ endpoints: [String]) async -> [EndpointSurvey.Response<Found>] {
             await survey.ask(endpoints) { client throws(HoldfastError) in
                 let status = try await client.status()
@@ -112,7 +112,7 @@ struct CheckCommand: ClientCommand {
                 let overview = status.appliedIndex > 0 ? try? await TopCommand.overview(client) : nil
                 // A learner and a member without a leader may not respond to that call.
                 let isAsked = overview != nil && status.leader != nil && !status.isLearner
-                return (status, overview, isAsked ? await client.clusterIdentity()?.data ?? 0 : 0)
+                return (status, overview, isAsked ? await client.clusterIdentity()?.history ?? 0 : 0)
             }
         }
         var visits = members.map { ClusterDiagnosis.Visit(member: $0, result: nil) }
@@ -125,10 +125,10 @@ struct CheckCommand: ClientCommand {
         var clusters: [(identity: ClusterIdentity, endpoints: [String])] = []
         for response in given {
             guard case .success(let found) = response.result else { continue }
-            let identity = ClusterIdentity(cluster: found.status.cluster, data: found.data)
+            let identity = ClusterIdentity(cluster: found.status.cluster, history: found.history)
             if let known = clusters.firstIndex(where: { !identity.differs(from: $0.identity) }) {
                 clusters[known].endpoints.append(response.endpoint)
-                if identity.data != 0 { clusters[known].identity = identity }
+                if identity.history != 0 { clusters[known].identity = identity }
             } else {
                 clusters.append((identity, [response.endpoint]))
             }

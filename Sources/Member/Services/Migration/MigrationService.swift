@@ -163,7 +163,7 @@ final class MigrationService: Service {
         var response = MigrationResponse()
         response.header = member.header(revision)
         response.authenticates = member.node.state.willAuthenticate
-        response.dataID = member.node.state.history.dataID
+        response.history = member.node.state.history.id
         response.mirrorsUsers = member.node.state.mirrorsUsers
         response.featureLevel = UInt64(member.node.state.featureLevel)
         switch status {
