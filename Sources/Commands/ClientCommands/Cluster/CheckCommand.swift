@@ -84,14 +84,19 @@ struct CheckCommand: ClientCommand {
     /// Queries the members until all have applied the entries that were committed at the first query, or the time limit has passed.
     /// A healthy member needs milliseconds for this.
     private func visitUntilLevel(_ members: [Member], _ context: CommandContext) async -> Visits {
-        var (visits, clusters) = await visit(members, context)
+        let (first, clusters) = await visit(members, at: context.options.endpoints, context)
+        var visits = first
         let committed = visits.compactMap(\.status?.committedIndex).max() ?? 0
         func isBehind(_ visit: ClusterDiagnosis.Visit) -> Bool { (visit.status?.appliedIndex ?? committed) < committed }
-        // A query takes as long as the slowest member, which is the whole timeout for a member that is down.
         let end = ContinuousClock.now + Self.timeLimit
         while visits.contains(where: isBehind), .now < end {
             guard (try? await Task.sleep(for: Self.pauseBetweenLooks)) != nil else { return (visits, clusters) }
-            (visits, clusters) = await visit(members, context)
+            // Not the others, of which one that is down would take the whole timeout again.
+            let places = visits.indices.filter { isBehind(visits[$0]) }
+            let answering = clusters.flatMap(\.endpoints)
+            for (place, again) in zip(places, await visit(places.map { members[$0] }, at: answering, context).visits) {
+                visits[place] = again
+            }
         }
         for position in visits.indices where isBehind(visits[position]) { visits[position].missedIndex = committed }
         return (visits, clusters)
@@ -102,7 +107,7 @@ struct CheckCommand: ClientCommand {
 
     /// Queries the given endpoints first, and then the advertised addresses of the members that did not respond there.
     /// Behind a gateway the advertised addresses may be unreachable.
-    private func visit(_ members: [Member], _ context: CommandContext) async -> Visits {
+    private func visit(_ members: [Member], at endpoints: [String], _ context: CommandContext) async -> Visits {
         let survey = EndpointSurvey(context: context)
         typealias Found = (status: MemberStatus, overview: ClusterOverview?, history: UInt64)
         func ask(_ endpoints: [String]) async -> [EndpointSurvey.Response<Found>] {
@@ -116,7 +121,7 @@ struct CheckCommand: ClientCommand {
             }
         }
         var visits = members.map { ClusterDiagnosis.Visit(member: $0, result: nil) }
-        var given = await ask(context.options.endpoints)
+        var given = await ask(endpoints)
         // An overview from before a timeout may still have the report of a member that has just stopped.
         if given.contains(where: { (try? $0.result.get()) == nil }) {
             let again = await ask(given.filter { (try? $0.result.get()) != nil }.map(\.endpoint))
