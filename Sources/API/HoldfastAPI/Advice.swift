@@ -57,6 +57,10 @@ package enum Advice {
     package static let writeOutage =
         "no write succeeds: the leader has no quorum that can store entries. Start the missing members, and free or repair the disks of the others."
 
+    package static func corruptAndRemoved(_ member: String) -> String {
+        "CORRUPT alarm of \(member), which was removed. Run: holdfast alarm disarm"
+    }
+
     package static func slowness(of member: String, _ cause: String) -> String {
         "\(member) is slow: \(cause). Check its machine."
     }

@@ -174,3 +174,5 @@ def test_gateway_leaves_a_corrupt_member(lab: Lab) -> None:
     member = cluster[0].call("maintenance/status")["header"]["member_id"]
     sh.member.call("maintenance/alarm", action="ACTIVATE", alarm="CORRUPT", memberID=member)
     sh.until(f"for n in $(seq 9); do holdfast get k --endpoints 127.0.0.1:{port}; done")
+    sh.until(f"holdfast member remove {cluster[0].name}")
+    sh.until("holdfast check | grep '^warning: CORRUPT alarm .* which was removed'")

@@ -189,11 +189,16 @@ struct ClusterDiagnosis: Sendable {
     private static func alarms(_ alarms: [Alarm], _ visits: [Visit]) -> [Finding] {
         alarms.map { alarm in
             let name = visits.first { $0.member.id == alarm.member }?.name ?? "member \(alarm.member)"
+            if alarm.kind == .corrupt, alarm.member.number != 0,
+                !visits.contains(where: { $0.member.id == alarm.member })
+            {
+                // etcd, which has no overview, rejects writes during any such alarm.
+                let isEtcd = visits.allSatisfy { $0.overview == nil }
+                return Finding(severity: isEtcd ? .critical : .warning, text: Advice.corruptAndRemoved(name))
+            }
             let text =
                 switch alarm.kind {
                 case .noSpace: Advice.noSpace(of: name)
-                case .corrupt where alarm.member.number != 0 && !visits.contains { $0.member.id == alarm.member }:
-                    "CORRUPT alarm of \(name), which was removed. Run: holdfast alarm disarm"
                 case .corrupt: Advice.corrupt(alarm.member.number == 0 ? nil : name)
                 case .other(let number):
                     "unknown alarm \(number) of \(name): use the holdfast program of the release that the members run"

@@ -66,6 +66,11 @@ struct ClusterHealth {
         let name =
             members.first { $0.overview.id == alarm.member }?.overview.name
             ?? "member \(String(alarm.member, radix: 16))"
+        if alarm.kind != .noSpace, alarm.member != Alarm.everyone,
+            !members.contains(where: { $0.overview.id == alarm.member })
+        {
+            return Finding(.warning, Advice.corruptAndRemoved(name))
+        }
         return Finding(
             .critical,
             alarm.kind == .noSpace
