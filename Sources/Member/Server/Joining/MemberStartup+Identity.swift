@@ -116,6 +116,11 @@ extension MemberStartup {
                 "--data-dir: \(settings.dataDirectory) was restored as a cluster of one member, but --initial-cluster lists several; move its member/ away, and restore it again with this --initial-cluster",
                 code: 1)
         }
+        if origin.way == .bootstrapping, settings.clusterState != .new, node.raft.lastIndex.position == 0 {
+            log.warn(
+                "the data directory was created for a new cluster, and has no data; if this member was added to an existing one, stop it, delete the directory, and start it again",
+                ["directory": .text(process.folder)])
+        }
         let own = node.state.members[id.rawValue]
         let others = node.state.members.members.filter { $0.id != id.rawValue }
         if let own, own.name != settings.name, let other = others.first(where: { $0.name == settings.name }) {
