@@ -73,3 +73,17 @@ def test_readers_wait_through_the_alarm(lab: Lab) -> None:
     readers[0].stop()
     second.fails(f"holdfast mirror takeover --from {sh.member.endpoint} --to {second.member.endpoint}",
                  "the first site responds")
+
+
+def test_no_lease_expires_during_the_alarm(lab: Lab) -> None:
+    member = lab.member().start()
+    member.call("lease/grant", TTL=3600)
+    wait_until("a key has a short lease", lambda: member.put("key", lease=member.call("lease/grant", TTL=2)["ID"]))
+    member.call("maintenance/alarm", action="ACTIVATE", alarm="CORRUPT")
+    revision = int(member.call("maintenance/status")["header"]["revision"])
+    # The leader makes an entry each second while there are leases.
+    index = int(member.call("maintenance/status")["raftIndex"])
+    wait_until("the TTL has passed", lambda: int(member.call("maintenance/status")["raftIndex"]) > index + 5)
+    expect("the revision stays", int(member.call("maintenance/status")["header"]["revision"]), revision)
+    member.call("maintenance/alarm", action="DEACTIVATE", alarm="CORRUPT")
+    wait_until("the lease expires afterwards", lambda: member.get("key") is None)

@@ -28,7 +28,8 @@ extension ReplicaNode {
         else {
             return
         }
-        if !due.isEmpty, !leaseWatch.isUnderway {
+        // That alarm stops the writes before a move. An expiry after the backup would take a revision that the new cluster uses again.
+        if !due.isEmpty, !leaseWatch.isUnderway, !state.alarms.isCorrupt(Alarm.everyone) {
             // The state does not know these renewals yet. An expiry behind one would be judged by its own stamp, which is later than `evaluated`.
             // It has no effect unless the renewal has run out by that stamp, too.
             let renewed = unappliedRenewals
