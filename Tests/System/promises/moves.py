@@ -1,8 +1,11 @@
 """Readers of a cluster that is moved with --keep-revisions continue, unless they are ahead of its backup."""
 
+import contextlib
 import json
 import shutil
+import signal
 
+from holdfast_client import Client, HistoryGone
 from shell import Shell
 
 from harness import Lab, Member, expect, wait_until
@@ -87,3 +90,21 @@ def test_no_lease_expires_during_the_alarm(lab: Lab) -> None:
     expect("the revision stays", int(member.call("maintenance/status")["header"]["revision"]), revision)
     member.call("maintenance/alarm", action="DEACTIVATE", alarm="CORRUPT")
     wait_until("the lease expires afterwards", lambda: member.get("key") is None)
+
+
+def test_watches_ahead_of_the_backup_end(lab: Lab) -> None:
+    sh = Shell(member := lab.member().start())
+    sh.until("holdfast upgrade status | grep 'level 6'")
+    watch = sh.start("watch", f"holdfast watch key --rev {member.put('key', 'first')}")
+    watch.wait_for_output("first")
+    with Client(member.url).watch("key") as events:
+        sh("holdfast snapshot save move.db; holdfast put key lost")
+        watch.wait_for_output("lost")
+        events.next()
+        watch.send_signal(signal.SIGSTOP)
+        move(member)
+        sh("holdfast put key skipped; holdfast put key last")
+        watch.send_signal(signal.SIGCONT)
+        expect("the command fails", watch.exit_code(), 1)
+        with contextlib.suppress(HistoryGone):
+            expect("Python delivers nothing", events.next(), None)

@@ -91,7 +91,7 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
             do throws(HoldfastError) {
                 let next = try await stream.inbox.next()
                 if next.mayResume { runtime.resume(stream.ticket) }
-                runtime.saw(next.message)
+                let revision = runtime.saw(next.message)
                 let response = try Self.decode(next.message)
                 if let earlier = state.withLock({ $0.hasMoved ? $0.history : nil }) {
                     try await checkHistory(continues: earlier)
@@ -99,6 +99,7 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
                 return state.withLock { state in
                     state.failures = 0
                     state.mustBeginBy = nil
+                    state.history?.advance(to: revision)
                     return state.course.take(response)
                 }
             } catch {

@@ -10,7 +10,7 @@ struct StreamHistory: Sendable {
     /// A restore or a takeover raises revisions above this, so it repeats none.
     private static let raisedRevisionsMin: Int64 = 1 << 50
 
-    private let time: TimeResponse
+    private var time: TimeResponse
 
     /// Nil for etcd, and if the member rejects the call.
     init?(of client: HoldfastClient) async throws(HoldfastError) {
@@ -27,13 +27,18 @@ struct StreamHistory: Sendable {
 
     var revision: Revision { Revision(time.header?.revision ?? 0) }
 
+    /// Records how far the stream has come in this history.
+    mutating func advance(to reached: Int64) { if reached > revision.number { time.header?.revision = reached } }
+
     func continues(_ earlier: StreamHistory) -> Bool {
         guard earlier.hasID, time.history != earlier.time.history else { return true }
         #if Mutations
             if hasMutation(.streamIgnoresHistory) { return true }
         #endif
         guard time.mayHaveData(of: earlier.time.dataID) else { return false }
-        if time.continues(earlier.time.history, through: earlier.revision.number) { return true }
+        if time.previousHistory == earlier.time.history {
+            return time.continues(earlier.time.history, through: earlier.revision.number)
+        }
         // Below feature level 6 a move shows only in another cluster ID with the same cluster time.
         let isMove =
             time.header?.clusterID != earlier.time.header?.clusterID && revision >= earlier.revision

@@ -20,9 +20,8 @@ def _continues(now: JSON, earlier: JSON) -> bool:
     """Compares two responses of Time. A cluster that was rebuilt uses the same revisions and offsets for other data."""
     if now.get("data_id") and earlier.get("data_id") and now["data_id"] != earlier["data_id"]:
         return False
-    is_successor = now.get("previous_history") == earlier["history"]
-    if is_successor and _wire.revision(earlier) <= _wire.number(now, "previous_revision"):
-        return True
+    if now.get("previous_history") == earlier["history"]:
+        return _wire.revision(earlier) <= _wire.number(now, "previous_revision")
     # Below feature level 6 a move with --keep-revisions shows only in another cluster ID with the same cluster time.
     is_move = (
         _wire.cluster_id(now) != _wire.cluster_id(earlier)
@@ -133,6 +132,8 @@ class Stream:
         if "error" in line:
             raise _wire.error(line["error"])
         result: JSON = line.get("result", {})
+        if self._history and _wire.revision(result) > _wire.revision(self._history):
+            self._history["header"] = result["header"]
         if not result.get("created") and not result.get("canceled"):
             member, self._retries = self._retries.member, Retries(self._cluster, self._check)
             self._retries.member = member
