@@ -3,6 +3,7 @@ internal import Coordination
 internal import Determinism
 internal import GRPC
 internal import HoldfastAPI
+internal import Raft
 internal import Reactor
 internal import Replica
 
@@ -11,6 +12,13 @@ extension ServiceHost {
     /// etcd's Go client repeats a write only after `UNAVAILABLE` with this text (`isSafeRetryMutableRPC`), and takes its endpoints in turn.
     /// For its version 3.4 a login is a write too.
     private static let retryText = "there is no connection available"
+
+    /// etcd serves nothing before it has had a leader, so its client waits through the start of a cluster. "no leader" would end its watches.
+    @inline(never)
+    func divertBeforeFirstLeader(_ call: Call) throws(RequestError) {
+        guard !hasHadLeader, node.raft.leader == nil, call.requiresLeader, call.isOfEtcdGoClient else { return }
+        throw RequestError(.unavailable, Self.retryText)
+    }
 
     /// - Parameter write: nil for a read or a stream.
     @inline(never)

@@ -14,7 +14,9 @@ extension ServiceHost {
     /// This comes before the login, which a member without a leader cannot check. It tells no more than `/health` does.
     @inline(__always)
     func checkFailover(_ call: Call) throws(RequestError) {
-        guard flags.isImpaired, call.hasConditions, call.number(of: Self.failoverField) == 1 else { return }
+        guard flags.isImpaired else { return }
+        try divertBeforeFirstLeader(call)
+        guard call.hasConditions, call.number(of: Self.failoverField) == 1 else { return }
         #if Mutations
             if hasMutation(.sickMemberDeclinesNothing) { return }
         #endif

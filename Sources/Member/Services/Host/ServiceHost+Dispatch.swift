@@ -118,7 +118,7 @@ extension ServiceHost {
     /// Ends the streams that require a leader, if there has been none for too long.
     func endCallsThatRequireLeader() {
         guard node.raft.leader == nil else {
-            leaderlessSince = nil
+            (leaderlessSince, hasHadLeader) = (nil, true)
             return
         }
         let since = leaderlessSince ?? loop.now

@@ -49,6 +49,7 @@ public final class ServiceHost {
     var hasSkippedEntries = false
     /// Since when there has been no leader for streams that require one.
     var leaderlessSince: Instant?
+    var hasHadLeader = false
     var divertedWrites = DivertedWrites()
     public internal(set) var metrics = RequestMetrics()
 
