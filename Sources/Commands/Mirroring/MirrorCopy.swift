@@ -111,10 +111,11 @@ final class MirrorCopy {
                     : "the second site is the target of `holdfast migrate`: finish that, or use another cluster")
         }
         // A claim ends a mirror that is running, so a command that will be rejected must not make one.
-        if status.mirror, status.revision > 0 { try await expectHistory(of: status) }
+        if status.mirror, status.revision > 0 || status.source != sourceID { try await expectHistory(of: status) }
         // The second site knows a first one that has moved by its earlier ID.
         if status.mirror, status.source != sourceID {
-            guard history != 0, try await source.history() == history else { throw Self.sourceWasRebuilt }
+            let isSame = try await source.history() == history && history != 0
+            guard isSame else { throw status.revision > 0 ? Self.sourceWasRebuilt : MirrorError.partOfOtherCluster }
         }
         try await checkHistory()
         rulesReader.begin()

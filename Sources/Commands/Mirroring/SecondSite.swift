@@ -26,6 +26,8 @@ package struct SecondSite: Sendable {
                         throw MirrorError(
                             "the second site no longer has its copy: it was dropped, or the site was rebuilt")
                     }
+                    // A new cluster keeps the copy, but not the claim.
+                    if status?.state == .copying, status?.attempt == 0 { continue }
                     throw MirrorError("the second site has taken over, or another `holdfast mirror` has claimed it")
                 }
                 if error.code == .unsupported { throw MirrorError("--to is etcd, or an older release of Holdfast") }
@@ -176,6 +178,10 @@ package struct MirrorError: Error, CustomStringConvertible {
     package let description: String
 
     init(_ description: String) { self.description = description }
+
+    static let partOfOtherCluster = MirrorError(
+        "the second site has an incomplete copy of another cluster, or of the first site before a restore: delete it with `holdfast mirror drop`, and start again"
+    )
 }
 
 /// Gets the messages of a running mirror.
