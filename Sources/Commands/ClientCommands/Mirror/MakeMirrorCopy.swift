@@ -25,6 +25,7 @@ final class MakeMirrorCopy: Sendable {
     private let copied = Atomic(0)
     /// The destination's revision at the last write.
     private let written = Atomic<Int64>(0)
+    private let isTargetReplaced = Atomic(false)
     private let targetHistory = Atomic<UInt64>(0)
 
     init(source: HoldfastClient, target: HoldfastClient, prefix: Key, newPrefix: Key, operationsMax: Int) {
@@ -90,6 +91,7 @@ final class MakeMirrorCopy: Sendable {
                 }
             }
         } catch let error as HoldfastError {
+            guard !isTargetReplaced.load(ordering: .relaxed) else { throw error }
             if let done, error.code == .compacted {
                 note(
                     "The changes after revision \(done) are lost. Delete the copied keys in the destination, and start again without --rev."
@@ -207,6 +209,7 @@ final class MakeMirrorCopy: Sendable {
             try await target.clock.sleep(for: .seconds(1))
             guard let now = try? await target.history(), now != 0 else { continue }
             guard [0, now].contains(targetHistory.exchange(now, ordering: .relaxed)) else {
+                isTargetReplaced.store(true, ordering: .relaxed)
                 throw Self.replaced("the destination")
             }
         }
@@ -214,7 +217,7 @@ final class MakeMirrorCopy: Sendable {
 
     private static func replaced(_ cluster: String) -> CommandError {
         CommandError(
-            "\(cluster) was restored or rebuilt, so the copy lacks changes: delete the copied keys, and start again without --rev"
+            "\(cluster) was restored or rebuilt, so the copy may lack changes: delete the copied keys, and start again without --rev"
         )
     }
 
