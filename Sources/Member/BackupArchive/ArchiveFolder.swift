@@ -79,13 +79,14 @@ public struct ArchiveFolder: Hashable, Sendable {
         Array(sequence(first: self, next: \.successor).prefix(Self.successorsMax)).last { $0.has(".") } ?? self
     }
 
-    /// The folder at this path if it has backups, or else those of its subfolders that have some.
+    /// The folder at this path and its subfolders, if they have backups.
     public static func all(at path: String, identities: [AgeIdentity] = []) throws(ArchiveError) -> [ArchiveFolder] {
-        guard try Self(path: path).backups().isEmpty else { return [Self(path: path, identities: identities)] }
+        let own = try Self(path: path).backups().isEmpty ? [] : [Self(path: path, identities: identities)]
         let names = try ArchiveError.translating { try Directory.open(path).items() }.filter { $0.kind != .file }
             .map(\.name)
         let folders = names.sorted().map { Self(path: "\(path)/\($0)", identities: identities) }
-        let found = folders.filter { (try? $0.backups().isEmpty) == false }
+        let found =
+            own + folders.filter { (own.isEmpty || isOfMember($0.path)) && (try? $0.backups().isEmpty) == false }
         // Another subfolder, such as lost+found, may well be unreadable.
         for folder in folders where found.isEmpty && isOfMember(folder.path) { _ = try folder.backups() }
         return found

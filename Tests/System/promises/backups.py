@@ -61,5 +61,6 @@ def test_truncated_backup_behind_a_link(lab: Lab) -> None:
     _, folder = put_and_wait(sh, "first")
     sh.member.stop()
     sh(f"mkdir links; ln -s ../{folder} links/")
+    expect("a stray file hides no folder", "m0-" in sh("cp links/*/*.backup links; holdfast snapshot list links"))
     expect("a whole one is listed", "damaged" in sh("holdfast snapshot list links"), False)
     expect("a short one is marked", "damaged" in sh("truncate -s -1 links/*/*.backup; holdfast snapshot list links"))
