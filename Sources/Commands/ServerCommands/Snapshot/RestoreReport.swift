@@ -48,7 +48,8 @@ struct RestoreReport {
                 "the file has \(registries) as of revision \(revision.number), and etcd has written or raised its revision since, so they were left out; "
                     + "--keep-registries restores them")
         case .etcd(.outdated(let revision)):
-            notes.append("\(registries) are as of revision \(revision.number); etcd has written since")
+            notes.append(
+                "\(registries) are as of revision \(revision.number); etcd has written or raised its revision since")
         }
         if stored.contents.detachedKeys > 0 {
             notes.append(

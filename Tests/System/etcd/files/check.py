@@ -170,7 +170,7 @@ def back_to_etcd(lab, etcd, member, compacted):
     cases = [
         ("etcd has not written", "unchanged.db", [], "", True, expected, compacted),
         ("etcd has written", "changed.db", [], "--keep-registries restores them", False, changed, later - 1),
-        ("with --keep-registries", "changed.db", ["--keep-registries"], "etcd has written since", True, changed, later - 1),
+        ("with --keep-registries", "changed.db", ["--keep-registries"], "etcd has written or raised its revision since", True, changed, later - 1),
     ]
     for number, (what, file, flags, words, has_topic, state, floor) in enumerate(cases):
         member = new_member(lab, f"again{number}")
