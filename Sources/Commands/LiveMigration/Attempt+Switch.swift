@@ -129,7 +129,7 @@ extension Attempt {
 
     /// Returns whether there was an alarm to clear.
     private func clearAlarms() async throws -> Bool {
-        let alarms = try await source.alarms().filter(stop.mayClear)
+        let alarms = try await source.alarmsOfAnyKind().filter(stop.mayClear)
         for alarm in alarms { try await source.setAlarm(alarm, isRaised: false) }
         return !alarms.isEmpty
     }

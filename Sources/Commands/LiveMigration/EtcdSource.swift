@@ -165,9 +165,17 @@ package struct EtcdSource: MigrationSource {
         return response.alarms.filter { $0.alarm == alarm }.map(\.memberID)
     }
 
+    package func alarmsOfAnyKind() async throws -> [UInt64] {
+        Set(try await ask(.alarm, AlarmRequest()).alarms.map(\.memberID)).sorted()
+    }
+
+    /// In etcd the first NOSPACE alarm takes the place of a CORRUPT one, and allows deletions again. So one is raised before, and cleared after.
     package func setAlarm(_ id: UInt64, isRaised: Bool) async throws {
-        let request = AlarmRequest(action: isRaised ? .activate : .deactivate, memberID: id, alarm: alarm)
-        _ = try await ask(.alarm, request)
+        let kinds = alarm == .noSpace ? [alarm] : isRaised ? [.noSpace, alarm] : [alarm, .noSpace]
+        for kind in kinds {
+            _ = try await ask(
+                .alarm, AlarmRequest(action: isRaised ? .activate : .deactivate, memberID: id, alarm: kind))
+        }
     }
 
     private func ask<Request, Response>(

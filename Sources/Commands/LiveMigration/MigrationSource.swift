@@ -24,6 +24,8 @@ public protocol MigrationSource: Sendable {
 
     /// The member IDs of the active `CORRUPT` alarms.
     func alarms() async throws -> [UInt64]
+    /// These include what is left if ``setAlarm(_:isRaised:)`` was interrupted.
+    func alarmsOfAnyKind() async throws -> [UInt64]
 
     func setAlarm(_ id: UInt64, isRaised: Bool) async throws
 }
@@ -63,4 +65,8 @@ public struct SourceSnapshot: Sendable {
     public init(view: StoreView, auth: AuthStore, hasRegistries: Bool = false) {
         (self.view, self.auth, self.hasRegistries) = (view, auth, hasRegistries)
     }
+}
+
+extension MigrationSource {
+    public func alarmsOfAnyKind() async throws -> [UInt64] { try await alarms() }
 }

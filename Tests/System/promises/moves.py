@@ -8,7 +8,7 @@ import signal
 from holdfast_client import Client, HistoryGone
 from shell import Shell
 
-from harness import Lab, Member, expect, wait_until
+from harness import Lab, Member, expect, programs, wait_until
 from harness.processes import Process
 
 
@@ -108,3 +108,13 @@ def test_watches_ahead_of_the_backup_end(lab: Lab) -> None:
         expect("the command fails", watch.exit_code(), 1)
         with contextlib.suppress(HistoryGone):
             expect("Python delivers nothing", events.next(), None)
+
+
+def test_full_etcd_stays_closed(lab: Lab) -> None:
+    etcd = lab.member(server=programs.etcd_3_5()).start()
+    etcd.put("key")
+    sh = Shell(lab.member().start())
+    sh(f"holdfast migrate --from {etcd.endpoint} --to {sh.member.endpoint}")
+    # As a put beyond its quota does.
+    etcd.call("maintenance/alarm", action="ACTIVATE", alarm="NOSPACE", memberID=7)
+    Shell(etcd).fails("holdfast del key", "corrupt cluster")

@@ -180,7 +180,7 @@ class CutLink(socketserver.ThreadingTCPServer):
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
     def alarms(self):
-        return {alarm["memberID"] for alarm in self.source.call("maintenance/alarm").get("alarms", [])}
+        return {alarm["memberID"] for alarm in self.source.call("maintenance/alarm").get("alarms", []) if alarm["alarm"] == "CORRUPT"}
 
     def finish_request(self, request, _):
         with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", self.member.port)) as upstream:
