@@ -13,11 +13,11 @@ package enum Advice {
         "NOSPACE alarm: the store of \(member) has reached its quota or its memory limit; writes fail, reads and deletions work. Delete what fills it, or raise --quota-backend-bytes or the memory. If the alarm stays, run: holdfast alarm disarm"
     }
 
-    /// - Parameter member: nil if no version of the data has a majority.
+    /// - Parameter member: nil for the alarm of all members.
     package static func corrupt(_ member: String?) -> String {
         guard let member else {
             return
-                "CORRUPT alarm: the members' data differs and no version has a majority; all requests are rejected. Stop all members, keep every data directory and restore a backup."
+                "CORRUPT alarm: all requests are rejected. If an operator has raised it for a move, finish the move or run `holdfast alarm disarm`. If the log says that the members' data differs and no version has a majority, stop all members, keep every data directory and restore a backup."
         }
         return
             "CORRUPT alarm: the data of \(member) differs from the other members'. Remove the member, add it again with an empty data directory, and run: holdfast alarm disarm"
