@@ -115,7 +115,7 @@ final class MirrorCopy {
         // The second site knows a first one that has moved by its earlier ID.
         if status.mirror, status.source != sourceID {
             let isSame = try await source.history() == history && history != 0
-            guard isSame else { throw status.revision > 0 ? Self.sourceWasRebuilt : MirrorError.partOfOtherCluster }
+            guard isSame else { throw MirrorError.otherSource(than: status) }
         }
         try await checkHistory()
         rulesReader.begin()
@@ -222,15 +222,8 @@ final class MirrorCopy {
         if attempt != 0, time.previousHistory == history {
             throw HoldfastError(.unavailable, .notApplied, "the first site was moved")
         }
-        throw Self.sourceWasRebuilt
+        throw MirrorError.sourceWasRebuilt
     }
-
-    private static let onlyCopy =
-        "The mirror may be the only copy of the earlier data. To keep that, run `holdfast mirror takeover`; only if it is not needed, `holdfast mirror drop`"
-
-    private static let sourceWasRebuilt = MirrorError(
-        "the first site was rebuilt, or is another cluster: its data does not continue that of its mirror. \(onlyCopy)"
-    )
 
     /// Two clusters with the same peer addresses and token have the same ID. They differ if the claim has not closed the first site.
     private func checkSitesDiffer() async throws {
@@ -255,12 +248,8 @@ final class MirrorCopy {
             history = .max
             try await report()
         }
-        throw Self.sourceWentBack
+        throw MirrorError.sourceWentBack
     }
-
-    private static let sourceWentBack = MirrorError(
-        "the first site has a lower revision than its mirror: it has lost data. \(onlyCopy)"
-    )
 
     private func position() async throws -> (cluster: UInt64, revision: MVCC.Revision) {
         var request = RangeRequest(key: prefix.isEmpty ? [0] : prefix)

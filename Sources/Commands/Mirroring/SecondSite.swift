@@ -173,17 +173,6 @@ package struct MirrorOptions: Sendable {
     var scansInTinySteps: Bool { stepBytes < VersionBatch.stepBytes }
 }
 
-/// Why a mirror cannot go on, for the operator.
-package struct MirrorError: Error, CustomStringConvertible {
-    package let description: String
-
-    init(_ description: String) { self.description = description }
-
-    static let partOfOtherCluster = MirrorError(
-        "the second site has an incomplete copy of another cluster, or of the first site before a restore: delete it with `holdfast mirror drop`, and start again"
-    )
-}
-
 /// Gets the messages of a running mirror.
 package struct MirrorObserver: Sendable {
     let note: @Sendable (String) -> Void
