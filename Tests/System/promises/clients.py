@@ -1,10 +1,21 @@
 """Clients of the Python library that outlive their cluster, or run under a lock of their parent."""
 
+import asyncio
 import shutil
 import threading
 from unittest import mock
 
-from holdfast_client import Busy, Client, HoldfastError, LimitReached, LockLost, NotFound, Partition, Settings
+from holdfast_client import (
+    AsyncClient,
+    Busy,
+    Client,
+    HoldfastError,
+    LimitReached,
+    LockLost,
+    NotFound,
+    Partition,
+    Settings,
+)
 from holdfast_client._threads import run_blocking
 from shell import Shell
 
@@ -85,3 +96,18 @@ def test_waits_leave_descriptors_for_renewals(lab: Lab) -> None:
         with holdfast.watch("b"):
             wait_until("a third one is rejected", lambda: error_of_wait() is LimitReached)
         expect("one that has ended makes room", error_of_wait(), Busy)
+
+
+def test_login_outlives_a_cancelled_call(lab: Lab) -> None:
+    member = lab.member().start()
+    Shell(member).log_in_as_root()
+
+    async def main() -> None:
+        async with AsyncClient(Settings(member.url, timeout=DEADLINE_SECONDS, user="root", password="pw")) as holdfast:
+            call, state = asyncio.create_task(holdfast.get("key")), holdfast._cluster.state
+            await asyncio.sleep(0)
+            call.cancel()
+            await state.asking["login"].wait(DEADLINE_SECONDS)
+            expect("the next call needs none", "login" in state.known)
+
+    asyncio.run(main())

@@ -3,7 +3,7 @@
 import contextlib
 import logging
 import math
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Awaitable, Callable, Coroutine, Sequence
 from dataclasses import dataclass, field
 
 from . import _wire
@@ -396,19 +396,27 @@ class Cluster:
         self, state: _State, name: str, deadline: float, check: Check, ask: Callable[[], Awaitable[str]]
     ) -> str:
         """Of many callers one asks the cluster, and the others wait for it."""
+
+        async def share(done: Signal) -> str:
+            try:
+                answer = state.known[name] = await ask()
+                return answer
+            finally:
+                del state.asking[name]
+                done.set()
+
         while (value := state.known.get(name)) is None:
             own = self.runtime.signal()
             if (running := state.asking.setdefault(name, own)) is own:
-                try:
-                    value = state.known[name] = await ask()
-                    return value
-                finally:
-                    del state.asking[name]
-                    own.set()
+                return await self._outlive_caller(share(own))
             seconds = min(deadline - self.runtime.now(), SILENCE_SECONDS, check())
             if not await running.wait(seconds) and self.runtime.now() >= deadline:
                 raise Unavailable(f"no member has responded to the request for the {name}")
         return value
+
+    async def _outlive_caller(self, work: Coroutine[None, None, str]) -> str:
+        """Only the callers of asyncio are cancelled by timeouts."""
+        return await work
 
     def _forget(self, name: str, value: str | None) -> None:
         if self.state.known.get(name) == value:

@@ -61,6 +61,15 @@ class _Cluster(Cluster):
         super().__init__(configuration, _Runtime())
         self._blocking = Cluster(configuration, ThreadRuntime())
         self._blocking.majority = self.majority
+        self._shared: set[asyncio.Task[str]] = set()
+
+    async def _outlive_caller(self, work: Coroutine[None, None, str]) -> str:
+        """Otherwise callers whose timeouts are shorter than a login would never complete one."""
+        self._shared.add(task := asyncio.get_running_loop().create_task(work, name="holdfast login"))
+        task.add_done_callback(self._shared.discard)
+        # Nobody may be left to take its error.
+        task.add_done_callback(lambda _: task.cancelled() or task.exception())
+        return await asyncio.shield(task)
 
     async def run_urgent(self, work: Callable[[Cluster], Awaitable[None]], seconds: float) -> None:
         loop, done, errors = asyncio.get_running_loop(), _Signal(), list[Exception]()
@@ -87,6 +96,9 @@ class _Cluster(Cluster):
             raise errors[0]
 
     async def close(self) -> None:
+        for task in list(self._shared):
+            if task.get_loop() is asyncio.get_running_loop():
+                task.get_loop().call_soon(task.cancel)
         # It has no client ID, so this sends nothing.
         run_blocking(self._blocking.close())
         await super().close()
