@@ -319,6 +319,7 @@ class Keys(Sessions):
     async def _wait_for_change(self, keys: JSON, after: int, until: float, check: Check) -> Event | None:
         """Returns None when the keys may have changed, or at `until`."""
         with contextlib.closing(_Watch(self._cluster, keys, after, check)) as events:
+            events._stream.is_optional = True
             try:
                 return await events.next(until - self._runtime.now())
             except HistoryGone:

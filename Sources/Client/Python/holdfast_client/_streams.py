@@ -37,6 +37,8 @@ class Stream:
     def __init__(self, cluster: Cluster, path: str, request: Callable[[], JSON], check: Check) -> None:
         self._cluster, self._path, self._request, self._check = cluster, path, request, check
         self.headers: list[str] = []
+        #: Whether its reader can poll instead. It then leaves connections to the application's own streams.
+        self.is_optional = False
         self._exchange: Exchange | None = None
         #: The response of Time that names the history of the position. None if that is not compared.
         self._history: JSON | None = None
@@ -106,7 +108,7 @@ class Stream:
         self._history, self._checks_without_history = now, 0
 
     async def _open(self, until: float) -> Exchange:
-        begin_lasting(self)
+        begin_lasting(self, self.is_optional)
         cluster = self._cluster
         deadline = cluster.runtime.now() + cluster.configuration.timeout
         silence = SILENCE_SECONDS * 2 ** min(self._retries.round, 4)

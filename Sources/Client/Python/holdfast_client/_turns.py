@@ -14,12 +14,12 @@ _OPEN_CALLS_MAX = 128
 _LASTING = weakref.WeakSet[object]()
 
 
-def begin_lasting(user: object) -> None:
+def begin_lasting(user: object, is_optional: bool = False) -> None:
     """Counts a connection that may stay open for any time. They must leave file descriptors for renewals."""
     files = resource.getrlimit(resource.RLIMIT_NOFILE)[0]
-    if user not in _LASTING and 0 < files <= 2 * len(_LASTING):
+    if user not in _LASTING and 0 < files <= (4 if is_optional else 2) * len(_LASTING):
         raise LimitReached(
-            f"this process has {len(_LASTING)} watches, subscriptions and waits for locks, "
+            f"this process has {len(_LASTING)} watches, subscriptions, and locks that it holds or waits for, "
             "which is half of its limit of open files: raise that with `ulimit -n`"
         )
     _LASTING.add(user)
