@@ -119,6 +119,14 @@ import Testing
         return claims
     }
 
+    @Test(
+        "the end of a reservation is found once",
+        arguments: [(100, 149, false), (149, 150, true), (150, 200, false)] as [(UInt64, UInt64, Bool)])
+    func endOfReservation(earlier: UInt64, later: UInt64, isFound: Bool) throws {
+        let view = try holding().log.state.view
+        #expect(ClaimName.anyEnds(after: earlier * 1_000_000_000, by: later * 1_000_000_000, in: view) == isFound)
+    }
+
     private func expectFree(from second: UInt64, _ claims: ClaimLog) throws {
         var claims = claims
         #expect(queue.delays(in: claims.log.state.view).end == second * 1_000_000_000)

@@ -132,6 +132,21 @@ extension ClaimName {
         return KeyRange(key: start, end: end)
     }
 
+    /// Whether a claim or a block ends after the first of these cluster times, and by the second. It searches the first 1,024 namespaces.
+    public static func anyEnds(after earlier: UInt64, by later: UInt64, in view: StoreView) -> Bool {
+        let prefix = namespaceKey([])
+        var (isFound, left) = (false, 1_024)
+        view.scan(.prefix(prefix)) { key, _ in
+            let namespace = Array(key.dropFirst(prefix.count))
+            isFound = Ending.allCases.contains {
+                view.count(due($0, in: namespace, by: later)) > view.count(due($0, in: namespace, by: earlier))
+            }
+            left -= 1
+            return !isFound && left > 0
+        }
+        return isFound
+    }
+
     /// The value of the claim or block in a key of ``due(_:in:by:)``.
     init(ofDue key: [UInt8], in namespace: [UInt8]) {
         self.init(namespace, Array(key.dropFirst(Self.due(.claim, in: namespace).count + 8)))
