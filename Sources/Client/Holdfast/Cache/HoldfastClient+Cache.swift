@@ -4,7 +4,7 @@ extension HoldfastClient {
     /// Keeps a local copy of keys up to date while `body` runs. If no member is reachable, it waits for one before `body` begins, unless it has a file.
     ///
     /// If changes are compacted before the cache has read them, or the cluster is restored or rebuilt, it reads all keys again.
-    /// The listener then gets the differences.
+    /// The listener then gets the differences. A cancellation ends the updates, even if `body` continues.
     ///
     /// - Parameters:
     ///   - path: a file in which the cache is saved, at most once a second. If the cluster does not respond within a second, `body` begins with

@@ -4,7 +4,7 @@ internal import Protobuf
 extension HoldfastClient {
     /// A client that sees only the keys below a prefix, and sees them without it. It shares the connections of this client.
     ///
-    /// The prefix also applies to locks, elections, queues, counters, barriers, change feeds and the ranges of permissions. Topics, unique names, partitions and fences have
+    /// The prefix also applies to locks, elections, queues, counters, barriers, change feeds and the ranges of permissions. Topics, unique names, partitions, fences and request IDs have
     /// names of their own, which it does not change. It separates programs that cooperate; only permissions keep a program out of other keys.
     public func withPrefix(_ prefix: String) -> HoldfastClient {
         var client = self

@@ -3,6 +3,7 @@ extension HoldfastClient {
     /// it is written again. While another session has the key, this one waits for it. A key without a lease is replaced, and so deleted at the end.
     ///
     /// `body` is not cancelled when the session expires: a service continues while other clients cannot find it.
+    /// A cancellation deletes the key at once, so that `body` gets no new clients while it finishes.
     ///
     /// - Parameter timeToLive: how long other clients still see the key after this program has failed.
     @discardableResult
