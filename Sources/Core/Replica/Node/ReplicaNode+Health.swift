@@ -133,23 +133,27 @@ extension ReplicaNode {
         .microseconds(report.flushMicroseconds) >= health.monitor.election / 4
     }
 
-    /// It sends no reports, but is probably better than a member that is known to be slow.
+    /// It sends no reports, but is probably better than a member that is known to be slow. They take turns after a failed offer.
     private var voterOfEarlierRelease: MemberID? {
-        raft.memberStatuses.first { status in
+        let voters = raft.memberStatuses.filter { status in
             let member = status.member
             return member != id && status.isCaughtUp && raft.configuration.isVoter(member)
                 && peers.isConnected(to: member)
                 && state.members[member.rawValue]?.featureLevel ?? .max < Feature.healthReports.level
                 && !state.alarms.isCorrupt(member.rawValue)
-        }?.member
+        }
+        return voters.isEmpty ? nil : voters[(health.offers?.count ?? 0) % voters.count].member
     }
 
-    /// Once in a term, because a transfer that fails stops writes.
+    /// A transfer that fails stops writes, so the time between offers doubles.
     private mutating func moveToEarlierRelease(_ ranking: VoterRanking) -> LeaderMove? {
-        guard health.offeredIn != raft.term, ranking.reports.values.allSatisfy(hasSlowDisk),
+        if health.offers?.term != raft.term { health.offers = nil }
+        let able = ranking.reports.filter { $0.key == id || $0.value.isEligible }
+        guard health.offers?.nextAt ?? now <= now, able.values.allSatisfy(hasSlowDisk),
             let target = voterOfEarlierRelease
         else { return nil }
-        health.offeredIn = raft.term
+        let count = health.offers?.count ?? 0
+        health.offers = (raft.term, count + 1, now + health.monitor.election * (4 << min(count, 7)))
         return LeaderMove(from: id, to: target, term: raft.term, reason: .slowDisk)
     }
 
