@@ -165,7 +165,7 @@ struct ClusterDiagnosis: Sendable {
                 Finding(
                     severity: .warning,
                     text:
-                        "\(visit.name) was added but never started. Start it with the peer URL \(visit.member.peerURLs.joined(separator: ", ")), or remove it."
+                        "\(visit.name) was added but never started, or has not reached the leader. Check its log and the network, start it with the peer URL \(visit.member.peerURLs.joined(separator: ", ")), or remove it."
                 )
             case .failure(let error) where visit.report != nil:
                 Finding(

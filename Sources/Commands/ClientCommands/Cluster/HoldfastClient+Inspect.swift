@@ -50,7 +50,9 @@ extension HoldfastClient {
                 method == .memberAdd
                 ? "A member can be added only while all voters run. Start the missing one; if it is lost, remove it first."
                 : "Too few of the remaining voters would run. Start the missing one, or remove that one instead."
-            throw CommandError("\(ErrorText(error, changesData: true))\n\(cause). \(remedy)")
+            throw CommandError(
+                "\(ErrorText(error, changesData: true))\n\(cause). \(remedy)\nIf it runs, `holdfast check` names the blocked link."
+            )
         }
     }
 }

@@ -41,7 +41,9 @@ struct ClusterHealth {
             return "No leader: \(observer) \(reach)cannot write."
         }
         let state =
-            (count == 1 ? "\(leader) is the only member" : "\(running) of \(count) members run, and \(leader) leads")
+            (count == 1
+                ? "\(leader) is the only member"
+                : "\(members.count(where: runs)) of \(count) members run, and \(leader) leads")
             + Advice.mirrorState(among: members.map(\.overview))
         return switch severity {
         case .ok: "Healthy: \(state)."
@@ -84,7 +86,7 @@ struct ClusterHealth {
             guard !runs(member) else { return [] }
             let text =
                 member.overview.version.isEmpty
-                ? "\(name) was added but never started. Start it, or remove it."
+                ? "\(name) was added but never started, or has not reached the leader. Check its log and the network, start it, or remove it."
                 : "\(observer) cannot reach \(name). Start it, or check the network; if its data is lost, replace it."
             return [Finding(.warning, text)]
         }
