@@ -243,11 +243,9 @@ final class MirrorCopy {
         }
         guard now.revision < complete else { return now }
         try await checkHistory()
-        if !sourceTellsTime {
-            // etcd names no history, so later runs will find that this one differs, also once the revisions have caught up.
-            history = .max
-            try await report()
-        }
+        // No cluster has this history, so later runs find that it differs, also once the revisions have caught up.
+        history = .max
+        try await report()
         throw MirrorError.sourceWentBack
     }
 

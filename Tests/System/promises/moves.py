@@ -118,3 +118,21 @@ def test_full_etcd_stays_closed(lab: Lab) -> None:
     # As a put beyond its quota does.
     etcd.call("maintenance/alarm", action="ACTIVATE", alarm="NOSPACE", memberID=7)
     Shell(etcd).fails("holdfast del key", "corrupt cluster")
+
+
+def test_mirror_remembers_a_first_site_that_was_set_back(lab: Lab) -> None:
+    sh, second = Shell(first := lab.member().start()), lab.member().start()
+    line = f"holdfast mirror start --from {first.endpoint} --to {second.endpoint}"
+    wait_until("it has a history", lambda: first.call("/holdfast/v1/operations/time").get("history"))
+    first.stop()
+    shutil.copytree(first.directory, "copy")
+    first.start().put("lost")
+    mirror = sh.start("mirror", line)
+    mirror.wait_for_output("and following")
+    first.kill()
+    shutil.rmtree(first.directory)
+    shutil.copytree("copy", first.directory)
+    first.start()
+    mirror.wait_for_output("it has lost data")
+    sh("holdfast put new 1; holdfast put new 2")
+    sh.fails(line, "does not continue")
