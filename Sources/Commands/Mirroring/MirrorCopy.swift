@@ -376,6 +376,8 @@ final class MirrorCopy {
         while let index = readers.indices.min(by: { readers[$0].through < readers[$1].through }) {
             guard let next = try await readers[index].events.nextUnlessResumed() else {
                 try await checkSource()
+                // At a first site that was set back, the watch would be silent until the revisions had caught up.
+                try await checkPosition()
                 continue
             }
             readers[index].waiting = next.events[...]
