@@ -161,7 +161,11 @@ struct PartitionChecker {
             let most = after.isSubset(of: before) ? Int.max : (group.partitions.count + after.count - 1) / after.count
             let needless = moved.count { before.contains($1) && after.contains($0) }
             if moved.count > most || needless > 0 {
-                return (.a5, "moves \(moved.count) partitions, \(needless) of them between members that stay")
+                let states = [last, group].map { state in
+                    "members \(state.members.map(\.number.number)) with \(state.counts), \(state.away.count) away"
+                }
+                let finding = "moves \(moved.count) partitions, \(needless) of them between members that stay"
+                return (.a5, "\(finding): from \(states[0]), to \(states[1])")
             }
         }
         // A member that is away gets the rest of its share when it is back.
