@@ -176,3 +176,15 @@ def test_gateway_leaves_a_corrupt_member(lab: Lab) -> None:
     sh.until(f"for n in $(seq 9); do holdfast get k --endpoints 127.0.0.1:{port}; done")
     sh.until(f"holdfast member remove {cluster[0].name}")
     sh.until("holdfast check | grep '^warning: CORRUPT alarm .* which was removed'")
+
+
+def test_watches_at_a_learner(lab: Lab) -> None:
+    cluster = lab.cluster(1).start()
+    learner = cluster.add()
+    Shell(cluster[0]).until(f"holdfast member add {learner.name} --peer-urls {learner.peer_url} --learner")
+    learner.launch("--initial-cluster-state", "existing")
+    Shell(learner).until("holdfast get key --consistency s")
+    watch = Shell(learner).start("watch", "holdfast watch key --timeout 1h")
+    with Client(learner.url).watch("key") as events:
+        wait_until("the command prints a change", lambda: cluster[0].put("key", "new") and "new" in watch.output())
+        expect("Python delivers one", next(iter(events)).value, b"new")

@@ -103,13 +103,14 @@ extension HoldfastClient {
     /// Sends a read request.
     func read<Request, Response>(
         _ method: Method<Request, Response>, _ message: Request, minRevision: Revision? = nil,
-        attemptFor: Duration? = nil, within timeout: Duration? = nil
+        attemptFor: Duration? = nil, within timeout: Duration? = nil, fields: [(name: String, value: String)] = []
     ) async throws(HoldfastError) -> Response {
         var request = CallRequest(
             method: method, message: addingPrefix(to: message).encoded(),
             timeout: timeout ?? configuration.requestTimeout)
         request.minRevision = minRevision
         request.attemptFor = attemptFor
+        request.fields = fields
         return removingPrefix(from: try decode(try await runtime.perform(request, isFinal: Self.finishesRequests)))
     }
 

@@ -3,6 +3,8 @@
 #endif
 
 internal import ClientCore
+internal import EtcdAPI
+internal import HoldfastAPI
 
 extension HoldfastClient {
     /// Delivers changes of keys while `body` runs. If no member is reachable, it waits for one before `body` begins.
@@ -42,8 +44,17 @@ extension HoldfastClient {
         #if Mutations
             if hasMutation(.watchStartsAtStaleRevision) { return 0 }
         #endif
-        let first = KeyRange.key(Key(range.start.isEmpty ? [0] : range.start))
-        return try await unlessRejected { () throws(HoldfastError) in try await count(first) }?.revision.number ?? 0
+        var request = RangeRequest(key: range.start.isEmpty ? [0] : range.start)
+        request.countOnly = true
+        return try await unlessRejected { () throws(HoldfastError) -> Int64 in
+            do throws(HoldfastError) {
+                return try await read(.kvRange, request, fields: [(LearnerRead.field, "1")]).header?.revision ?? 0
+            } catch {
+                // A learner of 0.2.0.
+                guard error.message.contains(EtcdError.notSupportedForLearner.message) else { throw error }
+                return 0
+            }
+        } ?? 0
     }
 
     /// Reads keys, and then delivers every later change, for example to maintain a cache.

@@ -311,7 +311,9 @@ class Keys(Sessions):
         """
         keys = _wire.key_range(key, prefix)
         if after is None:
-            after = _wire.revision(await self._read("/v3/kv/range", {**keys, "count_only": True}, self._check()))
+            count, headers = {**keys, "count_only": True}, ["Holdfast-Learner-Read: 1"]
+            call = Call("/v3/kv/range", count, headers=headers, check=self._check())
+            after = _wire.revision(await self._cluster.call(call))
         with contextlib.closing(_Watch(self._cluster, keys, after, self._check_of_reader())) as events:
             await events._stream.begin()
             yield events

@@ -6,6 +6,7 @@ internal import Bytes
 internal import Coordination
 internal import EtcdAPI
 internal import GRPC
+internal import HoldfastAPI
 internal import MVCC
 internal import Protobuf
 internal import Reactor
@@ -138,7 +139,7 @@ final class KVService: Service {
         try member.checked { () throws(StoreError) in try query.validate() }
         if query.serializable {
             try respond(query, call)
-        } else if member.isLearner {
+        } else if member.isLearner, call.number(of: Array(LearnerRead.field.utf8)) != 1 {
             throw RequestError(.notSupportedForLearner)
         } else {
             member.read(call) { [unowned self] () throws(RequestError) in try respond(query, call) }
