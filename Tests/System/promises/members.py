@@ -178,6 +178,37 @@ def test_gateway_leaves_a_corrupt_member(lab: Lab) -> None:
     sh.until("holdfast check | grep '^warning: CORRUPT alarm .* which was removed'")
 
 
+def test_wrong_url_after_missed_moves(lab: Lab) -> None:
+    first, second, absent = lab.cluster().start()
+    sh = Shell(first)
+    sh.until("holdfast check")
+    absent.stop()
+    for member in [first, second]:
+        member.peer_port = free_port()
+        member.peer_url = f"http://127.0.0.1:{member.peer_port}"
+        sh.until(f"holdfast member update {member.name} --peer-urls {member.peer_url}")
+        member.stop()
+        member.start()
+    absent.start()
+    sh.until("holdfast check")
+    second.stop()
+    sh.until(f"holdfast member update {first.name} --peer-urls http://127.0.0.1:{lab.member().peer_port}")
+    sh.until("holdfast check | grep 'at its former URL'")
+    absent.stop()
+    absent.launch()
+    sh.until("holdfast put a b")
+
+
+def test_former_url_still_responds(lab: Lab) -> None:
+    sh = Shell(member := lab.cluster().start()[0])
+    old, member.peer_url = member.peer_url, f"http://localhost:{member.peer_port}"
+    sh.until(f"holdfast member update {member.name} --peer-urls {member.peer_url}")
+    for _ in range(3):
+        member.stop()
+        member.start("--listen-peer-urls", old)
+        sh.until("holdfast check")
+
+
 def test_watches_at_a_learner(lab: Lab) -> None:
     cluster = lab.cluster(1).start()
     learner = cluster.add()

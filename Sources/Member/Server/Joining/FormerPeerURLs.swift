@@ -9,6 +9,8 @@ struct FormerPeerURLs: Sendable {
     static let fileName = "former-peer-urls"
 
     private var current: [Configuration.Address] = []
+    /// Where the last link to each peer was made. A member that catches up passes URLs that were never right, or are no longer.
+    private var reached: [MemberID: [String]] = [:]
     private(set) var former: [MemberID: [String]] = [:]
 
     init(in folder: String) {
@@ -27,7 +29,8 @@ struct FormerPeerURLs: Sendable {
     mutating func follow(_ peers: [Configuration.Address]) {
         var next: [MemberID: [String]] = [:]
         for peer in peers {
-            let earlier = former[peer.member] ?? current.first { $0.member == peer.member }?.peerURLs ?? []
+            let recorded = current.first { $0.member == peer.member }?.peerURLs ?? []
+            let earlier = reached[peer.member] ?? former[peer.member] ?? recorded
             if case let urls = earlier.filter({ !peer.peerURLs.contains($0) }), !urls.isEmpty {
                 next[peer.member] = urls
             }
@@ -35,7 +38,11 @@ struct FormerPeerURLs: Sendable {
         (current, former) = (peers, next)
     }
 
-    mutating func forget(_ peer: MemberID) { former[peer] = nil }
+    mutating func noteLink(to peer: MemberID, at url: String) {
+        reached = reached.filter { known in current.contains { $0.member == known.key } }
+        reached[peer] = [url]
+        follow(current)
+    }
 
     /// Waits for the disk.
     func store(in folder: String) throws(SystemError) {

@@ -17,6 +17,10 @@ final class PeerAddressSearch: MemberPart {
     /// The last peer that has reached this member, which has no link back. All addresses in the log may be outdated.
     private var caller: Configuration.Address?
 
+    /// The new addresses of peers whose links still use a former one.
+    private var trials: [Configuration.Address: PeerAddressLookup] = [:]
+    private var responding: Set<Configuration.Address> = []
+
     init(_ member: MemberServer) { self.member = member }
 
     /// Minimum time between two lookups. If a peer is just down, they are repeated all the time.
@@ -26,6 +30,29 @@ final class PeerAddressSearch: MemberPart {
         caller = Configuration.Address(member: peer, peerURLs: Array(peerURLs.prefix(Configuration.addressesMax)))
         // Nothing dials a peer that the log lacks, so no failed attempt would start the search.
         if !member.knownConfiguration.addresses.contains(where: { $0.member == peer }) { begin() }
+    }
+
+    /// The peers that are linked at a former URL, and have not responded at their new ones.
+    var peersOnlyAtFormerURL: [Configuration.Address] { peersAtFormerURL.filter { !responding.contains($0) } }
+
+    private var peersAtFormerURL: [Configuration.Address] {
+        member.knownConfiguration.addresses.filter {
+            links.isLinked(to: $0.member) && !member.formerURLs[$0.member].isEmpty
+        }
+    }
+
+    /// Call this once a second. A link is kept while it works, so it does not show whether the new URL works too.
+    @_optimize(none)
+    func tryNewURLs() {
+        responding.formIntersection(peersAtFormerURL)
+        for peer in peersOnlyAtFormerURL where trials[peer] == nil {
+            let places = peer.peerURLs.compactMap(member.process.certificates.place)
+            guard !places.isEmpty else { continue }
+            trials[peer] = PeerAddressLookup(of: places, in: member.clusterID, on: loop) { [unowned self] account in
+                trials[peer] = nil
+                if account != nil { responding.insert(peer) }
+            }
+        }
     }
 
     /// A peer could not be reached: the others may know its new address.
@@ -60,7 +87,7 @@ final class PeerAddressSearch: MemberPart {
             log.info(
                 "peer has new URLs, as another member reports",
                 ["peer": .identifier(address.member.rawValue), "urls": .text(address.peerURLs.joined(separator: ","))])
-            links.setPeer(address.member, at: places)
+            member.dial(address)
         }
     }
 }

@@ -76,12 +76,7 @@ extension MemberServer {
         var wanted: Set<MemberID> = []
         for address in configuration.addresses where address.member != id {
             wanted.insert(address.member)
-            let places = places(of: address)
-            guard !places.isEmpty else {
-                log.warn("cannot use any peer URL of a member", ["peer": .identifier(address.member.rawValue)])
-                continue
-            }
-            links.setPeer(address.member, at: places)
+            dial(address)
         }
         guard links.peers.contains(where: { !wanted.contains($0) }) else { return }
         // Members that have left stay connected for a while after that is committed, so that they learn of their removal.
@@ -90,12 +85,25 @@ extension MemberServer {
         }
     }
 
+    /// Sets the URLs at which a peer is dialed from now on.
+    func dial(_ address: Configuration.Address) {
+        let places = places(of: address)
+        guard !places.isEmpty else {
+            return log.warn("cannot use any peer URL of a member", ["peer": .identifier(address.member.rawValue)])
+        }
+        dialedURLs[address.member] = address.peerURLs + formerURLs[address.member]
+        links.setPeer(address.member, at: places)
+    }
+
     /// For how many election timeouts the connection to a member that has left stays open.
     private static let farewellTimeouts = 3
 
     private func dropStrangers() {
         let node = host.node
-        for peer in links.peers where !node.raft.configuration.contains(peer) { links.removePeer(peer) }
+        for peer in links.peers where !node.raft.configuration.contains(peer) {
+            links.removePeer(peer)
+            dialedURLs[peer] = nil
+        }
     }
 
     /// Closes the connection of a peer that the replica rejected. The peer receives the reason when it dials again.
@@ -152,9 +160,6 @@ extension MemberServer {
         (address.peerURLs + formerURLs[address.member]).compactMap(process.certificates.place)
     }
 
-    /// The former URLs are forgotten as soon as it is reached at a new one.
-    func reachesOnlyAtFormerURL(_ peer: MemberID) -> Bool { links.version(of: peer) > 0 && !formerURLs[peer].isEmpty }
-
     private func changeFormerURLs(_ change: (inout FormerPeerURLs) -> Void) {
         let before = formerURLs.former
         change(&formerURLs)
@@ -166,11 +171,12 @@ extension MemberServer {
         }
     }
 
-    private func forgetFormerURLs(ifMoved peer: MemberID) {
-        let former = formerURLs[peer].compactMap(process.certificates.place)
-        guard !former.isEmpty, links.place(of: peer).map(former.contains) == false else { return }
-        changeFormerURLs { $0.forget(peer) }
-        connectPeers(knownConfiguration)
+    private func recordURL(ofLinkTo peer: MemberID) {
+        let (place, before) = (links.place(of: peer), formerURLs[peer])
+        guard let url = dialedURLs[peer]?.first(where: { process.certificates.place($0) == place }) else { return }
+        changeFormerURLs { $0.noteLink(to: peer, at: url) }
+        guard formerURLs[peer] != before else { return }
+        for address in knownConfiguration.addresses where address.member == peer { dial(address) }
     }
 }
 
@@ -179,7 +185,7 @@ extension MemberServer: PeerLinksHandler {
         log.info("connected to peer", ["peer": .identifier(member.rawValue)])
         host.enqueue(notice: .connected(member))
         reporter.noteLink(to: member, isUp: true)
-        forgetFormerURLs(ifMoved: member)
+        recordURL(ofLinkTo: member)
     }
 
     func unlinked(_ member: MemberID) {

@@ -53,6 +53,7 @@ final class MemberServer {
     private(set) lazy var ports = ClientPorts(self)
     private(set) lazy var reporter = ClusterReporter(self)
     private(set) lazy var page = WebPageServer(self)
+    var dialedURLs: [MemberID: [String]] = [:]
     lazy var formerURLs = FormerPeerURLs(in: process.folder)
     private(set) lazy var addressSearch = PeerAddressSearch(self)
     /// Nil without `--backup-directory`.

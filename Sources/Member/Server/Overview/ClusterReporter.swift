@@ -40,6 +40,7 @@ final class ClusterReporter: MemberPart {
     func sendReports() {
         let node = host.node
         measureResources()
+        member.addressSearch.tryNewURLs()
         host.isPeerOutOfMemory = links.peers.contains { observer.report(of: $0)?.outOfMemory == true }
         var report = ownReport(node)
         unheardSince = Dictionary(
@@ -198,7 +199,7 @@ final class ClusterReporter: MemberPart {
                 "the cluster has recorded \(recorded.joined(separator: ",")), but the member's flags have \(stated.joined(separator: ",")). Restart it at the new address, or correct that with `holdfast member update`."
             report.problems.append(Finding(.warning, Advice.peerURLsPrefix + text))
         }
-        for peer in node.raft.configuration.addresses where member.reachesOnlyAtFormerURL(peer.member) {
+        for peer in member.addressSearch.peersOnlyAtFormerURL {
             let text =
                 "it reaches member \(String(peer.member.rawValue, radix: 16)) at its former URL, not at \(peer.peerURLs.joined(separator: ",")). Restart that at the new address, or correct it with `holdfast member update`."
             report.problems.append(Finding(.warning, Advice.peerURLsPrefix + text))
