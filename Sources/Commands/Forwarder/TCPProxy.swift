@@ -37,8 +37,8 @@ final class TCPProxy {
     /// A member that is frozen, cut off or corrupt still accepts connections, so each is asked whether it is ready.
     func beginProbes() { for target in destinations.indices where destinations.count > 1 { probe(target) } }
 
-    /// - Parameter doubts: how often in a row the member has not understood the probe. It may just have been stopped.
-    private func probe(_ target: Int, doubts: Int = 0) {
+    /// - Parameter doubts: how often in a row the member has not understood the probe; nil once it has. A member with TLS would log each one.
+    private func probe(_ target: Int, doubts: Int? = 0) {
         ReadinessProbe.ask(destinations[target], named: places[target], on: loop) { [unowned self] result in
             if targets.probed(target, result), let open = links.removeValue(forKey: target), !open.isEmpty {
                 log.warn(
@@ -46,8 +46,8 @@ final class TCPProxy {
                     ["endpoint": .text(places[target])])
                 for link in open.values { link.abort() }
             }
-            let doubts = result == .unsupported ? doubts + 1 : 0
-            if doubts < 3 { loop.schedule(after: .seconds(1)) { [unowned self] in probe(target, doubts: doubts) } }
+            let doubts = result == .ready ? nil : doubts.map { result == .unsupported ? $0 + 1 : 0 }
+            if doubts ?? 0 < 3 { loop.schedule(after: .seconds(1)) { [unowned self] in probe(target, doubts: doubts) } }
         }
     }
 
