@@ -160,7 +160,9 @@ struct PartitionChecker {
             let moved = zip(last.meantNames, group.meantNames).filter { $0 != $1 }
             let most = after.isSubset(of: before) ? Int.max : (group.partitions.count + after.count - 1) / after.count
             let needless = moved.count { before.contains($1) && after.contains($0) }
-            if moved.count > most || needless > 0 {
+            // A4 gives all unowned partitions to the members that are not away.
+            let forced = group.away.isEmpty ? 0 : last.partitions.count { $0.meant == .zero }
+            if moved.count > max(most, forced) || needless > 0 {
                 let states = [last, group].map { state in
                     "members \(state.members.map(\.number.number)) with \(state.counts), \(state.away.count) away"
                 }
