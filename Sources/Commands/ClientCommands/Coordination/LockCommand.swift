@@ -153,7 +153,10 @@ struct LockCommand: SupervisingCommand {
             && (context.dialect == .etcdctl || !OutputFormat.common.contains(context.options.format))
     }
 
-    private var busy: CommandError { CommandError("lock \(name) is held by another process", code: .busy) }
+    private var busy: CommandError {
+        CommandError(
+            "lock \(name) is held by another process, or waits for the lock delay or minimum time of one", code: .busy)
+    }
 
     private func acquire(
         _ attempt: ProgramRunner.Attempt, within time: Duration?, _ context: CommandContext
