@@ -20,8 +20,15 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
         var history: StreamHistory?
         /// Whether the history has to be compared before the next response counts.
         var hasMoved = false
+        /// Set if the stream began in the first moments of a cluster, before that had named its history.
+        var asksForHistoryAt: HoldfastClock.Instant?
         /// Ends the stream until it gets a new position.
         var gap: HoldfastError?
+
+        mutating func takeHistoryToCheck() -> StreamHistory? {
+            if let time = asksForHistoryAt, time <= .now { (hasMoved, asksForHistoryAt) = (true, nil) }
+            return hasMoved ? history : nil
+        }
     }
 
     let client: HoldfastClient
@@ -46,7 +53,9 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
             let history = try await client.whenAvailable { () throws(HoldfastError) in
                 try await StreamHistory(of: client)
             }
-            state.withLock { $0.history = history }
+            state.withLock {
+                ($0.history, $0.asksForHistoryAt) = (history, history?.hasID == false ? .now + .seconds(1) : nil)
+            }
         }
         let time = try await runtime.awaitRun(within: runtime.configuration.requestTimeout)
         guard !runtime.configuration.waitsForMembers else { return open(within: .seconds(1 << 30)) }
@@ -93,7 +102,7 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
                 if next.mayResume { runtime.resume(stream.ticket) }
                 let revision = runtime.saw(next.message)
                 let response = try Self.decode(next.message)
-                if let earlier = state.withLock({ $0.hasMoved ? $0.history : nil }) {
+                if let earlier = state.withLock({ $0.takeHistoryToCheck() }) {
                     try await checkHistory(continues: earlier)
                 }
                 return state.withLock { state in

@@ -43,6 +43,8 @@ class Stream:
         #: The response of Time that names the history of the position. None if that is not compared.
         self._history: JSON | None = None
         self._checks_without_history = 0
+        #: A stream that begins in the first moments of a cluster must ask for the history once more.
+        self._asks_again_at = cluster.runtime.now() + 1
         self._heard = cluster.runtime.now()
         self._retries, self._process = Retries(cluster, check), cluster.runtime.process()
 
@@ -54,6 +56,9 @@ class Stream:
         while True:
             self._check()
             try:
+                if self._history and not self._history.get("history") and cluster.runtime.now() > self._asks_again_at:
+                    self._asks_again_at = math.inf
+                    await self._check_history(cluster.runtime.now() + SILENCE_SECONDS)
                 return await self._receive(self._exchange or await self._open(until), until)
             except (HoldfastError, ValueError) as error:
                 await self.resume(error if isinstance(error, HoldfastError) else Unavailable(str(error)))
