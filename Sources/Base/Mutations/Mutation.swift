@@ -308,6 +308,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case renewsByOldState = 472
     case renewalWaitsAtFollower = 473
     case releaseFailsFinishedWork = 474
+    case ignoresTimelines = 475
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

@@ -49,6 +49,8 @@ final class MirrorCopy {
     private var caughtUpAt = HoldfastClock().now
     /// The history from which the copy is; 0 if the first site has no ID for it.
     private var history: UInt64 = 0
+    /// A state of the first site that is about as new as the copy, or newer.
+    private var bookmark = ""
     private var sourceMilliseconds: UInt64 = 0
     /// False for etcd.
     private var sourceTellsTime = true
@@ -136,7 +138,7 @@ final class MirrorCopy {
 
     /// Expects the history of the copy, or the one that continues it after a planned move.
     private func expectHistory(of copy: MigrationResponse) async throws {
-        history = copy.sourceHistory
+        (history, bookmark) = (copy.sourceHistory, copy.sourceBookmark)
         guard let time = try await source.timeAndHistory(),
             time.continues(history, through: max(copy.revision, copy.sourceRevision))
         else { return }
@@ -206,14 +208,15 @@ final class MirrorCopy {
         guard sourceTellsTime else { return }
         var time = TimeResponse()
         do throws(HoldfastError) {
-            time = try await source.ask(.operationsTime, TimeRequest())
+            time = try await source.ask(.operationsTime, TimeRequest(bookmark: bookmark))
         } catch {
             guard error.code == .unsupported else { throw error }
             sourceTellsTime = false
         }
         sourceMilliseconds = time.milliseconds
         if history == 0 { history = time.history }
-        guard time.history != history else { return }
+        if time.setBack, time.history == history { try await endAtLostData() }
+        guard time.history != history else { return bookmark = time.bookmark }
         #if Mutations
             if hasMutation(.mirrorIgnoresHistory) { return }
         #endif
@@ -243,9 +246,13 @@ final class MirrorCopy {
         }
         guard now.revision < complete else { return now }
         try await checkHistory()
+        try await endAtLostData()
+    }
+
+    private func endAtLostData() async throws -> Never {
         // No cluster has this history, so later runs find that it differs, also once the revisions have caught up.
         history = .max
-        try await report()
+        if attempt != 0 { try await report() }
         throw MirrorError.sourceWentBack
     }
 
@@ -468,6 +475,7 @@ final class MirrorCopy {
         let now = Clocks.realtime() / 1_000_000
         let lag = UInt32(clamping: Int((clock.now - caughtUpAt) / .milliseconds(1)) + 1)
         (request.sourceHistory, request.sourceMilliseconds) = (history, sourceMilliseconds)
+        request.sourceBookmark = bookmark
         request.completeUnixMilliseconds = now - min(now, UInt64(lag))
         let report = MirrorReport(prefix: prefix, sourceRevision: sourceRevision ?? goal.revision, lagMilliseconds: lag)
         try await send(.report(report), request)

@@ -18,7 +18,7 @@ package struct MirrorError: Error, CustomStringConvertible {
     )
 
     static let sourceWentBack = MirrorError(
-        "the first site has a lower revision than its mirror: it has lost data. \(onlyCopy)"
+        "the first site has gone back to an earlier state than its mirror has seen: it has lost data. \(onlyCopy)"
     )
 
     /// For a first site with another ID than that from which the copy is.

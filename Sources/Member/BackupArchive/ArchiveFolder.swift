@@ -121,10 +121,22 @@ public struct ArchiveFolder: Hashable, Sendable {
     private static let destinationName = "destination.txt"
 
     /// To which keys and command the newest backup went; empty for none.
-    public var destination: String {
-        String(
-            decoding: (try? File.open("\(path)/\(Self.destinationName)", .read).readAll(bytesMax: 64 << 10)) ?? [],
-            as: UTF8.self)
+    public var destination: String { text(of: Self.destinationName) }
+
+    private func text(of name: String) -> String {
+        String(decoding: (try? File.open("\(path)/\(name)", .read).readAll(bytesMax: 64 << 10)) ?? [], as: UTF8.self)
+    }
+
+    private static let timelineName = ".timeline"
+
+    /// The ID of the timeline of the last entry; 0 below feature level 6. A member cannot read its encrypted files.
+    public var timeline: UInt32 { UInt32(text(of: Self.timelineName), radix: 16) ?? 0 }
+
+    public func record(timeline id: UInt32) throws(ArchiveError) {
+        try ArchiveError.translating {
+            try Directory.create(path).replace(
+                Self.timelineName, with: Array(String(id, radix: 16).utf8), by: ".timeline.tmp", isDurable: true)
+        }
     }
 
     /// If this fails, the next start makes one more backup.

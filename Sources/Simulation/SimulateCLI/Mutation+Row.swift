@@ -185,6 +185,8 @@
                 Row(
                     "a cluster that is restored with its usual flags has the ID of the old one", whole: "backup",
                     seeds: 40)
+            case .ignoresTimelines:
+                Row("a watch goes on in a cluster whose disks were set back", whole: "set-back", seeds: 40)
             case .streamIgnoresHistory:
                 Row("a watch goes on with the changes of a rebuilt cluster", whole: "rebuilt-site", seeds: 40)
             case .batchIgnoresFences:

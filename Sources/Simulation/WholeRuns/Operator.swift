@@ -20,6 +20,7 @@ struct Operator: Sendable {
         case .migration: try await migrate(within: time)
         case .upgrade: try await upgrade(within: time)
         case .relay: try await relayTransfers(within: time)
+        case .setBack: try await setBackSecondSite(within: time)
         case .fullStore:
             try await world.injectFaults(for: time * 3 / 4)
             for name in world.memberNames { world.restart(name) { $0.quotaBytes = nil } }

@@ -20,6 +20,8 @@ enum OperatorPlan: String, CaseIterable, Sendable {
     case fullStore = "full-store"
     /// Relays move money to and from a second cluster, which may be restored.
     case relay
+    /// The disk of a second cluster goes back to earlier copies.
+    case setBack = "set-back"
 
     static func draw(for options: RunOptions) -> OperatorPlan {
         guard options.profile == .whole else { return .nothing }
@@ -32,12 +34,13 @@ enum OperatorPlan: String, CaseIterable, Sendable {
         case 6: .upgrade
         case 7: .fullStore
         case 8: .relay
+        case 9: .setBack
         default: .nothing
         }
     }
 
     /// Whether the clients go on with another cluster.
-    var replacesCluster: Bool { ![.nothing, .upgrade, .fullStore, .relay].contains(self) }
+    var replacesCluster: Bool { ![.nothing, .upgrade, .fullStore, .relay, .setBack].contains(self) }
 
     var keepsUsers: Bool { !replacesCluster || self == .backup || self == .archive || self == .mirror }
 

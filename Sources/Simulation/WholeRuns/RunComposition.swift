@@ -41,7 +41,8 @@ struct RunComposition: Sendable {
         // Everything that clients hold rests on leases, and their workload costs little.
         let always: [WorkloadKind] =
             switch plan {
-            case .nothing, .upgrade, .fullStore, .relay: options.profile == .minority ? [.availability] : [.lease]
+            case .nothing, .upgrade, .fullStore, .relay, .setBack:
+                options.profile == .minority ? [.availability] : [.lease]
             case .backup, .archive, .mirror: [.journal, .sequence]
             case .mirrorOfRebuiltSite, .migration: [.journal]
             }

@@ -31,6 +31,25 @@ import Testing
         return log
     }
 
+    @Test func bookmarkShowsThatTheClusterWasSetBack() throws {
+        var log = try restore(CoordinationState(), atUnixSecond: Self.day)
+        var (copy, bookmarks) = (log, [try #require(log.state.bookmark)])
+        for second: UInt64 in 1...2 {
+            _ = try numbers(&log)
+            bookmarks.append(try #require(log.state.bookmark))
+            try begin(&log, atUnixSecond: Self.day + second)
+        }
+        try begin(&copy, atUnixSecond: Self.day + 9)
+        for _ in 0..<3 { _ = try numbers(&copy) }
+        #expect(bookmarks.map { copy.state.lacks($0, orLater: (.zero, 0)) } == [false, true, true])
+        for second in 0..<UInt64(Timelines.countMax + 1) {
+            #expect(!bookmarks.contains { log.state.lacks($0, orLater: (.zero, 0)) })
+            try begin(&log, atUnixSecond: Self.day + 10 + second)
+        }
+        #expect(bookmarks.allSatisfy { HistoryBookmark($0.text) == $0 })
+        #expect(["", "1-2", "1-2-3-4", "1-2--3", "1-2-+3"].allSatisfy { HistoryBookmark($0) == nil })
+    }
+
     /// Uses each kind of number that must not repeat, and returns them.
     private func numbers(_ log: inout Log) throws -> [Int64] {
         let lease = log.state.leases.count + 1

@@ -64,3 +64,27 @@ def test_truncated_backup_behind_a_link(lab: Lab) -> None:
     expect("a stray file hides no folder", "m0-" in sh("cp links/*/*.backup links; holdfast snapshot list links"))
     expect("a whole one is listed", "damaged" in sh("holdfast snapshot list links"), False)
     expect("a short one is marked", "damaged" in sh("truncate -s -1 links/*/*.backup; holdfast snapshot list links"))
+
+
+def test_late_member_of_a_cluster_that_was_set_back(lab: Lab) -> None:
+    cluster = lab.cluster().start()
+    sh, late, flags = Shell(cluster[0]), cluster[2], ["--backup-directory", "backups", "--backup-interval", "8760h"]
+    sh.wait_for_history()
+    for member in cluster:
+        member.kill()
+    for member in cluster:
+        shutil.copytree(member.directory, f"copy-{member.name}")
+        member.launch(*(flags if member is late else []))
+    sh.until("holdfast put key first")
+    _, old = put_and_wait(sh, "abandoned")
+    for member in cluster:
+        member.kill()
+        shutil.rmtree(member.directory)
+        shutil.copytree(f"copy-{member.name}", member.directory)
+    for member in cluster.members[:2]:
+        member.launch()
+    sh.until("holdfast put key current")
+    for _ in range(100):
+        sh.member.put("key", "current")
+    late.start(*flags).process.wait_for_output("new backups go to another folder")
+    put_and_wait(sh, "current", old)

@@ -14,7 +14,7 @@ from harness.processes import Process
 
 def start_readers(lab: Lab) -> tuple[Shell, list[Process], Shell, Member]:
     sh, second, third = Shell(lab.member().start()), Shell(lab.member().start()), lab.member().start()
-    sh.until("holdfast upgrade status | grep 'level 6'")
+    sh.wait_for_history()
     sh("holdfast topic configure t")
     lines = [f"mirror start --from {sh.member.endpoint} --to {second.member.endpoint}",
              f"make-mirror {third.endpoint}", f"relay t --to {third.endpoint}"]
@@ -94,7 +94,7 @@ def test_no_lease_expires_during_the_alarm(lab: Lab) -> None:
 
 def test_watches_ahead_of_the_backup_end(lab: Lab) -> None:
     sh = Shell(member := lab.member().start())
-    sh.until("holdfast upgrade status | grep 'level 6'")
+    sh.wait_for_history()
     watch = sh.start("watch", f"holdfast watch key --rev {member.put('key', 'first')}")
     watch.wait_for_output("first")
     with Client(member.url).watch("key") as events:
@@ -123,7 +123,7 @@ def test_full_etcd_stays_closed(lab: Lab) -> None:
 def test_mirror_remembers_a_first_site_that_was_set_back(lab: Lab) -> None:
     sh, second = Shell(first := lab.member().start()), lab.member().start()
     line = f"holdfast mirror start --from {first.endpoint} --to {second.endpoint}"
-    wait_until("it has a history", lambda: first.call("/holdfast/v1/operations/time").get("history"))
+    sh.wait_for_history()
     first.stop()
     shutil.copytree(first.directory, "copy")
     first.start().put("lost")
@@ -135,4 +135,46 @@ def test_mirror_remembers_a_first_site_that_was_set_back(lab: Lab) -> None:
     first.start()
     mirror.wait_for_output("it has lost data")
     sh("holdfast put new 1; holdfast put new 2")
-    sh.fails(line, "does not continue")
+    sh.fails(line, "it has lost data")
+
+
+def test_readers_of_a_cluster_that_was_set_back_end(lab: Lab) -> None:
+    sh, readers, second, third = start_readers(lab)
+    first = sh.member
+    write_and_wait(sh, second, third, "before")
+    first.kill()
+    shutil.copytree(first.directory, "copy")
+    first.start()
+    write_and_wait(sh, second, third, "lost")
+    wait_until("the mirror has a new bookmark", lambda: second.member.call("/holdfast/v1/migration/status").get(
+        "source_bookmark") == first.call("/holdfast/v1/operations/time")["bookmark"])
+    with Client(first.url).watch("key") as events:
+        watch = sh.start("watch", f"holdfast watch key --rev {first.put('key', 'seen')}")
+        watch.wait_for_output("seen")
+        events.next()
+        watch.send_signal(signal.SIGSTOP)
+        for reader in readers:
+            reader.stop()
+        first.kill()
+        shutil.rmtree(first.directory)
+        shutil.copytree("copy", first.directory)
+        first.start()
+        sh("for n in $(seq 9); do holdfast topic publish t other; holdfast put key $n; done")
+        with contextlib.suppress(HistoryGone):
+            expect("Python delivers nothing", events.next(), None)
+    watch.send_signal(signal.SIGCONT)
+    expect("the watch fails", watch.exit_code(), 1)
+    sh.fails(f"holdfast mirror start --from {first.endpoint} --to {second.member.endpoint}", "it has lost data")
+    start = readers[1].output().split("--rev ")[1].split(".")[0]
+    sh.fails(f"holdfast make-mirror {third.endpoint} --rev {start}", "was restored or rebuilt")
+    sh.fails(f"holdfast relay t --to {third.endpoint}", "was restored")
+    sh.fails(f"holdfast relay t --to {third.endpoint} --reset continue", "was set back")
+
+
+def test_migrate_repeats_no_sequence(lab: Lab) -> None:
+    sh, etcd, new = Shell(lab.member().start()), lab.member(server=programs.etcd_3_5()), lab.member().start()
+    sh("holdfast unique allocate orders; holdfast snapshot save holdfast.db")
+    etcd.restore("holdfast.db")
+    etcd.start().put("key")
+    sh.fails(f"holdfast migrate --from {etcd.endpoint} --to {new.endpoint}", "with sequences")
+    expect("etcd stays open", etcd.put("key") > 0)

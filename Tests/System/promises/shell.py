@@ -30,6 +30,10 @@ class Shell:
     def start(self, name: str, line: str) -> Process:
         return self._lab.start(name, "bash", "-c", f"exec {line}", environment=self.variables)
 
+    def wait_for_history(self) -> None:
+        """A new cluster needs a moment to raise its feature level, and to name its history."""
+        wait_until("it has a history", lambda: self.member.call("/holdfast/v1/operations/time").get("bookmark"))
+
     def log_in_as_root(self) -> None:
         """Enables authentication. All passwords are `pw`."""
         self.member.enable_authentication("admin", "pw")

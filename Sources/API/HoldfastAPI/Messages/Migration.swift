@@ -26,6 +26,8 @@ public struct MigrationApplyRequest: DescribedMessage {
     /// For a mirror that begins a new copy: the size of its keys and values, and their number. The old copy stays unless they fit.
     public var copyBytes: UInt64 = 0
     public var copyKeys: UInt64 = 0
+    /// For a mirror's report: the latest bookmark of the source, as in ``TimeResponse``.
+    public var sourceBookmark = ""
 
     public init() {}
 
@@ -35,6 +37,7 @@ public struct MigrationApplyRequest: DescribedMessage {
         .uint64(3, "source_history", \.sourceHistory),
         .uint64(4, "complete_unix_milliseconds", \.completeUnixMilliseconds),
         .uint64(5, "copy_bytes", \.copyBytes), .uint64(6, "copy_keys", \.copyKeys),
+        .string(7, "source_bookmark", \.sourceBookmark),
     ]
 }
 
@@ -76,6 +79,8 @@ public struct MigrationResponse: DescribedMessage {
     public var silentMilliseconds: UInt64 = 0
     /// As in the response of Time. It is set in every state.
     public var history: UInt64 = 0
+    /// That of the mirror's last report; empty if a site is below feature level 6.
+    public var sourceBookmark = ""
 
     public init() {}
 
@@ -87,7 +92,7 @@ public struct MigrationResponse: DescribedMessage {
         .uint64(9, "lag_milliseconds", \.lagMilliseconds), .uint64(10, "source_history", \.sourceHistory),
         .bool(11, "authenticates", \.authenticates), .uint64(12, "feature_level", \.featureLevel),
         .bool(13, "mirrors_users", \.mirrorsUsers), .uint64(14, "silent_milliseconds", \.silentMilliseconds),
-        .uint64(15, "history", \.history),
+        .uint64(15, "history", \.history), .string(16, "source_bookmark", \.sourceBookmark),
     ]
 }
 

@@ -102,10 +102,20 @@ public struct OutcomeResponse: DescribedMessage {
 
 /// Requests the cluster time, which determines when request IDs with an expiry expire.
 public struct TimeRequest: DescribedMessage {
+    /// That of an earlier response, to find out whether the cluster was set back since.
+    public var bookmark = ""
+    /// For a stream: the revision and the term in the last header that it has received since the bookmark.
+    public var revision: Int64 = 0
+    public var term: UInt64 = 0
+
     public init() {}
 
+    package init(bookmark: String) { self.bookmark = bookmark }
+
     public static let name = "holdfast.v1.TimeRequest"
-    public static let fields: MessageFields<Self> = []
+    public static let fields: MessageFields<Self> = [
+        .string(1, "bookmark", \.bookmark), .int64(2, "revision", \.revision), .uint64(3, "term", \.term),
+    ]
 }
 
 public struct TimeResponse: DescribedMessage {
@@ -119,6 +129,10 @@ public struct TimeResponse: DescribedMessage {
     /// After a restore with `--keep-revisions`: the history of the backup, and the revision up to which this one is the same. Otherwise 0.
     public var previousHistory: UInt64 = 0
     public var previousRevision: Int64 = 0
+    /// Names the member's state, for a later request. Empty below feature level 6.
+    public var bookmark = ""
+    /// Whether this history has lost what the request names, because all disks went back to an earlier copy.
+    public var setBack = false
 
     /// Whether the cluster was moved, and has every revision of the earlier history up to this one.
     package func continues(_ earlier: UInt64, through revision: Int64) -> Bool {
@@ -131,7 +145,8 @@ public struct TimeResponse: DescribedMessage {
     public static let fields: MessageFields<Self> = [
         .header(\.header), .uint64(2, "milliseconds", \.milliseconds), .uint64(3, "history", \.history),
         .uint64(4, "data_id", \.dataID), .uint64(5, "previous_history", \.previousHistory),
-        .int64(6, "previous_revision", \.previousRevision),
+        .int64(6, "previous_revision", \.previousRevision), .string(7, "bookmark", \.bookmark),
+        .bool(8, "set_back", \.setBack),
     ]
 }
 

@@ -10,9 +10,13 @@ extension HoldfastClient {
     }
 
     /// Nil for etcd.
-    package func timeAndHistory(at revision: Revision? = nil) async throws(HoldfastError) -> TimeResponse? {
+    ///
+    /// - Parameter bookmark: that of an earlier response. This one then says whether the cluster was set back since.
+    package func timeAndHistory(at revision: Revision? = nil, since bookmark: String = "") async throws(HoldfastError)
+        -> TimeResponse?
+    {
         do throws(HoldfastError) {
-            return try await read(.operationsTime, TimeRequest(), minRevision: revision)
+            return try await read(.operationsTime, TimeRequest(bookmark: bookmark), minRevision: revision)
         } catch {
             guard error.code == .unsupported else { throw error }
             return nil

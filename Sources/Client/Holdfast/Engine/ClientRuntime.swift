@@ -38,13 +38,13 @@ final class ClientRuntime: Sendable {
 
     var lastSeen: Revision { Revision(seen.load(ordering: .acquiring)) }
 
-    /// Call this for each response, before the application can learn anything from it. Returns its revision.
+    /// Call this for each response, before the application can learn anything from it. Returns its header.
     @discardableResult
-    func saw(_ response: [UInt8]) -> Int64 {
-        guard let header = ResponseHeader.first(in: response) else { return 0 }
+    func saw(_ response: [UInt8]) -> ResponseHeader? {
+        guard let header = ResponseHeader.first(in: response) else { return nil }
         seen.max(header.revision, ordering: .acquiringAndReleasing)
         if header.clusterID != 0 { clusterID = header.clusterID }
-        return header.revision
+        return header
     }
 
     /// For a revision that the cluster no longer has, because it was rebuilt.

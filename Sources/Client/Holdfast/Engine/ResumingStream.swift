@@ -100,7 +100,7 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
             do throws(HoldfastError) {
                 let next = try await stream.inbox.next()
                 if next.mayResume { runtime.resume(stream.ticket) }
-                let revision = runtime.saw(next.message)
+                let header = runtime.saw(next.message)
                 let response = try Self.decode(next.message)
                 if let earlier = state.withLock({ $0.takeHistoryToCheck() }) {
                     try await checkHistory(continues: earlier)
@@ -108,7 +108,7 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
                 return state.withLock { state in
                     state.failures = 0
                     state.mustBeginBy = nil
-                    state.history?.advance(to: revision)
+                    state.history?.advance(to: header)
                     return state.course.take(response)
                 }
             } catch {
@@ -130,16 +130,16 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
     private static var attemptsWithoutHistoryID: Int { 100 }
 
     private func checkHistory(continues earlier: StreamHistory) async throws(HoldfastError) {
-        var now = try await StreamHistory(of: client) ?? earlier
+        var now = try await StreamHistory(of: client, after: earlier) ?? earlier
         for _ in 0..<Self.attemptsWithoutHistoryID where earlier.hasID && !now.hasID {
             try await client.pause(for: .milliseconds(100))
-            now = try await StreamHistory(of: client) ?? earlier
+            now = try await StreamHistory(of: client, after: earlier) ?? earlier
         }
         state.withLock { ($0.history, $0.hasMoved) = (now, false) }
         guard !now.continues(earlier) else { return }
         var error = HoldfastError(
             method == .watch ? .compacted : .offsetGone, .notApplied,
-            "the cluster was rebuilt, and its data does not continue what this stream has delivered: read it again from the start"
+            "the cluster was rebuilt or set back, and its data does not continue what this stream has delivered: read it again from the start"
         )
         if method == .watch { error.restartAt = now.revision }
         state.withLock { $0.gap = error }

@@ -13,9 +13,11 @@ struct StreamHistory: Sendable {
     private var time: TimeResponse
 
     /// Nil for etcd, and if the member rejects the call.
-    init?(of client: HoldfastClient) async throws(HoldfastError) {
+    init?(of client: HoldfastClient, after earlier: StreamHistory? = nil) async throws(HoldfastError) {
+        var request = TimeRequest(bookmark: earlier?.time.bookmark ?? "")
+        if let header = earlier?.time.header { (request.revision, request.term) = (header.revision, header.raftTerm) }
         do throws(HoldfastError) {
-            time = try await client.read(.operationsTime, TimeRequest())
+            time = try await client.read(.operationsTime, request)
         } catch {
             guard error.isOutage || error.kind == .cancelled else { return nil }
             throw error
@@ -28,10 +30,14 @@ struct StreamHistory: Sendable {
     var revision: Revision { Revision(time.header?.revision ?? 0) }
 
     /// Records how far the stream has come in this history.
-    mutating func advance(to reached: Int64) { if reached > revision.number { time.header?.revision = reached } }
+    mutating func advance(to reached: ResponseHeader?) {
+        guard let reached, reached.revision > revision.number else { return }
+        time.header?.revision = reached.revision
+        time.header?.raftTerm = reached.raftTerm
+    }
 
     func continues(_ earlier: StreamHistory) -> Bool {
-        guard earlier.hasID, time.history != earlier.time.history else { return true }
+        guard earlier.hasID, time.history != earlier.time.history else { return !time.setBack }
         #if Mutations
             if hasMutation(.streamIgnoresHistory) { return true }
         #endif

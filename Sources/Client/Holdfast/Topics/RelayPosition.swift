@@ -17,6 +17,8 @@ struct RelayPosition: Equatable, Sendable {
     private var history: UInt64 = 0
     /// The source's data ID, which its restores keep; 0 if it has none.
     var dataID: UInt64 = 0
+    /// A state of the source that has all messages before ``next``; empty below feature level 6.
+    var bookmark = ""
     /// The offset of the first message that has not taken effect.
     private(set) var next: Int64
     /// All messages from this offset up to ``next`` have taken effect.
@@ -57,15 +59,18 @@ struct RelayPosition: Equatable, Sendable {
         (gapStart, startsAtOldest) = (offset("gap"), field("start") == "oldest")
         if let start = offset("earlier-since"), let end = offset("earlier-next"), start < end { earlier = start..<end }
         dataID = field("data").flatMap { UInt64($0, radix: 16) } ?? 0
+        bookmark = field("bookmark") ?? ""
     }
 
     var value: Value {
         Value(
             "next=\(next) since=\(since) known-end=\(knownEnd) history=\(String(history, radix: 16)) topic=\(topic) into=\(target)"
                 + (gapStart.map { " gap=\($0)" } ?? "") + (dataID == 0 ? "" : " data=\(String(dataID, radix: 16))")
-                + (startsAtOldest ? " start=oldest" : "") + earlierWords
+                + (startsAtOldest ? " start=oldest" : "") + earlierWords + bookmarkWord
         )
     }
+
+    private var bookmarkWord: String { bookmark.isEmpty ? "" : " bookmark=\(bookmark)" }
 
     private var earlierWords: String {
         earlier.map { " earlier-since=\($0.lowerBound) earlier-next=\($0.upperBound)" } ?? ""

@@ -13,8 +13,12 @@ extension TopicRelay {
     /// The first offset that is not known to have taken effect.
     private final class Progress: Sendable {
         let next: Atomic<Int64>
+        let bookmark: Mutex<String>
 
-        init(_ next: Int64) { self.next = Atomic(next) }
+        init(_ position: RelayPosition) {
+            next = Atomic(position.next)
+            bookmark = Mutex(position.bookmark)
+        }
     }
 
     /// The messages in one transaction. The destination's limits are not known here, so a failure halves the number.
@@ -99,8 +103,8 @@ extension TopicRelay {
         into target: String, atMost most: Int, isolation: isolated (any Actor)? = #isolation, _ apply: Apply
     ) async throws {
         try await HoldfastClient.$waitsForRate.withValue(true) {
-            let first = try await begin(into: target).next
-            try await announce(first, into: target)
+            let first = try await begin(into: target)
+            try await announce(first.next, into: target)
             let progress = Progress(first)
             try await destination.run(
                 { try await follow(progress, PartSize(atMost: most), apply) },
@@ -159,7 +163,8 @@ extension TopicRelay {
 
     /// The stored position, if the source has all messages from there on.
     private func begin(into target: String) async throws -> RelayPosition {
-        let (known, dataID) = (try await stored(), try await sourceTime().dataID)
+        let known = try await stored()
+        let source = try await sourceTime(since: known?.bookmark ?? "")
         let (status, history) = try await sourceState()
         var position = known ?? RelayPosition(at: status.firstOffset, of: status, history: history)
         if known == nil { position.startsAtOldest = status.mayDeleteOldest }
@@ -178,7 +183,9 @@ extension TopicRelay {
         {
             position.follow(time, lastMessage: last)
         }
-        if position.differs(from: history) || position.next > status.nextOffset { throw restoredError(position) }
+        if source.setBack || position.differs(from: history) || position.next > status.nextOffset {
+            throw restoredError(position)
+        }
         let start = position.next
         if position.skipDeleted(in: status, history: history) {
             destination.configuration.log(
@@ -191,7 +198,7 @@ extension TopicRelay {
                 "the messages of topic \(topic.name) from offset \(position.next) up to \(status.firstOffset) were deleted before relay \(name) had applied them, or the topic was deleted and created again"
             )
         }
-        position.dataID = dataID
+        position.dataID = source.dataID
         guard position != known else { return position }
         return try await destination.transaction { [position] scope in
             guard try parse(try await scope.get(key)) == known else {
@@ -230,11 +237,14 @@ extension TopicRelay {
     ) async throws {
         var rest = batch.drop { $0.offset < progress.next.load(ordering: .relaxed) }
         // A subscription may have resumed at a cluster that was rebuilt, and has the same offsets.
-        let history = rest.isEmpty ? 0 : try await sourceHistory(at: rest.last?.revision)
+        guard let last = rest.last else { return }
+        let source = try await sourceTime(at: last.revision, since: progress.bookmark.withLock { $0 })
+        guard !source.setBack else { throw Self.restart("the source was set back") }
+        progress.bookmark.withLock { $0 = source.bookmark }
         while !rest.isEmpty {
             let (part, known) = (rest.prefix(size.messages), progress.next.load(ordering: .relaxed))
             do {
-                let next = try await commit(part, after: known, history: history, apply)
+                let next = try await commit(part, after: known, from: source, apply)
                 progress.next.store(next, ordering: .relaxed)
                 rest = rest.drop { $0.offset < next }
                 size.succeeded()
@@ -253,12 +263,12 @@ extension TopicRelay {
 
     /// Applies those messages that no other process has applied, and returns the new position.
     private func commit(
-        _ messages: ArraySlice<Message>, after known: Int64, history: UInt64,
+        _ messages: ArraySlice<Message>, after known: Int64, from source: TimeResponse,
         isolation: isolated (any Actor)? = #isolation, _ apply: Apply
     ) async throws -> Int64 {
         try await destination.transaction { scope in
             guard var position = try parse(try await scope.get(key)), position.next >= known,
-                !position.differs(from: history)
+                !position.differs(from: source.history)
             else { throw Self.restart("a cluster was restored, or the relay was reset") }
             let before = position
             for message in messages {
@@ -268,7 +278,8 @@ extension TopicRelay {
                     }
                 #endif
                 guard message.offset >= position.next else { continue }
-                guard position.pass(message, history: history) else { throw restoredError(position) }
+                guard position.pass(message, history: source.history) else { throw restoredError(position) }
+                position.bookmark = source.bookmark
                 try await apply(message, scope)
             }
             if position != before { scope.put(key, position.value) }
@@ -288,9 +299,11 @@ extension TopicRelay {
                 #endif
                 return Self.restart("the position has gone back: the destination was restored, or the relay was reset")
             }
-            guard let history = try? await sourceHistory() else { continue }
-            if position.differs(from: history) { return Self.restart("the source has another history") }
-            if let error = try? await loopError(into: target, from: history) { return error }
+            guard let source = try? await sourceTime(since: position.bookmark) else { continue }
+            if source.setBack || position.differs(from: source.history) {
+                return Self.restart("the source has another history")
+            }
+            if let error = try? await loopError(into: target, from: source.history) { return error }
             if position.next != reported, await report(position.next, into: target) == nil { reported = position.next }
         } while (try? await destination.pause(for: Self.checkInterval)) != nil
         return nil

@@ -36,7 +36,7 @@ public struct TopicRelay: Sendable {
             while true {
                 let found = try await destination.get(key)
                 if let position = try parse(found.content?.value) {
-                    guard try await !position.differs(from: sourceHistory()) else { throw restoredError(position) }
+                    if try await isSourceRestored(since: position) { throw restoredError(position) }
                     guard try await !lacksCopies(of: position) || offset >= position.next else {
                         throw HoldfastError(.offsetGone, .unknown, "relay \(name): \(Self.missingCopies)")
                     }
@@ -66,6 +66,13 @@ public struct TopicRelay: Sendable {
             let (status, history) = try await sourceState()
             let next: Int64 = try await destination.transaction { scope in
                 let old = try parse(try await scope.get(key))
+                let isSetBack = try await sourceTime(since: old?.bookmark ?? "").setBack
+                guard start != nil || !isSetBack else {
+                    throw HoldfastError(
+                        .failedPrecondition, .notApplied,
+                        "the source of relay \(name) was set back to an earlier copy, and uses offsets again: compare the two sides, and reset it to the first offset that the destination lacks"
+                    )
+                }
                 if start == nil, let old, old.differs(from: history) {
                     try await checkContinues(old, status)
                     // This reset accepts the restore. The relay then reports deleted messages, which need another one.
@@ -90,7 +97,7 @@ public struct TopicRelay: Sendable {
                 }
                 var position = RelayPosition(at: offset, of: status, history: history, after: old)
                 position.dataID = try await sourceTime().dataID
-                if start != nil, old?.differs(from: history) == true { position.forgetApplied() }
+                if start != nil, isSetBack || old?.differs(from: history) == true { position.forgetApplied() }
                 let skipsDeleted = start == .oldest || (start == nil && offset != old?.next)
                 position.startsAtOldest = skipsDeleted && status.mayDeleteOldest
                 scope.put(key, position.value)
@@ -183,12 +190,15 @@ public struct TopicRelay: Sendable {
         do { return try await body() } catch let error as HoldfastError { throw SourceError(error: error) }
     }
 
-    func sourceHistory(at revision: Revision? = nil) async throws -> UInt64 {
-        try await atSource { try await topic.client.history(at: revision) ?? 0 }
+    func sourceHistory() async throws -> UInt64 { try await sourceTime().history }
+
+    func sourceTime(at revision: Revision? = nil, since bookmark: String = "") async throws -> TimeResponse {
+        try await atSource { try await topic.client.timeAndHistory(at: revision, since: bookmark) ?? TimeResponse() }
     }
 
-    func sourceTime() async throws -> TimeResponse {
-        try await atSource { try await topic.client.read(.operationsTime, TimeRequest()) }
+    func isSourceRestored(since position: RelayPosition) async throws -> Bool {
+        let time = try await sourceTime(since: position.bookmark)
+        return time.setBack || position.differs(from: time.history)
     }
 
     func sourceState() async throws -> (status: TopicStatus, history: UInt64) {

@@ -18,6 +18,8 @@ _CHECKS_WITHOUT_HISTORY_MAX = 30
 
 def _continues(now: JSON, earlier: JSON) -> bool:
     """Compares two responses of Time. A cluster that was rebuilt uses the same revisions and offsets for other data."""
+    if now.get("set_back"):
+        return False
     if now.get("data_id") and earlier.get("data_id") and now["data_id"] != earlier["data_id"]:
         return False
     if now.get("previous_history") == earlier["history"]:
@@ -95,7 +97,11 @@ class Stream:
     async def _check_history(self, deadline: float) -> None:
         if self._history is None:
             return
-        call = Call("/holdfast/v1/operations/time", {}, check=self._check, deadline=deadline)
+        seen: JSON = {}
+        if bookmark := self._history.get("bookmark"):
+            term = self._history["header"].get("raft_term", 0)
+            seen = {"bookmark": bookmark, "revision": _wire.revision(self._history), "term": term}
+        call = Call("/holdfast/v1/operations/time", seen, check=self._check, deadline=deadline)
         try:
             now = await self._cluster.call(call)
         except Unavailable:
@@ -109,7 +115,7 @@ class Stream:
                 self._checks_without_history += 1
                 raise Unavailable("the member does not name its history yet")
             if not _continues(now, self._history):
-                raise HistoryGone("the cluster was rebuilt, and does not continue this stream: read the data again")
+                raise HistoryGone("the cluster was rebuilt or set back, and does not continue this stream: read again")
         self._history, self._checks_without_history = now, 0
 
     async def _open(self, until: float) -> Exchange:

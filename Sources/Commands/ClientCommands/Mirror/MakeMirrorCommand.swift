@@ -8,11 +8,12 @@ struct MakeMirrorCommand: TwoClusterCommand {
         "rev",
         FlagValueType(placeholder: "N", allowed: "a revision, or the value that an earlier run has printed") { text in
             let parts = text.split(separator: ":", omittingEmptySubsequences: false)
-            let histories = parts.dropFirst().compactMap { UInt32($0, radix: 16) }
+            let histories = parts.dropFirst().prefix(2).compactMap { UInt32($0, radix: 16) }
             guard let number = FlagValueType<Int>.number(in: 0...Int.max).read(String(parts[0])),
-                parts.count == 1 || (parts.count == 3 && histories.count == 2)
+                parts.count == 1 || (parts.count <= 4 && histories.count == 2)
             else { return nil }
-            return MakeMirrorCopy.Start(revision: Int64(number), histories: histories)
+            return MakeMirrorCopy.Start(
+                revision: Int64(number), histories: histories, bookmark: parts.dropFirst(3).joined())
         },
         "copy only the changes since this revision (default: all keys, then their changes)")
     private static let operationsMax = Flag(

@@ -4,13 +4,17 @@ internal import Synchronization
 
 /// Copies keys from one cluster to another: first all existing ones, then every change.
 final class MakeMirrorCopy: Sendable {
-    /// The value of `--rev`: a revision, and after colons the ends of the history IDs of source and destination.
+    /// The value of `--rev`: a revision, and after colons the ends of the history IDs of source and destination, and a bookmark of the source.
     struct Start: Sendable, CustomStringConvertible {
         var revision: Int64
         /// 0 for a cluster that names no history: etcd, and Holdfast below feature level 5.
         var histories: [UInt32] = []
+        var bookmark = ""
 
-        var description: String { "\(revision)" + histories.map { ":" + String($0, radix: 16) }.joined() }
+        var description: String {
+            (["\(revision)"] + histories.map { String($0, radix: 16) } + (bookmark.isEmpty ? [] : [bookmark]))
+                .joined(separator: ":")
+        }
     }
 
     private static let pageKeys = 256
@@ -49,8 +53,10 @@ final class MakeMirrorCopy: Sendable {
         var done = first.revision > 1 ? Revision(first.revision - 1) : nil
         var next = first
         do {
-            let time = try await source.timeAndHistory() ?? TimeResponse()
+            let time = try await source.timeAndHistory(since: first.bookmark) ?? TimeResponse()
+            guard !time.setBack else { throw Self.replaced("the source") }
             var known = (source: time.history, target: try await target.history() ?? 0)
+            next.bookmark = time.bookmark
             next.histories = [known.source, known.target].map { UInt32(truncatingIfNeeded: $0) }
             let isMoved =
                 first.histories.first == UInt32(truncatingIfNeeded: time.previousHistory)
@@ -61,8 +67,7 @@ final class MakeMirrorCopy: Sendable {
             }
             targetHistory.store(known.target, ordering: .relaxed)
             let start = if let done { done } else { try await copyAll() }
-            known.source = try await checkSource(continues: known.source, through: start)
-            next.histories[0] = UInt32(truncatingIfNeeded: known.source)
+            known.source = try await checkSource(continues: known.source, through: start, &next)
             done = start
             // etcd may omit deletions from a watch that begins at the compacted revision. This read then fails.
             if known.source == 0 {
@@ -70,10 +75,10 @@ final class MakeMirrorCopy: Sendable {
             }
             try await source.withWatch(of: .prefix(prefix), after: start) { changes in
                 async let _ = changes.keepRequestingProgress()
+                var nextCheck = source.clock.now
                 while true {
                     guard let batch = try await changes.nextUnlessResumed() else {
-                        known.source = try await checkSource(continues: known.source, through: done ?? start)
-                        next.histories[0] = UInt32(truncatingIfNeeded: known.source)
+                        known.source = try await checkSource(continues: known.source, through: done ?? start, &next)
                         continue
                     }
                     // Events with the same revision are written in one transaction, as in the source.
@@ -88,6 +93,11 @@ final class MakeMirrorCopy: Sendable {
                         done = first.revision
                     }
                     done = max(done ?? batch.revision, batch.revision)
+                    // A new bookmark costs a round trip, which is too much for each batch of a distant source.
+                    guard known.source != 0, source.clock.now >= nextCheck else { continue }
+                    let now = try? await source.timeAndHistory(at: done, since: next.bookmark)
+                    if let now, !now.setBack, now.history == known.source { next.bookmark = now.bookmark }
+                    nextCheck = source.clock.now + .seconds(1)
                 }
             }
         } catch let error as HoldfastError {
@@ -111,15 +121,20 @@ final class MakeMirrorCopy: Sendable {
     /// A cluster that was started again without its data has the same ID, and uses the same revisions for other changes.
     ///
     /// - Returns: the history from now on, which is another one after a planned move.
-    private func checkSource(continues history: UInt64, through revision: Revision) async throws -> UInt64 {
+    private func checkSource(continues history: UInt64, through revision: Revision, _ next: inout Start) async throws
+        -> UInt64
+    {
         var backoff = Backoff()
         while true {
             do throws(HoldfastError) {
                 let now = try await source.count(.key(Key(KeyRange.prefix(prefix).bounds.key))).revision
-                let present = try await source.timeAndHistory(at: now) ?? TimeResponse()
-                if now >= revision, history == 0 || present.history == history { return history }
-                guard present.continues(history, through: revision.number) else { break }
-                if present.history != 0 { return present.history }
+                let present = try await source.timeAndHistory(at: now, since: next.bookmark) ?? TimeResponse()
+                let isSame = now >= revision && !present.setBack && (history == 0 || present.history == history)
+                guard isSame || present.continues(history, through: revision.number) else { break }
+                if isSame || present.history != 0 {
+                    (next.histories[0], next.bookmark) = (UInt32(truncatingIfNeeded: present.history), present.bookmark)
+                    return present.history
+                }
                 throw HoldfastError(.unavailable, .notApplied, "the source does not name its history yet")
             } catch {
                 guard error.isPassing else { throw error }
@@ -205,10 +220,13 @@ final class MakeMirrorCopy: Sendable {
 
     /// Throws once the destination has another history, also while nothing is copied.
     func watchDestination() async throws {
+        var bookmark = ""
         while true {
             try await target.clock.sleep(for: .seconds(1))
-            guard let now = try? await target.history(), now != 0 else { continue }
-            guard [0, now].contains(targetHistory.exchange(now, ordering: .relaxed)) else {
+            guard let now = try? await target.timeAndHistory(since: bookmark), now.history != 0 else { continue }
+            bookmark = now.bookmark
+            guard !now.setBack, [0, now.history].contains(targetHistory.exchange(now.history, ordering: .relaxed))
+            else {
                 isTargetReplaced.store(true, ordering: .relaxed)
                 throw Self.replaced("the destination")
             }

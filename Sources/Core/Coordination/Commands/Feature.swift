@@ -88,6 +88,8 @@ public enum Feature: CaseIterable, Sendable {
     case offsetsAfterEtcd
     /// The client IDs of a new cluster begin at a random number.
     case randomClientIDs
+    /// Each leader begins a timeline, and a mirror stores a bookmark of its first site.
+    case timelines
 
     /// The feature level that introduced it. It never changes after a release.
     @inlinable
@@ -103,7 +105,7 @@ public enum Feature: CaseIterable, Sendable {
             .revisionForCompaction, .raisedAuthRevision, .reclaimKeys, .checkpointsOfCopies, .dataBelowLocks,
             .leasesOfOwners, .promptRetention, .hashWithoutRegistries, .transactionsOfCommitsRunOnce, .semaphoresWait,
             .dataID, .predecessors, .healthReports, .auditRules, .shortQueueIDs, .outcomesAfterTakeover,
-            .offsetsAfterEtcd, .randomClientIDs:
+            .offsetsAfterEtcd, .randomClientIDs, .timelines:
             6
         }
     }

@@ -14,6 +14,7 @@ public struct ClusterHistory: Hashable, Sendable {
 
     /// Set if the state was restored with its revisions, from feature level 6 on.
     public internal(set) var predecessor: Predecessor?
+    public internal(set) var timelines = Timelines()
 
     /// The history of a backup. This one has the same revisions up to that of the backup.
     public struct Predecessor: Hashable, Sendable {
@@ -27,8 +28,8 @@ public struct ClusterHistory: Hashable, Sendable {
     var isPristine: Bool { self == ClusterHistory() }
 }
 
-/// The section of a snapshot: flags (1 awaits its revision, 2 has an epoch, 4 has a data ID, 8 has a predecessor) · ID · epoch · data ID
-/// · ID of the predecessor (8 bytes each) · its revision (varint).
+/// The section of a snapshot: flags (1 awaits its revision, 2 has an epoch, 4 has a data ID, 8 has a predecessor, 16 has timelines)
+/// · ID · epoch · data ID · ID of the predecessor (8 bytes each) · its revision (varint) · timelines.
 extension ClusterHistory {
     func encode() -> [UInt8] {
         var bytes: [UInt8] = [(awaitsRevision ? 1 : 0) | (epoch == nil ? 0 : 2)]
@@ -41,11 +42,15 @@ extension ClusterHistory {
             bytes.appendBigEndian(predecessor.id)
             bytes.appendVarint(UInt64(bitPattern: predecessor.revision.number))
         }
+        if timelines.current != 0 {
+            bytes[0] |= 16
+            timelines.encode(to: &bytes)
+        }
         return bytes
     }
 
     init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
-        let flags = try reader.flags(15)
+        let flags = try reader.flags(31)
         (awaitsRevision, id) = (flags & 1 != 0, try reader.bigEndian(UInt64.self))
         if flags & 2 != 0 { epoch = try reader.bigEndian(UInt64.self) }
         if flags & 4 != 0 { dataID = try reader.bigEndian(UInt64.self) }
@@ -53,6 +58,7 @@ extension ClusterHistory {
             predecessor = Predecessor(
                 id: try reader.bigEndian(UInt64.self), revision: try reader.revision(atLeast: .initial))
         }
+        if flags & 16 != 0 { timelines = try Timelines(&reader) }
         guard !isPristine, (flags & 4 != 0) == (dataID != 0) else { throw CommandReader.Malformed() }
     }
 }

@@ -26,6 +26,11 @@ extension CoordinationState {
             history.dataID = timeOfDay.random
         }
         if history.id == 0 { history.id = timeOfDay.random }
+        if allows(.timelines) {
+            let id = max(UInt32(truncatingIfNeeded: (timeOfDay.random ^ timeOfDay.epoch) &+ place.index), 1)
+            history.timelines.append(
+                Timelines.Timeline(id: id, index: place.index, term: place.term, revision: revision))
+        }
         if history.awaitsRevision { chooseFirstRevision(at: place) }
         return finish(.stamp, at: place, about: payload)
     }

@@ -23,6 +23,8 @@ public struct MirrorReport: Hashable, Sendable {
         public var sourceMilliseconds: UInt64
         /// The copy has every write that was acknowledged before this time of day. Cluster time stands still in an outage, and this does not.
         public var completeUnixMilliseconds: UInt64
+        /// From feature level 6 on.
+        public var sourceBookmark: HistoryBookmark?
 
         public init(sourceHistory: UInt64, sourceMilliseconds: UInt64, completeUnixMilliseconds: UInt64) {
             self.sourceHistory = sourceHistory
@@ -33,6 +35,7 @@ public struct MirrorReport: Hashable, Sendable {
         /// They end their command or section.
         func encode(to bytes: inout [UInt8]) {
             for field in [sourceHistory, sourceMilliseconds, completeUnixMilliseconds] { bytes.appendVarint(field) }
+            if let sourceBookmark { bytes.appendLengthPrefixed(Array(sourceBookmark.text.utf8)) }
         }
 
         init?(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
@@ -40,6 +43,9 @@ public struct MirrorReport: Hashable, Sendable {
             self.init(
                 sourceHistory: try reader.varint(), sourceMilliseconds: try reader.varint(),
                 completeUnixMilliseconds: try reader.varint())
+            guard !reader.cursor.isAtEnd else { return }
+            sourceBookmark = HistoryBookmark(String(decoding: try reader.bytes(), as: UTF8.self))
+            guard sourceBookmark != nil else { throw CommandReader.Malformed() }
         }
     }
 

@@ -64,6 +64,8 @@ final class ScheduledBackups {
     private var chunkBytes = 0
     private var backlogBytes = 0
     private var idleSeconds = 0
+    /// The one that the folder has recorded.
+    private var timeline: UInt32 = 0
     private var isConfirming = false
     private var beginsFile = false
     private var hasNewDestination = false
@@ -92,6 +94,8 @@ final class ScheduledBackups {
     /// Continues in this folder, or in its latest successor.
     @_optimize(none)
     private func open(_ first: ArchiveFolder) {
+        // The member may catch up while the folder is read.
+        let ownEnd = member.host.node.raft.lastIndex.position
         submit(to: backupThread) { [shared, settings] in
             let folder = first.latest
             shared.appender.withLock { $0 = LogAppender(folder, closesFiles: settings.logSeconds != nil) }
@@ -100,13 +104,13 @@ final class ScheduledBackups {
             // With the log alone, a new key or a new command could restore nothing. Nor could the old ones, if they come back.
             let isNew = (last == nil ? "" : folder.destination) != settings.destination
             if isNew, last != nil { folder.record(destination: "changing\n") }
-            return (folder, last?.unixSeconds, try? folder.end(), isNew)
-        } then: { [unowned self] opened, time, end, isNew in
-            (folder, hasNewDestination) = (opened, isNew)
+            return (folder, last?.unixSeconds, try? folder.end(), isNew, folder.timeline)
+        } then: { [unowned self] opened, time, end, isNew, recorded in
+            (folder, hasNewDestination, timeline) = (opened, isNew, recorded)
             (phase, schedule.lastGood, schedule.hasGap) = (.idle, time, end == nil || hasNewDestination)
             guard let end else { return }
-            beginCollecting(after: end)
-            if end > member.host.node.raft.lastIndex.position { phase = .ahead(end: end) }
+            guard end > ownEnd else { return beginCollecting(after: end) }
+            phase = .ahead(end: end)
             checkFolderIsNotAhead()
         }
     }
@@ -120,11 +124,14 @@ final class ScheduledBackups {
         member.host.submit(.read) { [weak self] reply in
             guard let self, !shared.isStopping.load(ordering: .relaxed) else { return }
             guard case .readable = reply else { return phase = .ahead(end: end) }
-            guard member.host.node.appliedIndex.position < end else { return phase = .idle }
+            let node = member.host.node
+            if node.appliedIndex.position >= end, node.state.history.timelines.id(at: end) ?? timeline == timeline {
+                phase = .idle
+                return beginCollecting(after: end)
+            }
             member.log.error(
                 "the backups have writes that the cluster has lost, as when all disks go back to an earlier copy; new backups go to another folder",
                 ["folder": .text(folder.path), "new_folder": .text(folder.successor.path)])
-            chunk = nil
             open(folder.successor)
         }
     }
@@ -250,6 +257,7 @@ final class ScheduledBackups {
         // Only a later chunk shows that these entries are the last ones up to now.
         (backlogBytes, idleSeconds) = (backlogBytes + bytes, full.entries.isEmpty ? 0 : Self.idleSeconds)
         if settings.logSeconds != nil, openSeconds == nil { openSeconds = 0 }
+        recordTimeline(at: full.lastIndex)
         submit(to: logThread) { [shared, full, space = space(for: node.state)] in
             Result { () throws(ArchiveError) in
                 try shared.appender.withLock { appender throws(ArchiveError) in
@@ -259,6 +267,16 @@ final class ScheduledBackups {
         } then: { [unowned self] result in
             backlogBytes -= bytes
             if case .failure(let error) = result { noteGap(error.message) }
+        }
+    }
+
+    private func recordTimeline(at index: UInt64) {
+        guard let id = member.host.node.state.history.timelines.id(at: index), id != timeline else { return }
+        timeline = id
+        submit(to: logThread) { [folder] in
+            (try? folder.record(timeline: id)) != nil
+        } then: { [unowned self] isRecorded in
+            if !isRecorded { timeline = 0 }
         }
     }
 
@@ -312,6 +330,7 @@ final class ScheduledBackups {
         collect()
         writeChunk()
         if chunk == nil { beginCollecting(after: state.appliedIndex) }
+        recordTimeline(at: state.appliedIndex)
         let (hadGap, gaps) = (schedule.hasGap, metrics.logGaps)
         (phase, beginsFile, schedule.lastAttempt) = (.saving, true, now)
         let copy = SecondCopy()

@@ -134,6 +134,9 @@ final class MigrationService: Service {
                 completeUnixMilliseconds: request.completeUnixMilliseconds == 0
                     ? own : min(own, request.completeUnixMilliseconds))
         }
+        if member.node.state.allows(.timelines) {
+            report.details?.sourceBookmark = HistoryBookmark(request.sourceBookmark)
+        }
         return .step(attempt: attempt, number: number, .report(report))
     }
 
@@ -178,6 +181,7 @@ final class MigrationService: Service {
             response.lagMilliseconds = mirror.lagMilliseconds(at: time, unixNanoseconds: Clocks.realtime())
             response.silentMilliseconds = max(1, mirror.silentMilliseconds(at: time))
             response.sourceHistory = mirror.report.details?.sourceHistory ?? 0
+            response.sourceBookmark = mirror.report.details?.sourceBookmark?.text ?? ""
         case .finished(let source, let revision):
             (response.state, response.source, response.revision) = (.finished, source, revision.number)
         }

@@ -19,7 +19,7 @@ final class OperationsService: Service {
             Route(.operationsClose) { [self] request, call throws(RequestError) in
                 try member.write(.operation(.close(client: request.client)), call)
             },
-            Route(.operationsOutcome, settle), .returning(.operationsTime, time),
+            Route(.operationsOutcome, settle), Route(.operationsTime, time),
         ]
     }
 
@@ -31,8 +31,24 @@ final class OperationsService: Service {
         try member.write(.operation(.settle(id)), call)
     }
 
-    private func time(_: TimeRequest, _ call: Call) -> TimeResponse {
+    private func time(_ request: TimeRequest, _ call: Call) throws(RequestError) {
+        guard !request.bookmark.isEmpty else { return call.respond(now(isSetBack: false).encoded()) }
+        guard let bookmark = HistoryBookmark(request.bookmark) else {
+            throw RequestError(.invalidArgument, "holdfast: bookmark must be that of an earlier response")
+        }
+        let later = (Revision(request.revision), request.term)
+        guard member.node.state.lacks(bookmark, orLater: later) || member.node.state.history.id == 0 else {
+            return call.respond(now(isSetBack: false).encoded())
+        }
+        // This member may only be behind.
+        member.read(call) { [self] in
+            call.respond(now(isSetBack: member.node.state.lacks(bookmark, orLater: later)).encoded())
+        }
+    }
+
+    private func now(isSetBack: Bool) -> TimeResponse {
         var response = TimeResponse()
+        (response.bookmark, response.setBack) = (member.node.state.bookmark?.text ?? "", isSetBack)
         response.header = member.header()
         response.milliseconds = member.node.clusterTime(at: member.loop.now) / 1_000_000
         response.history = member.node.state.history.id

@@ -88,6 +88,13 @@ extension WholeWorld {
         return member.settings(below: "/\(member.machine.name)")
     }
 
+    /// Copies the disk of the second site, which has no model from then on. The result puts the copy back while that site is down.
+    package func copySecondSite() -> () -> Void {
+        guard let member = secondSite else { return {} }
+        member.model = nil
+        return { [disk = member.data.disk] in member.data.disk = disk }
+    }
+
     package func setSecondSite(isUp: Bool) {
         if isUp { secondSite?.start() } else { secondSite?.losePower() }
     }

@@ -1,0 +1,49 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+public import MVCC
+
+/// A state that a cluster has had. A reader keeps one, to find out later whether the cluster was set back to before it.
+public struct HistoryBookmark: Hashable, Sendable {
+    /// The end of the history's ID.
+    let history: UInt32
+    let timeline: UInt32
+    let revision: Revision
+
+    /// Clients store this without reading it.
+    public var text: String { "\(String(history, radix: 16))-\(String(timeline, radix: 16))-\(revision.number)" }
+}
+
+extension HistoryBookmark {
+    public init?(_ text: String) {
+        let parts = text.split(separator: "-", maxSplits: 3, omittingEmptySubsequences: false)
+        guard parts.count == 3, let history = UInt32(parts[0], radix: 16), let timeline = UInt32(parts[1], radix: 16),
+            let revision = Int64(parts[2])
+        else { return nil }
+        self.init(history: history, timeline: timeline, revision: Revision(revision))
+        guard self.text == text else { return nil }
+    }
+}
+
+extension CoordinationState {
+    /// Nil below feature level 6, and until the history has an ID.
+    public var bookmark: HistoryBookmark? {
+        guard allows(.timelines), history.id != 0 else { return nil }
+        return HistoryBookmark(
+            history: UInt32(truncatingIfNeeded: history.id), timeline: history.timelines.current, revision: revision)
+    }
+
+    /// Whether a reader has seen something of this history that this state lacks. After a linearizable read, that means it is lost.
+    ///
+    /// - Parameter later: the last revision that the reader has seen since the bookmark, and the term of that response.
+    public func lacks(_ bookmark: HistoryBookmark, orLater later: (revision: Revision, term: UInt64)) -> Bool {
+        guard history.id != 0, bookmark.history == UInt32(truncatingIfNeeded: history.id) else { return false }
+        guard max(bookmark.revision, later.revision) <= revision else { return true }
+        #if Mutations
+            if hasMutation(.ignoresTimelines) { return false }
+        #endif
+        return !history.timelines.has(bookmark.revision, in: bookmark.timeline)
+            || (later.term > 0 && history.timelines.term(of: later.revision) > later.term)
+    }
+}

@@ -1,0 +1,67 @@
+internal import Bytes
+internal import MVCC
+
+/// The latest parts of a history. Each ``TimeOfDay`` begins one, with a random ID.
+///
+/// A cluster whose disks have all gone back to an earlier copy keeps its history ID, and uses its indexes and revisions again.
+/// But its next leader begins another timeline than the one that had those numbers.
+public struct Timelines: Hashable, Sendable {
+    struct Timeline: Hashable, Sendable {
+        /// Never 0, which stands for everything before the first timeline.
+        let id: UInt32
+        /// Those of its first entry, and the last revision before that.
+        let index: UInt64
+        let term: UInt64
+        let revision: Revision
+    }
+
+    static let countMax = 256
+
+    /// Oldest first.
+    private var all: [Timeline] = []
+
+    /// The ID of the last one; 0 below feature level 6.
+    public var current: UInt32 { all.last?.id ?? 0 }
+
+    /// The ID of the timeline of an applied entry; nil if the entry is too old.
+    public func id(at index: UInt64) -> UInt32? {
+        all.last { $0.index <= index }?.id ?? (all.count < Self.countMax ? 0 : nil)
+    }
+
+    mutating func append(_ timeline: Timeline) { all = all.suffix(Self.countMax - 1) + [timeline] }
+
+    /// False only if it is certain that the timeline has not had this revision here.
+    func has(_ revision: Revision, in id: UInt32) -> Bool {
+        guard let found = all.lastIndex(where: { $0.id == id }) else {
+            return (id == 0 || all.count == Self.countMax) && revision <= all.first?.revision ?? revision
+        }
+        return revision <= all.dropFirst(found + 1).first?.revision ?? revision
+    }
+
+    /// The term in which a revision was made, or an earlier one.
+    func term(of revision: Revision) -> UInt64 { all.last { $0.revision < revision }?.term ?? 0 }
+}
+
+/// Their number, then the ID, index, term and revision of each, as varints.
+extension Timelines {
+    func encode(to bytes: inout [UInt8]) {
+        bytes.appendVarint(UInt64(all.count))
+        for one in all {
+            for number in [UInt64(one.id), one.index, one.term, UInt64(bitPattern: one.revision.number)] {
+                bytes.appendVarint(number)
+            }
+        }
+    }
+
+    init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
+        let count = try reader.varint()
+        guard count <= Self.countMax else { throw CommandReader.Malformed() }
+        for _ in 0..<count {
+            all.append(
+                Timeline(
+                    id: try reader.uint32(), index: try reader.varint(), term: try reader.varint(),
+                    revision: try reader.revision(atLeast: .zero)))
+        }
+        guard current != 0 else { throw CommandReader.Malformed() }
+    }
+}
