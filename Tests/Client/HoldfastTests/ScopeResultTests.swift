@@ -26,6 +26,18 @@ import TimeTestKit
         }
     }
 
+    @Test func `a double barrier does not deny finished work`() async throws {
+        try await withTestServer { client in
+            try await client.withSession(timeToLive: Self.timeToLive) { session in
+                let work = Task {
+                    try await session.withDoubleBarrier(count: 1, at: "b") { withUnsafeCurrentTask { $0?.cancel() } }
+                }
+                let error = await #expect(throws: HoldfastError.self) { try await work.value }
+                #expect(error?.outcome == .unknown)
+            }
+        }
+    }
+
     @Test(arguments: [Scope.session, .lock, .locks, .leadership])
     func `code that ends directly after a long pause fails`(scope: Scope) async throws {
         try await withTestServer { client in

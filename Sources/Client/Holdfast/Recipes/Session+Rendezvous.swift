@@ -27,6 +27,7 @@ extension Session {
             found.lease.map { key("places/\($0)") } == found.key
         }
         let arrived = try await attach(place, "")
+        var hasFinished = false
         do {
             // The first session that sees all participants creates the key `start`, which stays when some of them have left.
             // One request reads both the participants and this key. With two requests, the key could be created and its creators leave in between.
@@ -40,6 +41,7 @@ extension Session {
                 try await client.waitForChange(of: all, after: present.revision)
             }
             let result = try await body()
+            hasFinished = true
             _ = try await client.write(.kvTxn, deletion(of: place, created: arrived))
             while let other = try await client.list(.prefix(places)).content.last(where: isPlace) {
                 try await client.waitForEnd(of: other.key)
@@ -48,7 +50,10 @@ extension Session {
             return result
         } catch {
             await giveUp(place, created: arrived)
-            throw error
+            guard hasFinished, var failure = error as? HoldfastError else { throw error }
+            // The work is done, so the caller must not take the call for one that it can repeat.
+            failure.outcome = .unknown
+            throw failure
         }
     }
 }
