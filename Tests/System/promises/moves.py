@@ -178,3 +178,17 @@ def test_migrate_repeats_no_sequence(lab: Lab) -> None:
     etcd.start().put("key")
     sh.fails(f"holdfast migrate --from {etcd.endpoint} --to {new.endpoint}", "with sequences")
     expect("etcd stays open", etcd.put("key") > 0)
+
+
+def test_locks_from_etcd_keep_their_holders(lab: Lab) -> None:
+    sh, migrated = Shell(lab.member(server=programs.etcd_3_5()).start()), Shell(lab.member().start())
+    sh.start("holder", "holdfast lock L --ttl 3600 -- sh -c 'echo held; sleep 600'").wait_for_output("held")
+    migrated.wait_for_history()
+    sh(f"holdfast snapshot save etcd.db; holdfast migrate --from {sh.member.endpoint} --to {migrated.member.endpoint}")
+    for number, new in enumerate([migrated, Shell(lab.cluster(1).restore("etcd.db", "--keep-revisions").start()[0])]):
+        for wait in ["0s", "1s"]:
+            new.fails(f"holdfast lock L --wait {wait} -- true", "is held", 75)
+        waiter = new.start(f"waiter{number}", "holdfast lock L -- true")
+        wait_until("it waits", lambda new=new: new.member.call("/holdfast/v1/locks/describe", name="L").get("places"))
+        new("holdfast del L/ --prefix")
+        expect("the waiter follows the holder", waiter.exit_code(), 0)

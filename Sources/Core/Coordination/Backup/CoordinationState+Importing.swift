@@ -80,6 +80,7 @@ extension CoordinationState {
             var unlimited = Int.max
             _ = revoke(id, at: Place(index: appliedIndex, term: appliedTerm, stamp: time), about: [], &unlimited)
         }
+        inheritLocks()
         return detached
     }
 }

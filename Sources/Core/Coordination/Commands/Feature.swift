@@ -90,6 +90,8 @@ public enum Feature: CaseIterable, Sendable {
     case randomClientIDs
     /// Each leader begins a timeline, and a mirror stores a bookmark of its first site.
     case timelines
+    /// A migration records that fenced locks must wait for the locks that it has brought from etcd.
+    case inheritedLocks
 
     /// The feature level that introduced it. It never changes after a release.
     @inlinable
@@ -105,7 +107,7 @@ public enum Feature: CaseIterable, Sendable {
             .revisionForCompaction, .raisedAuthRevision, .reclaimKeys, .checkpointsOfCopies, .dataBelowLocks,
             .leasesOfOwners, .promptRetention, .hashWithoutRegistries, .transactionsOfCommitsRunOnce, .semaphoresWait,
             .dataID, .predecessors, .healthReports, .auditRules, .shortQueueIDs, .outcomesAfterTakeover,
-            .offsetsAfterEtcd, .randomClientIDs, .timelines:
+            .offsetsAfterEtcd, .randomClientIDs, .timelines, .inheritedLocks:
             6
         }
     }

@@ -9,7 +9,7 @@ public import MVCC
 /// the first entry, and those directly behind it that are compatible with it.
 ///
 /// The entries are keys below `\0holdfast/lock/`, each attached to its client's lease. Granting the lock needs no log entry.
-/// These locks are independent of those of etcd's Lock service, even with the same name.
+/// These locks are independent of those of etcd's Lock service, even with the same name, except for ``InheritedLocks``.
 public struct FencedLockQueue: Hashable, Sendable {
     /// Contains no zero byte.
     public let name: [UInt8]

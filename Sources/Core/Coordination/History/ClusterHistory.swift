@@ -15,6 +15,8 @@ public struct ClusterHistory: Hashable, Sendable {
     /// Set if the state was restored with its revisions, from feature level 6 on.
     public internal(set) var predecessor: Predecessor?
     public internal(set) var timelines = Timelines()
+    /// The revision of a move from etcd that has brought ``InheritedLocks``.
+    var inheritsLocksThrough: Revision?
 
     /// The history of a backup. This one has the same revisions up to that of the backup.
     public struct Predecessor: Hashable, Sendable {
@@ -28,8 +30,8 @@ public struct ClusterHistory: Hashable, Sendable {
     var isPristine: Bool { self == ClusterHistory() }
 }
 
-/// The section of a snapshot: flags (1 awaits its revision, 2 has an epoch, 4 has a data ID, 8 has a predecessor, 16 has timelines)
-/// · ID · epoch · data ID · ID of the predecessor (8 bytes each) · its revision (varint) · timelines.
+/// The section of a snapshot: flags (1 awaits its revision, 2 has an epoch, 4 has a data ID, 8 has a predecessor, 16 has timelines, 32 inherits locks)
+/// · ID · epoch · data ID · ID of the predecessor (8 bytes each) · its revision (varint) · timelines · revision of the inherited locks (varint).
 extension ClusterHistory {
     func encode() -> [UInt8] {
         var bytes: [UInt8] = [(awaitsRevision ? 1 : 0) | (epoch == nil ? 0 : 2)]
@@ -46,11 +48,15 @@ extension ClusterHistory {
             bytes[0] |= 16
             timelines.encode(to: &bytes)
         }
+        if let inheritsLocksThrough {
+            bytes[0] |= 32
+            bytes.appendVarint(UInt64(bitPattern: inheritsLocksThrough.number))
+        }
         return bytes
     }
 
     init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
-        let flags = try reader.flags(31)
+        let flags = try reader.flags(63)
         (awaitsRevision, id) = (flags & 1 != 0, try reader.bigEndian(UInt64.self))
         if flags & 2 != 0 { epoch = try reader.bigEndian(UInt64.self) }
         if flags & 4 != 0 { dataID = try reader.bigEndian(UInt64.self) }
@@ -59,6 +65,7 @@ extension ClusterHistory {
                 id: try reader.bigEndian(UInt64.self), revision: try reader.revision(atLeast: .initial))
         }
         if flags & 16 != 0 { timelines = try Timelines(&reader) }
+        if flags & 32 != 0 { inheritsLocksThrough = try reader.revision(atLeast: .initial) }
         guard !isPristine, (flags & 4 != 0) == (dataID != 0) else { throw CommandReader.Malformed() }
     }
 }

@@ -107,6 +107,7 @@ extension CoordinationState {
         _ = keys.detachKeys { table[$0] != nil }
         guard let view = StoreView(emptyAt: revision).withUsersKeys(keys, at: revision) else { return false }
         begin(NewHistory(keys: view, leases: table, rules: tables.auth.map { AccessRules(auth: $0) }), at: time)
+        if allows(.inheritedLocks) { inheritLocks() }
         return true
     }
 

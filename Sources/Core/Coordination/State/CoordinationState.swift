@@ -307,7 +307,8 @@ public struct CoordinationState: Sendable {
         let isMove = !history.awaitsRevision && history.id != 0 && !isMigrating && allows(.predecessors)
         let predecessor = isMove ? ClusterHistory.Predecessor(id: history.id, revision: backupRevision) : nil
         history = ClusterHistory(
-            dataID: history.dataID, awaitsRevision: history.awaitsRevision, predecessor: predecessor)
+            dataID: history.dataID, awaitsRevision: history.awaitsRevision, predecessor: predecessor,
+            inheritsLocksThrough: history.inheritsLocksThrough)
         if history.awaitsRevision { featureLevel = max(featureLevel, Command.featureLevel) }
     }
 

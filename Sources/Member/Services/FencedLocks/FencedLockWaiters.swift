@@ -62,6 +62,9 @@ struct FencedLockWaiters {
         if let end = queue.delays(in: view).nextEnd(after: time) { delayed[queue] = min(end, delayed[queue] ?? .max) }
     }
 
+    /// Makes the next turn read the holders of this lock.
+    mutating func readAgain(_ queue: FencedLockQueue) { if waits[queue] != nil { delayed[queue] = 0 } }
+
     mutating func remove(_ call: Call) {
         guard count > 0, let place = places.removeValue(forKey: call.requestID) else {
             return
@@ -76,7 +79,9 @@ struct FencedLockWaiters {
     }
 
     /// Finds the calls that no longer wait, after everything that a turn has applied.
-    mutating func advance(_ view: StoreView, at time: UInt64) -> [Decision] {
+    ///
+    /// - Parameter blocked: locks that none of their entries holds.
+    mutating func advance(_ view: StoreView, at time: UInt64, blocked: Set<FencedLockQueue> = []) -> [Decision] {
         guard count > 0 else { return [] }
         var decisions: [Decision] = []
         for (queue, changed) in stirred(view, at: time) {
@@ -85,7 +90,7 @@ struct FencedLockWaiters {
             for token in (changed ?? waiting.keys.sorted()) where view.get(queue.key(of: token)) == nil {
                 decisions += take(queue, token).map { Decision(wait: $0, isHeld: false) }
             }
-            for token in queue.holders(in: view, at: time) {
+            for token in queue.holders(in: view, at: time) where !blocked.contains(queue) {
                 decisions += take(queue, token).map { Decision(wait: $0, isHeld: true) }
             }
         }
