@@ -367,7 +367,10 @@ final class MirrorCopy {
         _ ranges: ArraySlice<Holdfast.KeyRange>, _ opened: [WatchEvents], _ body: ([WatchEvents]) async throws -> Void
     ) async throws {
         guard let range = ranges.first else { return try await body(opened) }
-        try await source.withWatch(of: range, after: Holdfast.Revision(complete.number)) { events in
+        // etcd ignores requests for progress while the first revision of a watch is in the future.
+        let startsEarlier = sourceTellsTime ? false : try await source.etcdOrdersProgress()
+        let start = Holdfast.Revision(complete.number - (startsEarlier ? 1 : 0))
+        try await source.withWatch(of: range, after: start) { events in
             try await withWatches(ranges.dropFirst(), opened + [events], body)
         }
     }
@@ -379,6 +382,7 @@ final class MirrorCopy {
             (events: $0, through: complete, waiting: ArraySlice<WatchEvent>())
         }
         var (sentAt, reportedAt) = (clock.now, clock.now)
+        let start = complete
         try await continueScan(known: complete)
         while let index = readers.indices.min(by: { readers[$0].through < readers[$1].through }) {
             guard let next = try await readers[index].events.nextUnlessResumed() else {
@@ -387,7 +391,7 @@ final class MirrorCopy {
                 try await checkPosition()
                 continue
             }
-            readers[index].waiting = next.events[...]
+            readers[index].waiting = next.events.drop { $0.revision.number <= start.number }
             readers[index].through = max(readers[index].through, MVCC.Revision(next.revision.number))
             let known = readers.map(\.through).min() ?? complete
             var changes: [WatchEvent] = []

@@ -192,3 +192,12 @@ def test_locks_from_etcd_keep_their_holders(lab: Lab) -> None:
         wait_until("it waits", lambda new=new: new.member.call("/holdfast/v1/locks/describe", name="L").get("places"))
         new("holdfast del L/ --prefix")
         expect("the waiter follows the holder", waiter.exit_code(), 0)
+
+
+def test_mirror_of_an_idle_etcd(lab: Lab) -> None:
+    sh, second = Shell(lab.member(server=programs.etcd_3_5()).start()), lab.member().start()
+    sh.member.put("key")
+    mirror = sh.start("mirror", f"holdfast mirror start --from {sh.member.endpoint} --to {second.endpoint}")
+    mirror.wait_for_output("and following")
+    sh(f"holdfast mirror drop --to {second.endpoint}")
+    expect("it goes on reporting, and so notices its end", mirror.exit_code(), 1)
