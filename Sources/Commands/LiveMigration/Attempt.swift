@@ -46,6 +46,11 @@ final class Attempt {
         let snapshot = try await source.snapshot()
         let view = snapshot.view
         auth = snapshot.auth
+        guard view.count(.prefix(ClaimName.sequenceKey([]))) == 0 else {
+            throw ClusterFailure.unusable(
+                "this etcd was restored from a backup of Holdfast with sequences, whose numbers a live migration would use again: move it with `holdfast snapshot save` and `holdfast snapshot restore`"
+            )
+        }
         if snapshot.hasRegistries { migrator.report(.leavesOutRegistries) }
         try await send(.restart(compacted: view.compacted))
         var versions = VersionsByRevision(view)

@@ -67,11 +67,6 @@ package struct EtcdSource: MigrationSource {
             _ = try await refreshMembers()
             try await client.downloadSnapshot { bytes += $0 }
             let file = try BackupFile(FileContents(bytes))
-            guard file.source == .holdfast || file.state.view.count(.prefix(ClaimName.sequenceKey([]))) == 0 else {
-                throw ClusterFailure.unusable(
-                    "this etcd was restored from a backup of Holdfast with sequences, whose numbers a live migration would use again: move it with `holdfast snapshot save` and `holdfast snapshot restore`"
-                )
-            }
             let hasRegistries = file.source != .holdfast && file.source != .etcd(.none)
             return SourceSnapshot(view: file.state.view, auth: file.state.auth, hasRegistries: hasRegistries)
         } catch let error as HoldfastError {

@@ -39,7 +39,7 @@ final class MigrationProgress: Sendable {
             case .downloading: note("downloading a snapshot of etcd")
             case .leavesOutRegistries:
                 note(
-                    "warning: this etcd was restored from a backup of Holdfast. Its topics, unique names, partitions, quotas and request IDs are not migrated. "
+                    "warning: this etcd was restored from a backup of Holdfast. Its topics, unique names, partitions, quotas, audit log with its settings, and request IDs are not migrated. "
                         + "To keep them, restore a snapshot of etcd with `holdfast snapshot restore --keep-registries` instead"
                 )
             case .resuming(let revision): note("continuing the copy after revision \(revision.number)")
