@@ -94,15 +94,17 @@ extension MemberServer {
     }
 
     private func logWaiting(for members: [MemberID]) {
-        guard origin.way == .bootstrapping else {
+        guard !members.isEmpty else {
             log.info("waiting for a leader to register this member: a majority of the members must run")
             return
         }
         let names = settings.initialCluster.members.filter { members.contains(settings.initialCluster.id(of: $0)) }
             .map(\.name)
+        // A restored member needs no --initial-cluster.
+        let urls = origin.configuration.addresses.filter { members.contains($0.member) }.flatMap(\.peerURLs)
         log.warn(
             "waiting for the other initial members: start them to form the cluster",
-            ["missing": .text(names.joined(separator: ","))])
+            ["missing": .text((names.isEmpty ? urls : names).joined(separator: ","))])
     }
 
     private func reportDifferentStart(of member: MemberID) {
