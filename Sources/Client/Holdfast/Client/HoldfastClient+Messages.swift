@@ -36,8 +36,10 @@ extension HoldfastClient {
     /// Downloads a snapshot from one member. The request timeout applies only until the download starts.
     ///
     /// - Parameter ignoresAlarm: whether a member with a CORRUPT alarm may send it.
-    package func downloadSnapshot(ignoresAlarm: Bool = false, _ receive: ([UInt8]) throws -> Void) async throws {
-        let time = try await runtime.awaitRun(within: configuration.requestTimeout)
+    package func downloadSnapshot(
+        ignoresAlarm: Bool = false, within timeout: Duration? = nil, _ receive: ([UInt8]) throws -> Void
+    ) async throws {
+        let time = try await runtime.awaitRun(within: timeout ?? configuration.requestTimeout)
         let inbox = StreamInbox()
         var request = CallRequest(method: .snapshot, message: [], timeout: time)
         if ignoresAlarm { request.fields = [("holdfast-ignore-alarm", "1")] }

@@ -1,7 +1,3 @@
-#if Mutations
-    internal import Mutations
-#endif
-
 internal import Holdfast
 internal import HoldfastAPI
 
@@ -20,7 +16,7 @@ struct BackupSearch {
     /// Nil for those whose probe has ended.
     private var sources: [BackupSource?]
     private(set) var unproved: [(source: BackupSource, status: MemberStatus)] = []
-    var failures: [String] = []
+    private(set) var failures: [String] = []
 
     init(_ options: ClientOptions, ignoresAlarm: Bool, of cluster: ClusterIdentity?) throws {
         (self.ignoresAlarm, self.cluster) = (ignoresAlarm, cluster)
@@ -29,13 +25,7 @@ struct BackupSearch {
 
     /// The next source that proves to be current; nil when all probes have ended.
     mutating func nextCurrent() async throws -> BackupSource? {
-        #if Mutations
-            if let first = sources.first ?? nil, hasMutation(.backupFromStaleMember) {
-                sources[0] = nil
-                return first
-            }
-        #endif
-        return try await withThrowingTaskGroup(of: Event.self) { [ignoresAlarm, cluster] group in
+        try await withThrowingTaskGroup(of: Event.self) { [ignoresAlarm, cluster] group in
             defer { group.cancelAll() }
             var (latest, open) = (-1, 0)
             var isNextDue = true
@@ -46,8 +36,10 @@ struct BackupSearch {
                     (latest, open) = (place, open + 1)
                     group.addTask {
                         do {
-                            return .probed(
-                                place: place, .success(try await source.probe(ignoresAlarm: ignoresAlarm, of: cluster)))
+                            let standing = try await source.connected {
+                                try await source.probe($0, ignoresAlarm: ignoresAlarm, of: cluster)
+                            }
+                            return .probed(place: place, .success(standing))
                         } catch {
                             return .probed(place: place, .failure(error))
                         }
@@ -68,6 +60,17 @@ struct BackupSearch {
         }
     }
 
+    mutating func note(_ error: HoldfastError, of source: BackupSource) {
+        if case let text = source.describe(error), !failures.contains(text) { failures.append(text) }
+    }
+
+    /// Gives up an address whose download has failed.
+    mutating func drop(_ source: BackupSource, after error: HoldfastError) {
+        note(error, of: source)
+        sources = sources.map { $0?.address == source.address ? nil : $0 }
+        unproved.removeAll { $0.source.address == source.address }
+    }
+
     /// Returns the source if it is current.
     private mutating func take(_ result: Result<BackupSource.Standing, any Error>, at place: Int) throws
         -> BackupSource?
@@ -76,7 +79,7 @@ struct BackupSearch {
         switch result {
         case .success(.current): return source
         case .success(.unproved(let status)): unproved.append((source, status))
-        case .failure(let error as HoldfastError): failures.append(source.describe(error))
+        case .failure(let error as HoldfastError): note(error, of: source)
         case .failure(let error): throw error
         }
         return nil

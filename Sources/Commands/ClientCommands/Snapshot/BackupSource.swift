@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import EtcdAPI
 internal import Holdfast
 internal import HoldfastAPI
@@ -12,6 +16,8 @@ struct BackupSource {
         case unproved(MemberStatus)
     }
 
+    /// Behind a gateway or a load balancer each connection may reach another member, so an address is tried this often.
+    static let connectionsMax = 3
     /// Enough for an election.
     private static let proofTimeout = Duration.seconds(5)
 
@@ -45,41 +51,54 @@ struct BackupSource {
                 sources.append(BackupSource(address: address, options: own))
             }
         }
-        return sources
+        return sources.count == 1 ? Array(repeating: sources[0], count: connectionsMax) : sources
     }
 
     func describe(_ error: HoldfastError) -> String {
         (error.message.contains(address) ? "" : "\(address): ") + error.message
     }
 
-    /// Throws a ``HoldfastError`` if the member's data must not be saved, or if it does not respond.
+    /// A member that accepts the connection and then hangs must not use up the hour that a download may take.
+    static func requestTimeout(of options: ClientOptions) throws -> Duration {
+        min(options.timeout, try options.configuration.connectTimeout + proofTimeout)
+    }
+
+    /// Runs `body` on one connection. What a probe has found holds only there.
+    func connected<Success>(_ body: (HoldfastClient) async throws -> Success) async throws -> Success {
+        var configuration = try options.configuration
+        (configuration.retries, configuration.requestTimeout) = (false, try Self.requestTimeout(of: options))
+        return try await HoldfastClient.connected(with: configuration, body)
+    }
+
+    /// Throws if the member's data must not be saved, or if it does not respond.
     ///
     /// Members of older releases and of etcd send any state that they have, so the command checks for itself.
-    func probe(ignoresAlarm: Bool, of cluster: ClusterIdentity?) async throws -> Standing {
-        var configuration = try options.configuration
-        configuration.retries = false
-        // A member that accepts the connection and then hangs must not use up the hour that a download may take.
-        configuration.requestTimeout = min(options.timeout, configuration.connectTimeout + Self.proofTimeout)
-        return try await HoldfastClient.connected(with: configuration) { client in
-            let status = try await client.status()
-            try await client.requireMember(of: cluster)
-            let alarms: [Alarm]
-            do throws(HoldfastError) {
-                // The list of alarms is a linearizable read, and is served in spite of any alarm.
-                alarms = try await client.alarms(within: min(options.timeout, Self.proofTimeout))
-            } catch {
-                guard status.appliedIndex > 0 else {
-                    throw HoldfastError(
-                        .unavailable, .notApplied, "this member has not received the cluster's data yet")
-                }
-                let alarm = "memberID:\(status.id.number) alarm:CORRUPT"
-                guard ignoresAlarm || !status.errors.contains(where: { $0.hasPrefix(alarm) }) else {
-                    throw Self.corrupt
-                }
-                return .unproved(status)
+    ///
+    /// - Parameter time: how long the member has for its proof.
+    func probe(
+        _ client: HoldfastClient, ignoresAlarm: Bool, of cluster: ClusterIdentity?, within time: Duration? = nil
+    ) async throws -> Standing {
+        #if Mutations
+            if hasMutation(.backupFromStaleMember) { return .current }
+        #endif
+        let status = try await client.status()
+        try await client.requireMember(of: cluster)
+        let alarms: [Alarm]
+        do throws(HoldfastError) {
+            // The list of alarms is a linearizable read, and is served in spite of any alarm.
+            alarms = try await client.alarms(within: min(options.timeout, time ?? Self.proofTimeout))
+        } catch {
+            guard status.appliedIndex > 0 else {
+                throw HoldfastError(
+                    .unavailable, .notApplied, "this member has not received the cluster's data yet")
             }
-            guard ignoresAlarm || !alarms.contains(Alarm(.corrupt, of: status.id)) else { throw Self.corrupt }
-            return .current
+            let alarm = "memberID:\(status.id.number) alarm:CORRUPT"
+            guard ignoresAlarm || !status.errors.contains(where: { $0.hasPrefix(alarm) }) else {
+                throw Self.corrupt
+            }
+            return .unproved(status)
         }
+        guard ignoresAlarm || !alarms.contains(Alarm(.corrupt, of: status.id)) else { throw Self.corrupt }
+        return .current
     }
 }

@@ -1,5 +1,6 @@
 internal import Age
 internal import Holdfast
+internal import HoldfastAPI
 
 /// `snapshot save`: downloads a backup from the first member that proves to be current.
 package struct SnapshotSaveCommand: ClientCommand {
@@ -83,31 +84,36 @@ package struct SnapshotSaveCommand: ClientCommand {
     let recipients: [AgeRecipient]
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let cluster = try await EndpointSurvey(context: context).clusterOfMajority()
+        var brief = context
+        brief.options.timeout = try BackupSource.requestTimeout(of: context.options)
+        let cluster = try await EndpointSurvey(context: brief).clusterOfMajority()
         var search = try BackupSearch(context.options, ignoresAlarm: ignoresAlarm, of: cluster)
-        while let source = try await search.nextCurrent() {
+        while true {
+            let current = try await search.nextCurrent()
+            let newest = search.unproved.max { $0.status.appliedIndex < $1.status.appliedIndex }
+            guard let source = current ?? newest?.source else {
+                throw CommandError(search.failures.joined(separator: "; "))
+            }
             do {
-                return try await save(from: source, warning: nil, context)
+                // After a signal the temporary file is removed.
+                let standing = try await context.interruption.cancelling {
+                    try await download(from: source, of: cluster, needsProof: current != nil)
+                }
+                return try report(standing, of: source, context)
             } catch let error as HoldfastError {
-                search.failures.append(source.describe(error))
+                search.drop(source, after: error)
             }
         }
-        for (source, status) in search.unproved.sorted(by: { $0.status.appliedIndex > $1.status.appliedIndex }) {
-            let warning =
-                "warning: no member that sends a backup has proved to be current; the cluster may have no quorum. The backup has the state of \(source.address), at revision \(status.revision) or later, and may lack acknowledged writes."
-            do {
-                return try await save(from: source, warning: warning, context)
-            } catch let error as HoldfastError {
-                search.failures.append(source.describe(error))
-            }
-        }
-        throw CommandError(search.failures.joined(separator: "; "))
     }
 
-    private func save(from source: BackupSource, warning: String?, _ context: CommandContext) async throws -> ExitCode {
-        // After a signal the temporary file is removed.
-        try await context.interruption.cancelling { try await download(with: source.options) }
-        if let warning { context.note(warning) }
+    private func report(_ standing: BackupSource.Standing, of source: BackupSource, _ context: CommandContext) throws
+        -> ExitCode
+    {
+        if case .unproved(let status) = standing {
+            context.note(
+                "warning: no member that sends a backup has proved to be current; the cluster may have no quorum. The backup has the state of \(source.address), at revision \(status.revision) or later, and may lack acknowledged writes."
+            )
+        }
         if file == "-" { context.note("warning: the backup is in a file named -, and not on standard output") }
         if file.hasSuffix(".age"), recipients.isEmpty {
             context.note("warning: \(file) is not encrypted, because --recipient is missing")
@@ -117,24 +123,43 @@ package struct SnapshotSaveCommand: ClientCommand {
     }
 
     /// Downloads from one address. Throws a ``HoldfastError`` if another member may succeed.
-    private func download(with options: ClientOptions) async throws {
-        var configuration = try options.configuration
-        configuration.retries = false
-        try await HoldfastClient.connected(with: configuration) { client in
-            try await withThrowingTaskGroup(of: Void.self) { race in
-                race.addTask {
-                    try await BackupOutput.write(to: file, for: recipients) {
-                        try await client.downloadSnapshot(ignoresAlarm: ignoresAlarm, $0)
-                    }
+    private func download(from source: BackupSource, of cluster: ClusterIdentity?, needsProof: Bool) async throws
+        -> BackupSource.Standing
+    {
+        var failure = HoldfastError(.unavailable, .notApplied, "it no longer proves to be current")
+        for _ in 0..<BackupSource.connectionsMax {
+            let saved = try await source.connected { client -> BackupSource.Standing? in
+                let standing: BackupSource.Standing
+                do {
+                    standing = try await source.probe(
+                        client, ignoresAlarm: ignoresAlarm, of: cluster, within: needsProof ? nil : .milliseconds(100))
+                } catch let error as HoldfastError {
+                    failure = error
+                    return nil
                 }
-                race.addTask {
-                    try await HoldfastClock().sleep(for: options.timeout)
-                    throw HoldfastError(
-                        .timedOut, .notApplied, "no complete backup within \(DurationText.exact(options.timeout))")
-                }
-                defer { race.cancelAll() }
-                try await race.next()
+                if needsProof, case .unproved = standing { return nil }
+                try await download(with: client, source.options)
+                return standing
             }
+            if let saved { return saved }
+        }
+        throw failure
+    }
+
+    private func download(with client: HoldfastClient, _ options: ClientOptions) async throws {
+        try await withThrowingTaskGroup(of: Void.self) { race in
+            race.addTask {
+                try await BackupOutput.write(to: file, for: recipients) {
+                    try await client.downloadSnapshot(ignoresAlarm: ignoresAlarm, within: options.timeout, $0)
+                }
+            }
+            race.addTask {
+                try await HoldfastClock().sleep(for: options.timeout)
+                throw HoldfastError(
+                    .timedOut, .notApplied, "no complete backup within \(DurationText.exact(options.timeout))")
+            }
+            defer { race.cancelAll() }
+            try await race.next()
         }
     }
 }
