@@ -1,11 +1,13 @@
 """Members that move, while others are down."""
 
+import json
 import shutil
 
 from holdfast_client import Client, Settings
 from shell import Shell
 
 from harness import Lab, attempt, expect, skip, wait_until
+from harness.certificates import Authority
 from harness.ports import free_port
 
 
@@ -219,3 +221,31 @@ def test_watches_at_a_learner(lab: Lab) -> None:
     with Client(learner.url).watch("key") as events:
         wait_until("the command prints a change", lambda: cluster[0].put("key", "new") and "new" in watch.output())
         expect("Python delivers one", next(iter(events)).value, b"new")
+
+
+def test_commands_through_one_address(lab: Lab) -> None:
+    cluster, port = lab.cluster().start(), free_port()
+    sh = Shell(cluster[0])
+    sh.start("gateway", f"holdfast gateway start --listen-addr 127.0.0.1:{port} --endpoints {cluster.endpoints}")
+    sh.variables["HOLDFAST_ENDPOINTS"] = f"127.0.0.1:{port}"
+    sh.until("holdfast check")
+    sh.until("for n in $(seq 18); do holdfast move-leader m$((n % 3)); done")
+
+
+def test_backup_through_a_balancer(lab: Lab) -> None:
+    """The gateway cannot probe members with TLS, so it also sends connections to one that is left behind."""
+    authority, port = Authority(lab.folder, "ca"), free_port()
+    own = authority.issue("member")
+    cluster = lab.cluster(tls=authority.client_context(), flags=["--cert-file", own.file, "--key-file", own.key])
+    sh, stale = Shell(cluster.start()[0]), cluster[2]
+    sh.variables.update(HOLDFAST_ENDPOINTS=sh.member.url, HOLDFAST_CACERT=str(authority.file))
+    sh.until("holdfast put a old; holdfast check")
+    stale.stop()
+    stale.launch("--listen-peer-urls", f"http://127.0.0.1:{free_port()}")
+    revision = wait_until("the others go on", lambda: sh.member.put("a", "new"))
+    gateway = f"holdfast gateway start --listen-addr 127.0.0.1:{port} --endpoints {cluster.endpoints}"
+    sh.start("gateway", gateway).wait_for_output("ready to proxy")
+    for _ in range(4):
+        output = sh(f"holdfast snapshot save a.db --endpoints https://127.0.0.1:{port} 2>&1")
+        saved = json.loads(sh("holdfast snapshot status a.db -w json"))["revision"]
+        expect("no old backup comes without a warning", saved >= revision or "warning" in output)
