@@ -1,6 +1,9 @@
 /// What an operator does about a problem. `holdfast check`, `holdfast top` and the web page say the same.
 package enum Advice {
     /// Begins the problems of certificates. They are not among the errors of `Status`, for which etcd's tools take a member as failed.
+    package static let damagedFile = "a damaged file is being replaced. Keep the member running, and check its disk."
+    package static let diskNearlyFull =
+        "its disk is nearly full: it will soon reject writes, and may not start again. Free disk space."
     package static let tlsPrefix = "TLS: "
     /// The same for a member whose recorded address is not its own.
     package static let peerURLsPrefix = "peer URLs: "

@@ -77,6 +77,7 @@ def test_member_with_full_disk(lab: Lab) -> None:
         sh.until("holdfast move-leader m1")
         attempt("dd", "if=/dev/zero", f"of={full.directory}/filler", "bs=1M")
         # Log segments are allocated ahead.
+        sh.until("holdfast check | grep -E 'disk is nearly full|no space left'")
         wait_until("the disk is full", lambda: sh.member.put("large", "x" * 1_000_000)
                    and "no space left" in full.fetch("/readyz/disk_space")[1])
         etcdctl = f"etcdctl --command-timeout 60s --dial-timeout 60s --endpoints {cluster.endpoints}"

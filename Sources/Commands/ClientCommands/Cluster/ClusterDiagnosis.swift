@@ -276,6 +276,7 @@ struct ClusterDiagnosis: Sendable {
         let ofSetup: [Finding] = running.flatMap { member in
             (member.report?.problems ?? []).filter {
                 $0.text.hasPrefix(Advice.tlsPrefix) || $0.text.hasPrefix(Advice.peerURLsPrefix)
+                    || [Advice.damagedFile, Advice.diskNearlyFull].contains($0.text)
             }
             .map { Finding(severity: .warning, text: "\(member.name) reports: \($0.text)") }
         }

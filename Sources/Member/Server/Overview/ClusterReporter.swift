@@ -173,13 +173,15 @@ final class ClusterReporter: MemberPart {
         let facts = member.health.facts()
         if let reason = facts.diskFullReason {
             report.problems.append(Finding(.critical, "\(reason), so it rejects writes. Free disk space."))
+        } else if diskFreeBytes != nil, report.diskFreeBytes < 2 * report.storeBytes + (4 << 20) {
+            report.problems.append(Finding(.warning, Advice.diskNearlyFull))
         }
         if let reason = facts.lossReason {
             report.problems.append(Finding(.warning, "\(reason). Keep the other members running."))
         }
         if member.metrics.damageFound > member.metrics.damageRepaired {
             report.problems.append(
-                Finding(.warning, "a damaged file is being replaced. Keep the member running, and check its disk."))
+                Finding(.warning, Advice.damagedFile))
         }
         if case .copying(let copy) = node.state.migration, let mirror = copy.mirror {
             let seconds =
