@@ -33,6 +33,12 @@ extension ClusterService {
     }
 
     func promote(_ request: MemberPromoteRequest, _ call: Call) throws(RequestError) {
+        if member.node.state.alarms.raised.contains(where: {
+            $0.alarm.kind == .corrupt && $0.alarm.member == request.id
+        }) {
+            throw RequestError(
+                .failedPrecondition, "holdfast: this learner has a CORRUPT alarm: remove it, and add it again")
+        }
         change(.promote(MemberID(request.id)), call) { MemberPromoteResponse(header: $0, members: $1).encoded() }
     }
 
