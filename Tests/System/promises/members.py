@@ -250,3 +250,16 @@ def test_backup_through_a_balancer(lab: Lab) -> None:
         output = sh(f"holdfast snapshot save a.db --endpoints https://127.0.0.1:{port} 2>&1")
         saved = json.loads(sh("holdfast snapshot status a.db -w json"))["revision"]
         expect("no old backup comes without a warning", saved >= revision or "warning" in output)
+
+
+def test_new_member_learns_a_former_url(lab: Lab) -> None:
+    cluster = lab.cluster(2).start()
+    sh = Shell(cluster[1])
+    sh.until("holdfast move-leader m1")
+    sh.until(f"holdfast member update m1 --peer-urls http://127.0.0.1:{lab.member().peer_port}")
+    new = cluster.add()
+    advice = wait_until("it is added", lambda: sh(f"holdfast member add {new.name} --peer-urls {new.peer_url} || true"))
+    new.start("--initial-cluster-state", "existing", "--initial-cluster", advice.split("-cluster ")[1].split()[0])
+    wait_until("it votes", lambda: new.fetch("/readyz")[0] == 200)
+    cluster[0].stop()
+    sh.until(f"holdfast member update m1 --peer-urls {sh.member.peer_url}")

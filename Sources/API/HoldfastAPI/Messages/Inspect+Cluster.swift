@@ -147,6 +147,8 @@ public struct MemberReport: DescribedMessage {
     public var mirror = ""
     /// Its own, by its log. A peer that has missed their change finds it with them.
     public var peerURLs: [String] = []
+    /// The peers that it reaches at a URL from before a member update: for each the ID in hexadecimal digits, a space and that URL.
+    public var formerURLs: [String] = []
 
     public init() {}
 
@@ -163,6 +165,7 @@ public struct MemberReport: DescribedMessage {
         .bool(16, "out_of_memory", \.outOfMemory), .uint64s(17, "unheard", \.unheard),
         .bool(18, "lists_unheard", \.listsUnheard), .string(19, "slowness", \.slowness), .string(20, "usage", \.usage),
         .string(21, "mirror", \.mirror), .strings(22, "peer_urls", \.peerURLs),
+        .strings(23, "former_urls", \.formerURLs),
     ]
 }
 

@@ -16,12 +16,18 @@ struct FormerPeerURLs: Sendable {
     init(in folder: String) {
         let bytes = try? Directory.open(folder).open(Self.fileName, .read).readAll(bytesMax: 1 << 20)
         for line in String(decoding: bytes ?? [], as: UTF8.self).split(separator: "\n") {
-            let words = line.split(separator: " ").map(String.init)
-            if let number = words.first.flatMap({ UInt64($0, radix: 16) }) {
-                former[MemberID(number)] = Array(words.dropFirst())
-            }
+            if let address = Self.address(in: line) { former[address.member] = address.peerURLs }
         }
     }
+
+    static func address(in line: Substring) -> Configuration.Address? {
+        let words = line.split(separator: " ").prefix(1 + Configuration.addressesMax).map(String.init)
+        return words.first.flatMap { UInt64($0, radix: 16) }.map {
+            Configuration.Address(member: MemberID($0), peerURLs: Array(words.dropFirst()))
+        }
+    }
+
+    func line(of peer: MemberID) -> String { ([String(peer.rawValue, radix: 16)] + self[peer]).joined(separator: " ") }
 
     subscript(peer: MemberID) -> [String] { former[peer] ?? [] }
 
@@ -46,7 +52,7 @@ struct FormerPeerURLs: Sendable {
 
     /// Waits for the disk.
     func store(in folder: String) throws(SystemError) {
-        let lines = former.map { ([String($0.key.rawValue, radix: 16)] + $0.value).joined(separator: " ") + "\n" }
+        let lines = former.keys.map { line(of: $0) + "\n" }
         try Directory.open(folder).replace(
             Self.fileName, with: Array(lines.sorted().joined().utf8), by: Self.fileName + ".new", isDurable: true)
     }

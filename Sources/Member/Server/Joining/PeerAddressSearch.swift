@@ -32,6 +32,21 @@ final class PeerAddressSearch: MemberPart {
         if !member.knownConfiguration.addresses.contains(where: { $0.member == peer }) { begin() }
     }
 
+    /// For this member's report. A member that has joined since the update knows no former URL by itself.
+    var formerURLsInUse: [String] { peersAtFormerURL.map { member.formerURLs.line(of: $0.member) } }
+
+    /// Also dials unreachable peers where another member reaches them.
+    @_optimize(none)
+    func note(formerURLsInUse lines: [String]) {
+        for line in lines {
+            guard let found = FormerPeerURLs.address(in: line[...]), !links.isLinked(to: found.member),
+                let dialed = member.dialedURLs[found.member], dialed.count <= 2 * Configuration.addressesMax,
+                case let new = found.peerURLs.filter({ !dialed.contains($0) }), !new.isEmpty
+            else { continue }
+            member.dial(Configuration.Address(member: found.member, peerURLs: dialed + new))
+        }
+    }
+
     /// The peers that are linked at a former URL, and have not responded at their new ones.
     var peersOnlyAtFormerURL: [Configuration.Address] { peersAtFormerURL.filter { !responding.contains($0) } }
 

@@ -48,7 +48,9 @@ final class ClusterReporter: MemberPart {
         let counts = member.metrics.calls.takeTraffic()
         (report.durations, report.failures) = (counts.durations, counts.failures)
         let payload = report.encoded()
-        for peer in links.peers where links.isLinked(to: peer) && sendsReports(peer, node) {
+        for peer in links.peers where links.isLinked(to: peer) {
+            // A member that joins has not published its level, and may need the former URLs for that.
+            guard sendsReports(peer, node) || !report.formerURLs.isEmpty else { continue }
             links.send(payload, kind: Self.reportFrame, group: MemberServer.group, to: peer)
         }
         observer.take(report, from: id, at: loop.now)
@@ -62,6 +64,7 @@ final class ClusterReporter: MemberPart {
         let node = host.node
         observer.take(report, from: member, at: loop.now)
         if !links.isLinked(to: member) { self.member.addressSearch.note(report.peerURLs, of: member) }
+        self.member.addressSearch.note(formerURLsInUse: report.formerURLs)
         committedAtReport[member] = node.raft.commitIndex.position
         return true
     }
@@ -206,6 +209,7 @@ final class ClusterReporter: MemberPart {
                 "it reaches member \(String(peer.member.rawValue, radix: 16)) at its former URL, not at \(peer.peerURLs.joined(separator: ",")). Restart that at the new address, or correct it with `holdfast member update`."
             report.problems.append(Finding(.warning, Advice.peerURLsPrefix + text))
         }
+        report.formerURLs = member.addressSearch.formerURLsInUse
         report.backupUnixSeconds = UInt64(clamping: member.backups?.schedule.lastGood ?? 0)
         return report
     }
