@@ -53,8 +53,8 @@ package enum Advice {
 
     /// The end of a summary; empty unless the cluster is a mirror.
     package static func mirrorState(among members: [MemberOverview]) -> String {
-        members.compactMap(\.report?.mirror).first { !$0.isEmpty }.map { "; a mirror that serves no clients, \($0)" }
-            ?? ""
+        let state = members.compactMap(\.report).max { $0.applied < $1.applied }?.mirror ?? ""
+        return state.isEmpty ? "" : "; a mirror that serves no clients, \(state)"
     }
 
     package static let writeOutage =
