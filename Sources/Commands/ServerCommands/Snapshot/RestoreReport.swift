@@ -30,7 +30,7 @@ struct RestoreReport {
     var notes: [String] {
         var notes: [String] = []
         if options.ignoresLogDirectory { notes.append("--wal-dir has no effect: the log is in --data-dir") }
-        if !options.keepsLeases(of: stored.contents.source), stored.contents.state.leases.count > 0 {
+        if !options.keepsLeases(of: stored.contents.source) {
             notes.append(
                 "clients of the old cluster use their locks until their TTL ends: stop them, or wait that long, before others connect"
             )
