@@ -1,3 +1,4 @@
+internal import Coordination
 internal import EtcdAPI
 internal import Holdfast
 internal import HoldfastAPI
@@ -17,7 +18,7 @@ struct UpgradeCommand: ClientCommand {
                 "finish", [], "enable the features of the new release; this cannot be undone",
                 details: """
                     Until then the cluster stores nothing that the older release cannot read, and members can go back to it.
-                    Fails unless every member ran the new release when it last reached the leader.
+                    Fails unless every member ran the newest of their releases when it last reached the leader.
                     """,
                 examples: [.init("upgrade finish", "after the last member, once the new release has proved itself")]
             ) { line throws(UsageError) in UpgradeCommand(finishes: true) },
@@ -45,6 +46,9 @@ struct UpgradeCommand: ClientCommand {
         // A member of the older release finishes at its own level.
         if finishes, response.members.contains(where: { $0.featureLevel > response.featureLevel }) {
             throw CommandError("the upgrade is not finished: \(Self.summary(of: response))")
+        }
+        if finishes, response.featureLevel < Command.featureLevel {
+            context.note("warning: no member runs the release of this command, which has level \(Command.featureLevel)")
         }
         let members = response.members.map { [String($0.id, radix: 16), $0.memberName, "\($0.featureLevel)"] }
         try context.show(
