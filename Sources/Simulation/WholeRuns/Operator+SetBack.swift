@@ -9,6 +9,10 @@ extension Operator {
         var second = try world.startSecondSite()
         second.requestTimeout = .seconds(120)
         async let faults: Void = world.injectFaults(for: time)
+        // A copy from before the cluster has named its history would become another cluster.
+        try await HoldfastClient.connected(with: second) { client in
+            while try await client.history() == 0 { try await sleep(for: .milliseconds(100)) }
+        }
         for round in 0..<4 {
             try await HoldfastClient.connected(with: second) { try await checkWatch(of: Key("round/\(round)"), $0) }
         }

@@ -133,6 +133,8 @@ public struct TimeResponse: DescribedMessage {
     public var bookmark = ""
     /// Whether this history has lost what the request names, because all disks went back to an earlier copy.
     public var setBack = false
+    /// A stream that receives a change in a later term needs a new bookmark.
+    public var bookmarkTerm: UInt64 = 0
 
     /// Whether the cluster was moved, and has every revision of the earlier history up to this one.
     package func continues(_ earlier: UInt64, through revision: Int64) -> Bool {
@@ -146,7 +148,7 @@ public struct TimeResponse: DescribedMessage {
         .header(\.header), .uint64(2, "milliseconds", \.milliseconds), .uint64(3, "history", \.history),
         .uint64(4, "data_id", \.dataID), .uint64(5, "previous_history", \.previousHistory),
         .int64(6, "previous_revision", \.previousRevision), .string(7, "bookmark", \.bookmark),
-        .bool(8, "set_back", \.setBack),
+        .bool(8, "set_back", \.setBack), .uint64(9, "bookmark_term", \.bookmarkTerm),
     ]
 }
 

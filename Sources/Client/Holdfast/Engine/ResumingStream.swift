@@ -22,10 +22,15 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
         var hasMoved = false
         /// Set if the stream began in the first moments of a cluster, before that had named its history.
         var asksForHistoryAt: HoldfastClock.Instant?
+        /// It asks for a new bookmark at most once in a term.
+        var askedInTerm: UInt64 = 0
         /// Ends the stream until it gets a new position.
         var gap: HoldfastError?
 
-        mutating func takeHistoryToCheck() -> StreamHistory? {
+        mutating func takeHistoryToCheck(before header: ResponseHeader?) -> StreamHistory? {
+            if let header, header.raftTerm != askedInTerm, history?.isOutdated(by: header) == true {
+                (hasMoved, askedInTerm) = (true, header.raftTerm)
+            }
             if let time = asksForHistoryAt, time <= .now { (hasMoved, asksForHistoryAt) = (true, nil) }
             return hasMoved ? history : nil
         }
@@ -102,7 +107,7 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
                 if next.mayResume { runtime.resume(stream.ticket) }
                 let header = runtime.saw(next.message)
                 let response = try Self.decode(next.message)
-                if let earlier = state.withLock({ $0.takeHistoryToCheck() }) {
+                if let earlier = state.withLock({ $0.takeHistoryToCheck(before: header) }) {
                     try await checkHistory(continues: earlier)
                 }
                 return state.withLock { state in

@@ -29,6 +29,11 @@ struct StreamHistory: Sendable {
 
     var revision: Revision { Revision(time.header?.revision ?? 0) }
 
+    /// Whether a response may be of a later timeline than the bookmark.
+    func isOutdated(by header: ResponseHeader) -> Bool {
+        !time.bookmark.isEmpty && header.raftTerm > time.bookmarkTerm && header.revision > revision.number
+    }
+
     /// Records how far the stream has come in this history.
     mutating func advance(to reached: ResponseHeader?) {
         guard let reached, reached.revision > revision.number else { return }

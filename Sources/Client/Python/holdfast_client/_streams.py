@@ -47,6 +47,7 @@ class Stream:
         self._checks_without_history = 0
         #: A stream that begins in the first moments of a cluster must ask for the history once more.
         self._asks_again_at = cluster.runtime.now() + 1
+        self._asked_in_term = 0
         self._heard = cluster.runtime.now()
         self._retries, self._process = Retries(cluster, check), cluster.runtime.process()
 
@@ -58,8 +59,7 @@ class Stream:
         while True:
             self._check()
             try:
-                if self._history and not self._history.get("history") and cluster.runtime.now() > self._asks_again_at:
-                    self._asks_again_at = math.inf
+                if self._takes_new_history():
                     await self._check_history(cluster.runtime.now() + SILENCE_SECONDS)
                 return await self._receive(self._exchange or await self._open(until), until)
             except (HoldfastError, ValueError) as error:
@@ -69,6 +69,16 @@ class Stream:
                 raise
             if cluster.runtime.now() >= until:
                 return None
+
+    def _takes_new_history(self) -> bool:
+        """True once if the history had no ID, and once for each term after that of the bookmark."""
+        known = self._history or {}
+        if known and not known.get("history") and self._cluster.runtime.now() > self._asks_again_at:
+            self._asks_again_at = math.inf
+            return True
+        term, earlier = _wire.number(known.get("header", {}), "raft_term"), self._asked_in_term
+        self._asked_in_term = term
+        return bool(known.get("bookmark")) and earlier != term > _wire.number(known, "bookmark_term")
 
     def _leave_if_silent(self) -> None:
         """A reader that is cancelled again and again never completes a probe."""

@@ -23,6 +23,8 @@ public struct Timelines: Hashable, Sendable {
     /// The ID of the last one; 0 below feature level 6.
     public var current: UInt32 { all.last?.id ?? 0 }
 
+    public var currentTerm: UInt64 { all.last?.term ?? 0 }
+
     /// The ID of the timeline of an applied entry; nil if the entry is too old.
     public func id(at index: UInt64) -> UInt32? {
         all.last { $0.index <= index }?.id ?? (all.count < Self.countMax ? 0 : nil)

@@ -52,6 +52,7 @@ final class OperationsService: Service {
         response.header = member.header()
         response.milliseconds = member.node.clusterTime(at: member.loop.now) / 1_000_000
         response.history = member.node.state.history.id
+        response.bookmarkTerm = member.node.state.history.timelines.currentTerm
         response.dataID = member.node.state.history.dataID
         if let previous = member.node.state.history.predecessor {
             (response.previousHistory, response.previousRevision) = (previous.id, previous.revision.number)
