@@ -111,7 +111,7 @@ extension MemberServer {
         let cluster = settings.initialCluster
         log.error(
             "an initial member started with different data: keep the backups, and restore all members from the same one",
-            ["member": .text(cluster.members.first { cluster.id(of: $0) == member }?.name ?? "")])
+            ["differs": .text(cluster.members.first { cluster.id(of: $0) == member }?.name ?? "")])
     }
 
     private func handle(_ event: ReplicaEvent) {

@@ -92,7 +92,7 @@ extension ServiceHost {
             for raised in node.state.alarms.raised where raised.isOwn && raised.alarm.kind == .noSpace {
                 log.info(
                     "store size is below the quota again: clearing the NOSPACE alarm",
-                    ["member": .identifier(raised.alarm.member)])
+                    ["raised_by": .identifier(raised.alarm.member)])
                 propose(.alarm(AlarmChange(raised.alarm, isRaised: false, isOwn: true)))
             }
         }
