@@ -46,7 +46,7 @@ struct MoveLeaderCommand: ResponseCommand {
                     return try await client.change(.moveLeader, MoveLeaderRequest(targetID: target))
                 } catch {
                     // etcd's text speaks of a timeout, whatever the cause.
-                    guard error.message.contains("leader transfer"),
+                    guard error.message.contains("leader transfer took"),
                         let overview = try? await TopCommand.overview(client)
                     else { throw error }
                     let causes =
