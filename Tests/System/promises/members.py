@@ -263,3 +263,17 @@ def test_new_member_learns_a_former_url(lab: Lab) -> None:
     wait_until("it votes", lambda: new.fetch("/readyz")[0] == 200)
     cluster[0].stop()
     sh.until(f"holdfast member update m1 --peer-urls {sh.member.peer_url}")
+
+
+def test_members_with_different_quotas(lab: Lab) -> None:
+    cluster = lab.cluster(flags=["--quota-backend-bytes", 20_000_000]).start()
+    small, metric = cluster[2], "etcd_server_quota_backend_bytes"
+    small.stop()
+    small.start("--quota-backend-bytes", 1_000_000)
+    wait_until("the highest applies", lambda: small.metrics()[metric] == 20_000_000)
+    for _ in range(30):
+        small.put("key", "x" * 100_000)
+    for member in cluster.members[:2]:
+        member.stop()
+        member.start("--quota-backend-bytes", 10_000_000)
+    wait_until("it can be lowered", lambda: all(member.metrics()[metric] == 10_000_000 for member in cluster))

@@ -23,6 +23,9 @@ final class ClusterReporter: MemberPart {
     /// Measures it. A file system that hangs must not stop the event loop.
     private var thread: WorkerThread?
 
+    /// The last setting that each member has reported. It still counts while that member is down.
+    private var quotas: [MemberID: UInt64] = [:]
+
     private let began: Instant
     private var unheardSince: [MemberID: Instant] = [:]
 
@@ -42,6 +45,7 @@ final class ClusterReporter: MemberPart {
         measureResources()
         member.addressSearch.tryNewURLs()
         host.isPeerOutOfMemory = links.peers.contains { observer.report(of: $0)?.outOfMemory == true }
+        updateQuota()
         var report = ownReport(node)
         unheardSince = Dictionary(
             uniqueKeysWithValues: report.unheard.map { (MemberID($0), unheardSince[MemberID($0)] ?? loop.now) })
@@ -65,8 +69,14 @@ final class ClusterReporter: MemberPart {
         observer.take(report, from: member, at: loop.now)
         if !links.isLinked(to: member) { self.member.addressSearch.note(report.peerURLs, of: member) }
         self.member.addressSearch.note(formerURLsInUse: report.formerURLs)
+        if quotas.updateValue(report.quotaBytes, forKey: member) != report.quotaBytes { updateQuota() }
         committedAtReport[member] = node.raft.commitIndex.position
         return true
+    }
+
+    private func updateQuota() {
+        quotas = quotas.filter { member.knownConfiguration.contains($0.key) }
+        host.useHighestQuota(among: quotas.values)
     }
 
     func noteEvent(_ text: String) {
@@ -124,6 +134,7 @@ final class ClusterReporter: MemberPart {
             (own.durations, own.failures) = (overview.report?.durations ?? [], overview.report?.failures ?? 0)
             overview.report = own
         }
+        overview.report?.quotaBytes = UInt64(host.quota.bytesMax ?? 0)
         if let applied = overview.report?.applied {
             let committed = member == id ? node.raft.commitIndex.position : committedAtReport[member] ?? 0
             overview.entriesBehind = committed - min(applied, committed)
@@ -154,7 +165,7 @@ final class ClusterReporter: MemberPart {
         report.campaigning = node.raft.role == .candidate || node.raft.role == .preCandidate
         report.applied = node.appliedIndex.position
         report.storeBytes = UInt64(host.quota.bytes(of: node.state.storedView))
-        report.quotaBytes = UInt64(host.quota.bytesMax ?? 0)
+        report.quotaBytes = UInt64(settings.quotaBytes ?? 0)
         report.diskFreeBytes = UInt64(clamping: diskFreeBytes ?? 0)
         let memory = host.memory
         report.residentBytes = UInt64(clamping: memory.resident)

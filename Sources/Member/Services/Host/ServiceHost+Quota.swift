@@ -11,6 +11,18 @@ internal import ServerConfiguration
 
 /// The size of the store: its quota, and what the member does before the quota is reached.
 extension ServiceHost {
+    /// All members use the highest quota among them. Otherwise one would raise the alarm that the leader clears, again and again.
+    ///
+    /// - Parameter others: the settings of the other members; 0 for no limit.
+    public func useHighestQuota(among others: some Sequence<UInt64>) {
+        let highest = others.reduce(settings.quotaBytes) { known, other in
+            other == 0 ? nil : known.map { max($0, Int(clamping: other)) }
+        }
+        guard highest != quota.bytesMax else { return }
+        quota.bytesMax = highest
+        log.info("using the highest --quota-backend-bytes of all members", ["quota": .count(highest ?? 0)])
+    }
+
     /// Rejects a write for which the store has no room, and raises the alarm.
     func checkRoom(for bytes: Int, of call: Call? = nil, usesReserve: Bool = false) throws(RequestError) {
         let view = node.state.view

@@ -3,7 +3,7 @@ public import MVCC
 /// Maximum size of the store, in bytes of current data and old revisions.
 public struct StoreQuota: Hashable {
     /// Nil for no limit.
-    public let bytesMax: Int?
+    public internal(set) var bytesMax: Int?
 
     /// The size of the audit log, as of the last second. It counts for the quota, and no compaction frees it.
     var auditBytes = 0
