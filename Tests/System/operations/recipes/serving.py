@@ -48,6 +48,18 @@ def test_missing_initial_members(lab: Lab, waiting: Message, no_connection: Mess
 
 
 @follows("waiting for a leader to register this member")
+def test_new_member_without_a_majority(lab: Lab, message: Message) -> None:
+    cluster = started(lab, 2)
+    new = cluster.add()
+    wait_until("it is added", lambda: cluster[0].call("cluster/member/add", peerURLs=[new.peer_url]))
+    cluster[1].kill()
+    message.wait_for(new.launch("--initial-cluster-state", "existing").process.output)
+    start(cluster[1])
+    new.wait_until_ready()
+    expect_works(cluster)
+
+
+@follows("waiting for the other initial members")
 def test_restored_member_alone(lab: Lab, message: Message) -> None:
     cluster = lab.cluster().restore(started(lab, 1).save_backup())
     message.wait_for(cluster[0].launch().process.output)
