@@ -27,6 +27,13 @@ struct UpgradeCommand: ClientCommand {
     let finishes: Bool
 
     func run(in context: CommandContext) async throws -> ExitCode {
+        // A member of the older release would finish at its own level, which cannot be undone.
+        if finishes, let status = try? await UpgradeCommand(finishes: false).ask(context),
+            case let levels = Set(status.members.map(\.featureLevel)), levels.count > 1,
+            levels.allSatisfy({ $0 > status.featureLevel })
+        {
+            throw CommandError("the upgrade is not finished: \(Self.summary(of: status))\nNothing was changed.")
+        }
         let response: UpgradeResponse
         do {
             response = try await askAnyMember(context)
