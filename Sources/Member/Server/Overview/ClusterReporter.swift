@@ -52,9 +52,7 @@ final class ClusterReporter: MemberPart {
         let counts = member.metrics.calls.takeTraffic()
         (report.durations, report.failures) = (counts.durations, counts.failures)
         let payload = report.encoded()
-        for peer in links.peers where links.isLinked(to: peer) {
-            // A member that joins has not published its level, and may need the former URLs for that.
-            guard sendsReports(peer, node) || !report.formerURLs.isEmpty else { continue }
+        for peer in links.peers where links.isLinked(to: peer) && readsReports(peer) {
             links.send(payload, kind: Self.reportFrame, group: MemberServer.group, to: peer)
         }
         observer.take(report, from: id, at: loop.now)
@@ -116,6 +114,11 @@ final class ClusterReporter: MemberPart {
 
     private func shownName(of member: MemberID) -> String {
         host.name(of: member) ?? "member \(String(member.rawValue, radix: 16))"
+    }
+
+    /// A member that joins has published no level, and knows none of the others.
+    private func readsReports(_ peer: MemberID) -> Bool {
+        links.version(of: peer) >= Preface.versionWithHealthReports || sendsReports(peer, host.node)
     }
 
     private func sendsReports(_ member: MemberID, _ node: ReplicaNode) -> Bool {
