@@ -269,8 +269,8 @@ def test_members_with_different_quotas(lab: Lab) -> None:
     cluster = lab.cluster(flags=["--quota-backend-bytes", 20_000_000]).start()
     small, metric = cluster[2], "etcd_server_quota_backend_bytes"
     small.stop()
-    small.start("--quota-backend-bytes", 1_000_000)
-    wait_until("the highest applies", lambda: small.metrics()[metric] == 20_000_000)
+    small.start("--quota-backend-bytes", 1_000_000, "--leader-priority", 0)
+    wait_until("the leader's applies", lambda: small.metrics()[metric] == 20_000_000)
     for _ in range(30):
         small.put("key", "x" * 100_000)
     for member in cluster.members[:2]:

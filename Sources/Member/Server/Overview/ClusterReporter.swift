@@ -23,9 +23,6 @@ final class ClusterReporter: MemberPart {
     /// Measures it. A file system that hangs must not stop the event loop.
     private var thread: WorkerThread?
 
-    /// The last setting that each member has reported. It still counts while that member is down.
-    private var quotas: [MemberID: UInt64] = [:]
-
     private let began: Instant
     private var unheardSince: [MemberID: Instant] = [:]
 
@@ -67,14 +64,14 @@ final class ClusterReporter: MemberPart {
         observer.take(report, from: member, at: loop.now)
         if !links.isLinked(to: member) { self.member.addressSearch.note(report.peerURLs, of: member) }
         self.member.addressSearch.note(formerURLsInUse: report.formerURLs)
-        if quotas.updateValue(report.quotaBytes, forKey: member) != report.quotaBytes { updateQuota() }
+        updateQuota()
         committedAtReport[member] = node.raft.commitIndex.position
         return true
     }
 
     private func updateQuota() {
-        quotas = quotas.filter { member.knownConfiguration.contains($0.key) }
-        host.useHighestQuota(among: quotas.values)
+        guard let leader = host.node.raft.leader, let report = observer.report(of: leader) else { return }
+        host.useQuota(ofLeader: report.quotaBytes)
     }
 
     func noteEvent(_ text: String) {
@@ -82,6 +79,7 @@ final class ClusterReporter: MemberPart {
     }
 
     func noteLeader(_ leader: MemberID?, in term: Term) {
+        updateQuota()
         noteEvent(
             leader.map { "\(shownName(of: $0)) leads in term \(term.number)" } ?? "\(settings.name) knows no leader")
     }
@@ -90,6 +88,9 @@ final class ClusterReporter: MemberPart {
         noteEvent("\(settings.name) \(isUp ? "connected to" : "lost the connection to") \(shownName(of: member))")
         if !isUp { observer.forget(member) }
         linkedAt[member] = isUp ? loop.now : nil
+        // A member that has just started needs the leader's quota before it serves.
+        guard isUp, host.node.raft.isLeader, readsReports(member) else { return }
+        links.send(ownReport(host.node).encoded(), kind: Self.reportFrame, group: MemberServer.group, to: member)
     }
 
     @_optimize(none)
@@ -137,7 +138,9 @@ final class ClusterReporter: MemberPart {
             (own.durations, own.failures) = (overview.report?.durations ?? [], overview.report?.failures ?? 0)
             overview.report = own
         }
-        overview.report?.quotaBytes = UInt64(host.quota.bytesMax ?? 0)
+        if let own = overview.report?.quotaBytes, let leader = node.raft.leader.flatMap(observer.report) {
+            overview.report?.quotaBytes = StoreQuota.higher(own, leader.quotaBytes)
+        }
         if let applied = overview.report?.applied {
             let committed = member == id ? node.raft.commitIndex.position : committedAtReport[member] ?? 0
             overview.entriesBehind = committed - min(applied, committed)

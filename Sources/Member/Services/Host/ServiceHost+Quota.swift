@@ -11,16 +11,13 @@ internal import ServerConfiguration
 
 /// The size of the store: its quota, and what the member does before the quota is reached.
 extension ServiceHost {
-    /// All members use the highest quota among them. Otherwise one would raise the alarm that the leader clears, again and again.
-    ///
-    /// - Parameter others: the settings of the other members; 0 for no limit.
-    public func useHighestQuota(among others: some Sequence<UInt64>) {
-        let highest = others.reduce(settings.quotaBytes) { known, other in
-            other == 0 ? nil : known.map { max($0, Int(clamping: other)) }
-        }
-        guard highest != quota.bytesMax else { return }
-        quota.bytesMax = highest
-        log.info("using the highest --quota-backend-bytes of all members", ["quota": .count(highest ?? 0)])
+    /// The leader compacts and clears the alarm by its quota. A follower with a lower one would raise the alarm again and again.
+    public func useQuota(ofLeader bytes: UInt64) {
+        let higher = Int(clamping: StoreQuota.higher(UInt64(settings.quotaBytes ?? 0), bytes))
+        guard higher != quota.bytesMax ?? 0 else { return }
+        quota.bytesMax = higher == 0 ? nil : higher
+        guard quota.bytesMax != settings.quotaBytes else { return }
+        log.info("using the leader's higher --quota-backend-bytes while this member follows", ["quota": .count(higher)])
     }
 
     /// Rejects a write for which the store has no room, and raises the alarm.

@@ -31,6 +31,9 @@ public struct StoreQuota: Hashable {
     static let putOverheadBytes = 256
     static let leaseBytes = 64
 
+    /// Of two settings, where 0 is no limit.
+    public static func higher(_ one: UInt64, _ other: UInt64) -> UInt64 { min(one, other) == 0 ? 0 : max(one, other) }
+
     public func bytes(of view: StoreView) -> Int { view.liveBytes + view.historyBytes + auditBytes }
 
     func level(_ view: StoreView) -> Level { bytesMax.map { Level(bytes(of: view), of: $0) } ?? .comfortable }
