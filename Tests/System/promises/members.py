@@ -1,7 +1,11 @@
 """Members that move, while others are down."""
 
+import contextlib
+import dataclasses
 import json
+import os
 import shutil
+import socket
 
 from holdfast_client import Client, Settings
 from shell import Shell
@@ -277,3 +281,14 @@ def test_members_with_different_quotas(lab: Lab) -> None:
         member.stop()
         member.start("--quota-backend-bytes", 10_000_000)
     wait_until("it can be lowered", lambda: all(member.metrics()[metric] == 10_000_000 for member in cluster))
+
+
+def test_connections_leave_descriptors_for_files(lab: Lab) -> None:
+    member = lab.member()
+    member.server = dataclasses.replace(member.server, wrapper=("prlimit", "--nofile=256"))
+    member.start()
+    with contextlib.ExitStack() as connections:
+        for _ in range(300):
+            connections.enter_context(socket.create_connection(("127.0.0.1", member.port)))
+        member.process.wait_for_output("too many connections")
+        expect("some are free", len(os.listdir(f"/proc/{member.process.pid}/fd")) < 240)

@@ -24,13 +24,20 @@ struct ClientConnections {
     /// Every connection may hold this much even then.
     private static let heldBytesWhenShort = 64 << 10
 
+    private let descriptorsAllowed: Int
+
+    /// A quarter of the process's descriptors stays for files and peers. A member ends if it cannot open a file.
+    init(descriptorLimit: UInt64? = nil) { descriptorsAllowed = Int(clamping: descriptorLimit ?? .max) / 4 * 3 }
+
     var count: Int { total }
     private var byAddress: [SocketAddress.Host: Int] = [:]
 
     /// Counts a new connection. Returns false if there is no room for it.
     mutating func admit(_ peer: SocketAddress) -> Bool {
         let own = byAddress[peer.host, default: 0]
-        guard total < min(Self.totalMax, totalAllowed), own < min(Self.perAddressMax, perAddressAllowed) else {
+        guard total < min(Self.totalMax, totalAllowed, descriptorsAllowed),
+            own < min(Self.perAddressMax, perAddressAllowed)
+        else {
             return false
         }
         total += 1

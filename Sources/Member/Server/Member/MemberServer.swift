@@ -42,7 +42,7 @@ final class MemberServer {
     /// Nil if this loop serves the connections itself, and until the client ports are open.
     private(set) var connectionThreads: ConnectionThreads?
     private(set) var sessions = SessionTable()
-    var clientConnections = ClientConnections()
+    var clientConnections = ClientConnections(descriptorLimit: try? ThisProcess.raiseDescriptorLimit())
     var backlog = ResponseBackpressure()
     let bufferedRequests = BufferedRequest.Total()
     let json = JSONAPIServices()
