@@ -85,10 +85,12 @@ public enum ServeProgram {
             case .warning: log.warn("settings", ["note": .text(note.text)])
             }
         }
-        guard let failure = serve(settings, log: log, limits: limits) else { return 0 }
-        if !settings.logOutputs.contains(.standardError) {
+        let failure = serve(settings, log: log, limits: limits)
+        if let failure, !settings.logOutputs.contains(.standardError) {
             log.error("stopped by an error", ["error": .text(failure.message)])
         }
+        for sink in sinks { sink.flush(milliseconds: 2_000) }
+        guard let failure else { return 0 }
         Terminal.write("holdfast: \(failure.message)\n", to: .error)
         return failure.code
     }
@@ -106,22 +108,5 @@ public enum ServeProgram {
         } catch {
             return error
         }
-    }
-}
-
-/// An open output of the log. A line that cannot be written is lost.
-private final class LogSink: Sendable {
-    private let file: File?
-    private let stream: Terminal.Stream?
-
-    init(_ output: LogOutput) throws(SystemError) {
-        stream = output == .standardOutput ? .output : output == .standardError ? .error : nil
-        if case .file(let path) = output { file = try File.open(path, .append) } else { file = nil }
-    }
-
-    func write(_ line: [UInt8]) {
-        // The offset of a file that is open for appending does not matter.
-        try? file?.write(line, at: 0)
-        if let stream { _ = line.withUnsafeBytes { Terminal.write($0, to: stream) } }
     }
 }

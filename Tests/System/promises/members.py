@@ -292,3 +292,14 @@ def test_connections_leave_descriptors_for_files(lab: Lab) -> None:
             connections.enter_context(socket.create_connection(("127.0.0.1", member.port)))
         member.process.wait_for_output("too many connections")
         expect("some are free", len(os.listdir(f"/proc/{member.process.pid}/fd")) < 240)
+
+
+def test_stalled_reader_of_the_log(lab: Lab) -> None:
+    os.mkfifo("pipe")
+    with open(os.open("pipe", os.O_RDWR | os.O_NONBLOCK), "wb", buffering=0) as pipe:
+        pipe.write(bytes(1 << 20))
+        member = lab.member()
+        member.server = dataclasses.replace(member.server, wrapper=("bash", "-c", 'exec "$@" 2>pipe', "-"))
+        Shell(member.launch()).until("holdfast put a b")
+        member.process.terminate()
+        expect("it stops", member.process.exit_code(), 0)
