@@ -201,3 +201,19 @@ def test_mirror_of_an_idle_etcd(lab: Lab) -> None:
     mirror.wait_for_output("and following")
     sh(f"holdfast mirror drop --to {second.endpoint}")
     expect("it goes on reporting, and so notices its end", mirror.exit_code(), 1)
+
+
+def test_source_is_set_back_after_the_reset_of_a_relay(lab: Lab) -> None:
+    sh, second = Shell(first := lab.member().start()), lab.member().start()
+    sh.wait_for_history()
+    sh("holdfast topic configure t")
+    first.stop()
+    shutil.copytree(first.directory, "copy")
+    first.start()
+    sh(f"seq 3 | holdfast topic publish t --lines; holdfast relay t --to {second.endpoint} --reset next")
+    first.kill()
+    shutil.rmtree(first.directory)
+    shutil.copytree("copy", first.directory)
+    first.start()
+    sh("for n in $(seq 9); do holdfast topic publish t other; done")
+    sh.fails(f"holdfast relay t --to {second.endpoint}", "was restored")

@@ -83,9 +83,9 @@ struct RelayPosition: Equatable, Sendable {
     /// Moves the start to the oldest message, if no message is lost that was published after the relay was created or reset.
     mutating func skipDeleted(in status: TopicStatus, history: UInt64) -> Bool {
         guard startsAtOldest, next < status.firstOffset, status.firstOffset <= knownEnd else { return false }
-        let end = knownEnd
+        let (end, known) = (knownEnd, bookmark)
         self = RelayPosition(at: status.firstOffset, of: status, history: history, after: self)
-        (startsAtOldest, knownEnd) = (true, end)
+        (startsAtOldest, knownEnd, bookmark) = (true, end, known)
         return true
     }
 

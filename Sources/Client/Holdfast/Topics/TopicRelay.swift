@@ -66,8 +66,8 @@ public struct TopicRelay: Sendable {
             let (status, history) = try await sourceState()
             let next: Int64 = try await destination.transaction { scope in
                 let old = try parse(try await scope.get(key))
-                let isSetBack = try await sourceTime(since: old?.bookmark ?? "").setBack
-                guard start != nil || !isSetBack else {
+                let source = try await sourceTime(since: old?.bookmark ?? "")
+                guard start != nil || !source.setBack else {
                     throw HoldfastError(
                         .failedPrecondition, .notApplied,
                         "the source of relay \(name) was set back to an earlier copy, and uses offsets again: compare the two sides, and reset it to the first offset that the destination lacks"
@@ -77,7 +77,9 @@ public struct TopicRelay: Sendable {
                     try await checkContinues(old, status)
                     // This reset accepts the restore. The relay then reports deleted messages, which need another one.
                     if old.next < status.firstOffset, status.messages > 0, try await !isInGap(old.next, status) {
-                        scope.put(key, RelayPosition(at: old.next, of: status, history: history, after: old).value)
+                        var position = RelayPosition(at: old.next, of: status, history: history, after: old)
+                        position.bookmark = source.bookmark
+                        scope.put(key, position.value)
                         return old.next
                     }
                 }
@@ -96,8 +98,8 @@ public struct TopicRelay: Sendable {
                     )
                 }
                 var position = RelayPosition(at: offset, of: status, history: history, after: old)
-                position.dataID = try await sourceTime().dataID
-                if start != nil, isSetBack || old?.differs(from: history) == true { position.forgetApplied() }
+                (position.dataID, position.bookmark) = (source.dataID, source.bookmark)
+                if start != nil, source.setBack || old?.differs(from: history) == true { position.forgetApplied() }
                 let skipsDeleted = start == .oldest || (start == nil && offset != old?.next)
                 position.startsAtOldest = skipsDeleted && status.mayDeleteOldest
                 scope.put(key, position.value)
