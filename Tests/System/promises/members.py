@@ -303,3 +303,9 @@ def test_stalled_reader_of_the_log(lab: Lab) -> None:
         Shell(member.launch()).until("holdfast put a b")
         member.process.terminate()
         expect("it stops", member.process.exit_code(), 0)
+
+
+def test_peer_url_that_is_given_twice(lab: Lab) -> None:
+    sh = Shell(member := lab.member().start())
+    sh(f"holdfast member update {member.name} --peer-urls {member.peer_url},{member.peer_url}")
+    expect("it is stored once", member.call("cluster/member/list")["members"][0]["peerURLs"], [member.peer_url])

@@ -154,8 +154,8 @@ enum JoinDecision: Hashable {
 
     private static func spelled(_ urls: [Endpoint]) -> [String] { sorted(urls.map(\.description)) }
 
-    /// By bytes, as in `InitialCluster`.
+    /// By bytes, as in `InitialCluster`. Older versions may have stored a URL twice.
     private static func sorted(_ urls: [String]) -> [String] {
-        urls.sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
+        Set(urls).sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
     }
 }

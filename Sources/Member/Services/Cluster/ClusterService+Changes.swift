@@ -77,7 +77,7 @@ extension ClusterService {
         }
     }
 
-    /// The URLs in canonical spelling and sorted order. A URL at which no member can be reached is rejected:
+    /// The URLs in canonical spelling and sorted order, each once. A URL at which no member can be reached is rejected:
     /// once it was committed, all members would keep dialing it.
     static func peerURLs(_ texts: [String]) throws(RequestError) -> [String] {
         guard !texts.isEmpty, texts.count <= Configuration.addressesMax else { throw RequestError(.memberBadURLs) }
@@ -91,6 +91,6 @@ extension ClusterService {
                 throw RequestError(.memberBadURLs)
             }
         }
-        return urls.sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
+        return Set(urls).sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
     }
 }
