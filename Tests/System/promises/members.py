@@ -250,10 +250,12 @@ def test_backup_through_a_balancer(lab: Lab) -> None:
     revision = wait_until("the others go on", lambda: sh.member.put("a", "new"))
     gateway = f"holdfast gateway start --listen-addr 127.0.0.1:{port} --endpoints {cluster.endpoints}"
     sh.start("gateway", gateway).wait_for_output("ready to proxy")
-    for _ in range(4):
+    for has_quorum in [True] * 4 + [False] * 2:
+        if not has_quorum:
+            cluster[1].kill()
         output = sh(f"holdfast snapshot save a.db --endpoints https://127.0.0.1:{port} 2>&1")
-        saved = json.loads(sh("holdfast snapshot status a.db -w json"))["revision"]
-        expect("no old backup comes without a warning", saved >= revision or "warning" in output)
+        expect("it saves the newest", json.loads(sh("holdfast snapshot status a.db -w json"))["revision"], revision)
+        expect("it warns without a quorum", has_quorum or "warning" in output)
 
 
 def test_new_member_learns_a_former_url(lab: Lab) -> None:

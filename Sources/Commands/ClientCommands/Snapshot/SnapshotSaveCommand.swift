@@ -97,7 +97,7 @@ package struct SnapshotSaveCommand: ClientCommand {
             do {
                 // After a signal the temporary file is removed.
                 let standing = try await context.interruption.cancelling {
-                    try await download(from: source, of: cluster, needsProof: current != nil)
+                    try await download(from: source, of: cluster, unproved: current == nil ? newest?.status : nil)
                 }
                 return try report(standing, of: source, context)
             } catch let error as HoldfastError {
@@ -123,21 +123,30 @@ package struct SnapshotSaveCommand: ClientCommand {
     }
 
     /// Downloads from one address. Throws a ``HoldfastError`` if another member may succeed.
-    private func download(from source: BackupSource, of cluster: ClusterIdentity?, needsProof: Bool) async throws
+    ///
+    /// - Parameter newest: the best that the search has found there, if no member has proved to be current.
+    private func download(from source: BackupSource, of cluster: ClusterIdentity?, unproved newest: MemberStatus?)
+        async throws
         -> BackupSource.Standing
     {
         var failure = HoldfastError(.unavailable, .notApplied, "it no longer proves to be current")
-        for _ in 0..<BackupSource.connectionsMax {
+        for attempt in 1...BackupSource.connectionsMax {
             let saved = try await source.connected { client -> BackupSource.Standing? in
                 let standing: BackupSource.Standing
                 do {
                     standing = try await source.probe(
-                        client, ignoresAlarm: ignoresAlarm, of: cluster, within: needsProof ? nil : .milliseconds(100))
+                        client, ignoresAlarm: ignoresAlarm, of: cluster,
+                        within: newest == nil ? nil : .milliseconds(100))
                 } catch let error as HoldfastError {
                     failure = error
                     return nil
                 }
-                if needsProof, case .unproved = standing { return nil }
+                if case .unproved(let status) = standing {
+                    // Behind a balancer, the next connection may reach a newer member.
+                    guard let newest,
+                        status.appliedIndex >= newest.appliedIndex || attempt == BackupSource.connectionsMax
+                    else { return nil }
+                }
                 try await download(with: client, source.options)
                 return standing
             }
