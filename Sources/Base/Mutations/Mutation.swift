@@ -309,6 +309,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case renewalWaitsAtFollower = 473
     case releaseFailsFinishedWork = 474
     case ignoresTimelines = 475
+    case ignoresInheritedLocks = 476
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

@@ -99,6 +99,8 @@
             case .lockAtQuotaStopsMember: Row("etcd's `Lock` at a quota stops the member", whole: "audit", seeds: 40)
             case .supervisorNeverKills:
                 Row("a program that ignores SIGTERM outlives the session of its command", whole: "program", seeds: 40)
+            case .ignoresInheritedLocks:
+                Row("a fenced lock is granted beside a holder that came from etcd", whole: "migration", seeds: 40)
             case .migrationReopensSource:
                 Row("a migration lets the source accept writes again after the switch", whole: "migration", seeds: 40)
             case .finishesUpgradeByItself:

@@ -10,8 +10,10 @@ internal import Workloads
 extension Operator {
     /// How long the migration may take after the faults.
     private static let finishingTimeMax = Duration.seconds(90)
+    private static let lockName = "held-in-etcd"
 
     func migrate(within time: Duration) async throws {
+        let holder = try await world.withRecoveredCluster { try await takeEtcdLock($0) }
         let (second, switchesAt) = (try world.startSecondSite(), world.elapsed + part(of: time))
         let finished = Guarded<Int64?>(nil)
         world.addClient("migrate") { source in
@@ -39,7 +41,24 @@ extension Operator {
         copy.keepsBefore = world.elapsed
         world.restartClients(atSecondSite: true)
         try await goOn(with: copy, from: [world.history])
+        try await world.withRecoveredCluster { try await takeFencedLock(behind: holder, $0) }
+    }
+
+    private func takeEtcdLock(_ client: HoldfastClient) async throws -> Key {
+        let lease = try await client.grantLease(timeToLive: .seconds(3_600)).id
+        let key = Key("\(Self.lockName)/\(String(lease.number, radix: 16))")
+        try await client.put(key, "", lease: lease)
+        return key
+    }
+
+    /// L6: the fenced lock of that name is granted when the holder from etcd leaves, and not before.
+    private func takeFencedLock(behind holder: Key, _ client: HoldfastClient) async throws {
+        async let isHeldTwice = client.withLock(Self.lockName, timeToLive: .seconds(60)) { _ in
+            try await client.get(holder).content != nil
+        }
         try await sleep(for: .seconds(4))
+        _ = try await client.delete(holder)
+        if try await isHeldTwice { run.violate(.oneHolder, "a fenced lock is granted beside its holder from etcd") }
     }
 
     /// One run of the command: with `--follow-only` until the time of the switch, with `--abort`, or without a flag.

@@ -31,7 +31,9 @@ import Testing
             try log.add(.revokeLease(LeaseID(lease)))
         }
 
-        func holders(at second: UInt64) -> [Int64] { queue.holders(in: log.state.view, at: second * 1_000_000_000) }
+        func holders(at second: UInt64) -> [Int64] {
+            queue.holders(behind: log.state.inheritedLocks, in: log.state.view, at: second * 1_000_000_000)
+        }
     }
 
     @Test func `each holder of a semaphore has its own delay`() throws {

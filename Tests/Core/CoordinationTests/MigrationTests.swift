@@ -96,6 +96,39 @@ import Testing
         #expect(take(.finish(at: Revision(4), leaseGrace: grace)) == .stalePlan && state.isMigrating)
     }
 
+    @Test("the token of a waiter is not valid until the holder from etcd has left", arguments: [false, true])
+    mutating func inheritedLock(fromSnapshot: Bool) throws {
+        let queue = try #require(FencedLockQueue([97]))
+        var holder = version(0, at: 2, lease: 5)
+        (holder.keyValue.key, holder.keyValue.value) = (EtcdLockQueue(queue.name).key(of: lease.id), [])
+        apply(.raiseFeatureLevel(Feature.inheritedLocks.level))
+        claim()
+        take(.add([holder], completing: Revision(9)))
+        take(.tables(MigrationTables(leases: [lease], auth: nil).encode()))
+        take(.finish(at: Revision(9), leaseGrace: lease.timeToLive))
+        if fromSnapshot { try passThroughSnapshot() }
+        apply(.grantLease(LeaseID(7), lease.timeToLive))
+        func acquire(mayWait: Bool) -> Command {
+            .registry(.hold(.acquire(FencedLockRequest(queue, .shared, lease: LeaseID(7), mayWait: mayWait))), nil)
+        }
+        #expect(rejection(of: acquire(mayWait: false)) == .taken)
+        #expect(rejection(of: acquire(mayWait: true)) == nil)
+        let fence = Fence(.hold(queue), token: state.revision.number)
+        let keep = Command.registry(.hold(.keep(queue, token: fence.token, milliseconds: 1)), nil)
+        #expect(state.rejection(of: [fence], at: 0)?.code == .staleToken)
+        #expect(rejection(of: keep) == .staleToken)
+        #expect(queue.holders(behind: state.inheritedLocks, in: state.view, at: 0).isEmpty)
+        apply(.revokeLease(lease.id))
+        #expect(state.rejection(of: [fence], at: 0) == nil)
+        #expect(rejection(of: keep) == nil)
+    }
+
+    private mutating func passThroughSnapshot() throws {
+        var (encoder, decoder) = (StateSnapshotEncoder(state), StateSnapshotDecoder())
+        while let piece = encoder.next(bytesMax: 1 << 20) { _ = decoder.add(piece) }
+        state = try #require(decoder.state)
+    }
+
     private func report(_ prefix: [UInt8] = []) -> MigrationStep {
         .report(MirrorReport(prefix: prefix, sourceRevision: Revision(9), lagMilliseconds: 20))
     }
@@ -132,11 +165,7 @@ import Testing
         // The first part of revision 6.
         take(.mirror([changed, added], completing: Revision(5)))
         take(report())
-        if fromSnapshot {
-            var (encoder, decoder) = (StateSnapshotEncoder(state), StateSnapshotDecoder())
-            while let piece = encoder.next(bytesMax: 1 << 20) { _ = decoder.add(piece) }
-            state = try #require(decoder.state)
-        }
+        if fromSnapshot { try passThroughSnapshot() }
         #expect(rejection(of: .migration(.takeOver(source: 1))) == nil)
         #expect([[1], [2], [3], registry.keyValue.key].map { state.view.get($0)?.value } == [nil, [2], nil, [0]])
         #expect(

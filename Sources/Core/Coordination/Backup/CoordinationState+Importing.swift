@@ -17,6 +17,7 @@ extension CoordinationState {
         var state = self
         state.replaceStore(with: view)
         state.leases.attach(attached)
+        state.indexInheritedLocks()
         return state
     }
 

@@ -25,7 +25,7 @@ extension FencedLockCommand {
             return .done(registry[queue.delayKey] == nil ? [] : [deletion], .hold(.released))
         case .keep(let queue, let token, let milliseconds):
             guard let holder = registry[queue.key(of: token)].flatMap(FencedLockEntry.init),
-                queue.standing(of: token, in: registry.store, at: registry.time) == .holds
+                registry.standing(of: token, in: queue) == .holds
             else { return .rejected(RegistryError(.staleToken, "token \(token) does not hold this lock")) }
             #if Mutations
                 if hasMutation(.keepsNoMinimumTime) { return .done([], .hold(.released)) }
@@ -53,7 +53,7 @@ extension FencedLockRequest {
                 return .rejected(
                     RegistryError(.exists, "the lease has a place of another mode in this queue", current: own.token))
             }
-            return .done([], output(own.token, queue.standing(of: own.token, in: store, at: registry.time)))
+            return .done([], output(own.token, registry.standing(of: own.token, in: queue)))
         }
         var (delays, changes) = (queue.delays(in: store), [MVCC.Operation]())
         if delays.isPerHolder, delays.shortenMinimumTimes(at: registry.time, timeOfDay: registry.timeOfDay) {
@@ -79,15 +79,21 @@ extension FencedLockRequest {
         let holders = FencedLockQueue.holders(of: places)
         let isDelayed = !former.isEmpty && !hold.fits(beside: former + holders)
         let fits = mode == .exclusive ? count == 0 : holders.count == places.count && hold.fits(beside: holders)
-        guard mayWait || (fits && !isDelayed) else {
+        var standing: FencedLockQueue.Standing = fits && !isDelayed ? .holds : .waits(behind: fits ? 0 : count)
+        if registry.inheritedLocks.block(queue, in: store) {
+            guard mayWait else {
+                return .rejected(RegistryError(.taken, "the lock is held since before the move from etcd"))
+            }
+            standing = .waits(behind: count + 1)
+        }
+        guard mayWait || standing == .holds else {
             return .rejected(RegistryError(.taken, "the lock is held", current: firstToken(store)))
         }
         let put = PutOperation(key: queue.key(of: hold.token), value: hold.encode(), lease: lease)
         if delayMilliseconds > 0, registry.featureLevel >= Feature.delayPerHolder.level {
             changes += registry.deletionsOfEndedDelays(besides: queue)
         }
-        return .done(
-            [.put(put)] + changes, output(hold.token, fits && !isDelayed ? .holds : .waits(behind: fits ? 0 : count)))
+        return .done([.put(put)] + changes, output(hold.token, standing))
     }
 
     private func output(_ token: Int64, _ standing: FencedLockQueue.Standing) -> RegistryOutput {

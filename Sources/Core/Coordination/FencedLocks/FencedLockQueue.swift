@@ -96,14 +96,16 @@ public struct FencedLockQueue: Hashable, Sendable {
     /// Whether an entry holds the lock.
     public enum Standing: Hashable, Sendable {
         case holds
-        /// The number of entries ahead of it; 0 if it waits only for a delay.
+        /// The number of entries ahead of it; 0 if it waits only for a delay. All ``InheritedLocks`` count as one.
         case waits(behind: Int)
         /// It was released, or its lease has ended.
         case gone
     }
 
     /// The standing of the entry with this token at `time`.
-    public func standing(of token: Int64, in store: StoreView, at time: UInt64) -> Standing {
+    public func standing(of token: Int64, behind inherited: InheritedLocks, in store: StoreView, at time: UInt64)
+        -> Standing
+    {
         let key = key(of: token)
         guard let keyValue = store.get(key), let own = FencedLockEntry(keyValue) else {
             #if Mutations
@@ -113,6 +115,7 @@ public struct FencedLockQueue: Hashable, Sendable {
             #endif
             return .gone
         }
+        if inherited.block(self, in: store) { return .waits(behind: store.count(KeyRange(key: prefix, end: key)) + 1) }
         if case .exclusive = own.mode {
             // Count the entries ahead without reading them: there may be thousands.
             let count = store.count(KeyRange(key: prefix, end: key))
@@ -125,15 +128,19 @@ public struct FencedLockQueue: Hashable, Sendable {
     }
 
     /// The tokens of the entries that hold the lock at `time`.
-    public func holders(in store: StoreView, at time: UInt64) -> [Int64] {
+    public func holders(behind inherited: InheritedLocks, in store: StoreView, at time: UInt64) -> [Int64] {
         guard let first = places(in: store, atMost: 1).first else { return [] }
         // There may be thousands of entries behind an exclusive holder, which need not be read.
-        return holders(among: first.mode == .exclusive ? [first] : places(in: store), in: store, at: time)
+        return holders(
+            among: first.mode == .exclusive ? [first] : places(in: store), behind: inherited, in: store, at: time)
     }
 
     /// The same among the first entries.
-    public func holders(among places: [FencedLockEntry], in store: StoreView, at time: UInt64) -> [Int64] {
-        Self.holders(of: places, beside: formerHolders(in: store, at: time)).map(\.token)
+    public func holders(
+        among places: [FencedLockEntry], behind inherited: InheritedLocks, in store: StoreView, at time: UInt64
+    ) -> [Int64] {
+        guard !inherited.block(self, in: store) else { return [] }
+        return Self.holders(of: places, beside: formerHolders(in: store, at: time)).map(\.token)
     }
 
     /// No entry overtakes an earlier one.

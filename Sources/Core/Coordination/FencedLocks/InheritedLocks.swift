@@ -1,11 +1,17 @@
-internal import MVCC
+#if Mutations
+    internal import Mutations
+#endif
+
+public import MVCC
 
 /// The holders and waiters of etcd's locks that a move from etcd has brought along.
 ///
 /// On etcd our clients take such a lock in place of a fenced one. So after the move, the fenced lock of that name must wait for them.
+///
+/// This is an index, and no part of a snapshot. A key counts until it is changed or deleted, so the result is the same whenever a member built it.
 public struct InheritedLocks: Sendable {
     private var revision = Revision.zero
-    /// By the name of the lock. Some may have been deleted since.
+    /// By the name of the lock. Some may have left since.
     private var keys: [[UInt8]: [[UInt8]]] = [:]
 
     public init() {}
@@ -14,35 +20,45 @@ public struct InheritedLocks: Sendable {
     fileprivate init(in state: CoordinationState, through revision: Revision) {
         self.revision = revision
         for lease in state.leases.attached.leases {
-            let ending = Array("/\(String(lease.rawValue, radix: 16))".utf8)
+            let ending = EtcdLockQueue([]).key(of: lease)
             for key in state.leases.attached.keys(of: lease) where key.suffix(ending.count).elementsEqual(ending) {
-                if exists(key, in: state) { keys[Array(key.dropLast(ending.count)), default: []].append(key) }
+                if remains(key, in: state.view) { keys[Array(key.dropLast(ending.count)), default: []].append(key) }
             }
         }
     }
 
-    fileprivate var isEmpty: Bool { keys.isEmpty }
+    var isEmpty: Bool { keys.isEmpty }
 
     /// The candidate of an election has a value.
-    private func exists(_ key: [UInt8], in state: CoordinationState) -> Bool {
-        state.view.get(key).map { $0.created <= revision && $0.value.isEmpty } ?? false
+    private func remains(_ key: [UInt8], in store: StoreView) -> Bool {
+        store.get(key).map { $0.modified <= revision && $0.value.isEmpty } ?? false
     }
 
     /// Whether one of them still holds this lock, or waits for it.
-    public mutating func block(_ queue: FencedLockQueue, in state: CoordinationState) -> Bool {
-        guard let moved = state.history.inheritsLocksThrough else { return false }
-        if moved != revision { self = InheritedLocks(in: state, through: moved) }
-        while let key = keys[queue.name]?.last {
-            if exists(key, in: state) { return true }
-            keys[queue.name]?.removeLast()
-        }
-        return false
+    public func block(_ queue: FencedLockQueue, in store: StoreView) -> Bool {
+        guard !isEmpty, let entries = keys[queue.name] else { return false }
+        #if Mutations
+            if hasMutation(.ignoresInheritedLocks) { return false }
+        #endif
+        return entries.reversed().contains { remains($0, in: store) }
+    }
+
+    /// Keeps ``block(_:in:)`` from reading the keys that have left again and again.
+    mutating func prune(_ queue: FencedLockQueue, in store: StoreView) {
+        while let key = keys[queue.name]?.last, !remains(key, in: store) { keys[queue.name]?.removeLast() }
+        if keys[queue.name]?.isEmpty == true { keys[queue.name] = nil }
     }
 }
 
 extension CoordinationState {
     /// Call this when the keys and leases have come from etcd.
     mutating func inheritLocks() {
-        history.inheritsLocksThrough = InheritedLocks(in: self, through: revision).isEmpty ? nil : revision
+        inheritedLocks = InheritedLocks(in: self, through: revision)
+        history.inheritsLocksThrough = inheritedLocks.isEmpty ? nil : revision
+    }
+
+    /// Call this when the keys and leases have been read from a snapshot or a backup.
+    mutating func indexInheritedLocks() {
+        if let moved = history.inheritsLocksThrough { inheritedLocks = InheritedLocks(in: self, through: moved) }
     }
 }

@@ -120,7 +120,7 @@ extension RegistryView {
         for key in keys {
             guard let queue = FencedLockQueue.place(ofKey: key)?.queue,
                 let holder = store.get(key).flatMap(FencedLockEntry.init),
-                holder.delayMilliseconds > 0, queue.standing(of: holder.token, in: store, at: time) == .holds
+                holder.delayMilliseconds > 0, standing(of: holder.token, in: queue) == .holds
             else { continue }
             if changed[queue] == nil { queues.append(queue) }
             changed[queue, default: queue.delays(in: store)]

@@ -23,7 +23,9 @@ extension CoordinationState {
     private func token(of fence: Fence, at time: UInt64) -> Int64 {
         switch fence.resource {
         case .hold(let queue):
-            if queue.standing(of: fence.token, in: view, at: time) == .holds { return fence.token }
+            if queue.standing(of: fence.token, behind: inheritedLocks, in: view, at: time) == .holds {
+                return fence.token
+            }
             let holder = queue.places(in: view, atMost: 1).first?.token ?? 0
             return holder == fence.token ? 0 : holder
         case .lease(let lease): return Int64(clamping: leases[lease]?.generation ?? 0)

@@ -16,7 +16,7 @@ public struct ClusterHistory: Hashable, Sendable {
     public internal(set) var predecessor: Predecessor?
     public internal(set) var timelines = Timelines()
     /// The revision of a move from etcd that has brought ``InheritedLocks``.
-    var inheritsLocksThrough: Revision?
+    public internal(set) var inheritsLocksThrough: Revision?
 
     /// The history of a backup. This one has the same revisions up to that of the backup.
     public struct Predecessor: Hashable, Sendable {

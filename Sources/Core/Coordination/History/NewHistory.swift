@@ -66,6 +66,7 @@ extension CoordinationState {
 
     private func registryView(of view: StoreView, time: UInt64) -> RegistryView {
         RegistryView(
-            store: view, leases: leases, time: time, user: UserName(""), operation: nil, featureLevel: featureLevel)
+            store: view, leases: leases, inheritedLocks: inheritedLocks, time: time, user: UserName(""), operation: nil,
+            featureLevel: featureLevel)
     }
 }

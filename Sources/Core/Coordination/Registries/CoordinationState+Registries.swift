@@ -28,7 +28,8 @@ extension CoordinationState {
     @inline(__always)
     private func registryView(at place: Place, for user: UserName) -> RegistryView {
         RegistryView(
-            store: view, leases: leases, time: time(at: place), timeOfDay: history.unixNanoseconds(at: time(at: place)),
+            store: view, leases: leases, inheritedLocks: inheritedLocks, time: time(at: place),
+            timeOfDay: history.unixNanoseconds(at: time(at: place)),
             user: user, operation: underWay?.id,
             featureLevel: featureLevel)
     }
@@ -45,6 +46,7 @@ extension CoordinationState {
                 return finish(.failure(error), at: place, about: payload)
             }
         }
+        if !inheritedLocks.isEmpty, case .hold(let lock) = command { inheritedLocks.prune(lock.queue, in: view) }
         // The view is released before anything is written. Otherwise the write would copy what the view refers to.
         let decision = command.decision(in: registryView(at: place, for: user), hasTransaction: transaction != nil)
         switch decision {

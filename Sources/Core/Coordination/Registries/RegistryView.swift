@@ -6,6 +6,7 @@ internal import MVCC
 final class RegistryView: Sendable {
     let store: StoreView
     let leases: LeaseTable
+    let inheritedLocks: InheritedLocks
     /// Cluster time at the entry, in nanoseconds.
     let time: UInt64
     /// The same in nanoseconds since 1970, if a leader has logged it.
@@ -18,13 +19,13 @@ final class RegistryView: Sendable {
     let featureLevel: UInt32
 
     init(
-        store: StoreView, leases: LeaseTable, time: UInt64, timeOfDay: UInt64? = nil, user: UserName,
-        operation: ClientRequestID?,
-        featureLevel: UInt32
+        store: StoreView, leases: LeaseTable, inheritedLocks: InheritedLocks, time: UInt64, timeOfDay: UInt64? = nil,
+        user: UserName, operation: ClientRequestID?, featureLevel: UInt32
     ) {
         self.featureLevel = featureLevel
         self.store = store
         self.leases = leases
+        self.inheritedLocks = inheritedLocks
         self.time = time
         self.timeOfDay = timeOfDay
         self.user = user
@@ -37,6 +38,10 @@ final class RegistryView: Sendable {
     /// The registries' changes that follow when some of their keys are deleted because leases have ended. These are puts of other keys.
     func aftermath(of keys: [[UInt8]]) -> [PutOperation] {
         delays(after: keys) + quarantines(after: keys) + partitionsLeft(by: keys)
+    }
+
+    func standing(of token: Int64, in queue: FencedLockQueue) -> FencedLockQueue.Standing {
+        queue.standing(of: token, behind: inheritedLocks, in: store, at: time)
     }
 
     /// The value of a registry's key.

@@ -99,6 +99,7 @@ public struct StateSnapshotDecoder: Sendable {
                 alarms: alarms ?? AlarmTable())
             decoded.migration = migration
             if let history { decoded.history = history }
+            decoded.indexInheritedLocks()
             quotas?.recount(in: view)
             if let quotas { decoded.quotas = quotas }
             if let audit { decoded.audit = audit }

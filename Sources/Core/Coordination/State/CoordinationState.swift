@@ -45,6 +45,7 @@ public struct CoordinationState: Sendable {
     /// Whether the cluster is the target of an unfinished migration, and serves no clients.
     public private(set) var isMigrating = false
     public internal(set) var history = ClusterHistory()
+    public internal(set) var inheritedLocks = InheritedLocks()
     public internal(set) var audit = AuditLog()
     public internal(set) var quotas = QuotaTable()
     /// How often an operator has removed tokens since this value was created. It is not part of the state.

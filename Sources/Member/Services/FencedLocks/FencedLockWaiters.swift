@@ -38,6 +38,8 @@ struct FencedLockWaiters {
     private(set) var share = FairShare(limit: waitsMax)
     /// The cluster time at which the next delay of a lock ends.
     private var delayed: [FencedLockQueue: UInt64] = [:]
+    /// Locks that wait for inherited ones. Those are users' keys, whose changes a turn does not read.
+    private var blocked: Set<FencedLockQueue> = []
     private var seen = Revision.zero
 
     private var count: Int { places.count }
@@ -49,8 +51,10 @@ struct FencedLockWaiters {
 
     func queue(of wait: Wait) -> FencedLockQueue? { places[wait.id]?.queue }
 
-    /// `view` is the state in which the entry was found to be waiting.
-    mutating func enter(_ wait: Wait, for queue: FencedLockQueue, in view: StoreView, at time: UInt64) {
+    /// `state` is the one in which the entry was found to be waiting.
+    mutating func enter(_ wait: Wait, for queue: FencedLockQueue, in state: CoordinationState) {
+        let (view, time) = (state.view, state.time)
+        if state.inheritedLocks.block(queue, in: view) { blocked.insert(queue) }
         if isEmpty { seen = view.revision }
         #if Mutations
             if seen < view.revision, hasMutation(.newWaiterHidesRelease) { seen = view.revision }
@@ -61,9 +65,6 @@ struct FencedLockWaiters {
         // An earlier end may have passed in this turn, and other calls have not seen that yet.
         if let end = queue.delays(in: view).nextEnd(after: time) { delayed[queue] = min(end, delayed[queue] ?? .max) }
     }
-
-    /// Makes the next turn read the holders of this lock.
-    mutating func readAgain(_ queue: FencedLockQueue) { if waits[queue] != nil { delayed[queue] = 0 } }
 
     mutating func remove(_ call: Call) {
         guard count > 0, let place = places.removeValue(forKey: call.requestID) else {
@@ -79,10 +80,12 @@ struct FencedLockWaiters {
     }
 
     /// Finds the calls that no longer wait, after everything that a turn has applied.
-    ///
-    /// - Parameter blocked: locks that none of their entries holds.
-    mutating func advance(_ view: StoreView, at time: UInt64, blocked: Set<FencedLockQueue> = []) -> [Decision] {
+    mutating func advance(_ view: StoreView, behind inherited: InheritedLocks, at time: UInt64) -> [Decision] {
         guard count > 0 else { return [] }
+        for queue in blocked where !inherited.block(queue, in: view) {
+            blocked.remove(queue)
+            delayed[queue] = 0
+        }
         var decisions: [Decision] = []
         for (queue, changed) in stirred(view, at: time) {
             guard let waiting = waits[queue] else { continue }
@@ -90,7 +93,7 @@ struct FencedLockWaiters {
             for token in (changed ?? waiting.keys.sorted()) where view.get(queue.key(of: token)) == nil {
                 decisions += take(queue, token).map { Decision(wait: $0, isHeld: false) }
             }
-            for token in queue.holders(in: view, at: time) where !blocked.contains(queue) {
+            for token in queue.holders(behind: inherited, in: view, at: time) {
                 decisions += take(queue, token).map { Decision(wait: $0, isHeld: true) }
             }
         }
@@ -139,5 +142,6 @@ struct FencedLockWaiters {
         guard waits[queue]?.isEmpty == true else { return }
         waits[queue] = nil
         delayed[queue] = nil
+        blocked.remove(queue)
     }
 }

@@ -10,15 +10,14 @@ internal import Replica
 final class FencedLocksService: Service {
     private unowned let member: ServiceHost
     private var waiters = FencedLockWaiters()
-    private var inherited = InheritedLocks()
-    /// Locks for which calls have waited behind inherited entries that still exist.
-    private var blocked: Set<FencedLockQueue> = []
 
     init(_ member: ServiceHost) { self.member = member }
 
     var routes: [Route] {
         [
-            Route(.locksAcquire, acquire),
+            Route(.locksAcquire) { [self] request, call throws(RequestError) in
+                try write(.acquire(try lockRequest(request)), with: request.transaction, call)
+            },
             Route(.locksRelease) { [self] request, call throws(RequestError) in
                 try write(.release(try queue(request.name), token: request.token), with: request.transaction, call)
             },
@@ -61,27 +60,6 @@ final class FencedLocksService: Service {
             }
             waiters.remove(wait.call)
             wait.call.fail(error)
-        }
-    }
-
-    private func acquire(_ request: AcquireRequest, _ call: Call) throws(RequestError) {
-        let lock = try lockRequest(request)
-        guard inherited.block(lock.queue, in: member.node.state) else {
-            return try write(.acquire(lock), with: request.transaction, call)
-        }
-        guard !request.tryOnly, request.transaction.isEmpty else {
-            try member.requireReadable(lock.queue.range, call)
-            throw RequestError(RegistryError(.taken, "the lock is held since before the move from etcd"))
-        }
-        try member.write(.registry(.hold(.acquire(lock)), nil), call) { [self] outcome throws(RequestError) in
-            var response = AcquireResponse()
-            response.header = member.header(outcome.revision)
-            if case .registry(let result) = try outcome.success(),
-                case .hold(.placed(let token, _, let behind)) = result.result
-            {
-                (response.token, response.behind) = (token, UInt64(behind) + 1)
-            }
-            call.respond(response.encoded())
         }
     }
 
@@ -132,14 +110,12 @@ final class FencedLocksService: Service {
     private func wait(for queue: FencedLockQueue, token: Int64, _ call: Call) throws(RequestError) {
         try member.requireReadable(queue.range, call)
         let state = member.node.state
-        let isBlocked = inherited.block(queue, in: state)
-        if isBlocked { blocked.insert(queue) }
-        switch queue.standing(of: token, in: state.view, at: state.time) {
-        case .holds where !isBlocked:
+        switch queue.standing(of: token, behind: state.inheritedLocks, in: state.view, at: state.time) {
+        case .holds:
             decide(FencedLockWaiters.Decision(wait: .init(call: call, token: token), isHeld: true))
         case .gone:
             decide(FencedLockWaiters.Decision(wait: .init(call: call, token: token), isHeld: false))
-        case .waits, .holds:
+        case .waits:
             let user = try member.user(of: call)
             guard waiters.share.admits(of: user) else {
                 throw RequestError(
@@ -147,9 +123,7 @@ final class FencedLocksService: Service {
                     "holdfast: this member has its maximum of \(FencedLockWaiters.waitsMax) calls that wait for locks, or this user its share of them; use another member"
                 )
             }
-            waiters.enter(
-                FencedLockWaiters.Wait(call: call, token: token, user: user), for: queue, in: state.view, at: state.time
-            )
+            waiters.enter(FencedLockWaiters.Wait(call: call, token: token, user: user), for: queue, in: state)
         }
     }
 
@@ -157,11 +131,7 @@ final class FencedLocksService: Service {
     func endTurn() {
         guard !waiters.isEmpty else { return }
         let state = member.node.state
-        for queue in blocked where !inherited.block(queue, in: state) {
-            blocked.remove(queue)
-            waiters.readAgain(queue)
-        }
-        for decision in waiters.advance(state.view, at: state.time, blocked: blocked) { decide(decision) }
+        for decision in waiters.advance(state.view, behind: state.inheritedLocks, at: state.time) { decide(decision) }
     }
 
     /// The token of a queue entry for which a call waits although the entry holds its lock or is gone.
@@ -169,10 +139,10 @@ final class FencedLocksService: Service {
         guard !waiters.isEmpty else { return nil }
         let state = member.node.state
         let decided = waiters.entries.filter { queue, token in
-            if case .waits = queue.standing(of: token, in: state.view, at: state.time) {
+            if case .waits = queue.standing(of: token, behind: state.inheritedLocks, in: state.view, at: state.time) {
                 false
             } else {
-                !blocked.contains(queue)
+                true
             }
         }
         return decided.map(\.token).min()
@@ -193,7 +163,7 @@ final class FencedLocksService: Service {
     private func describe(_ queue: FencedLockQueue, _ call: Call) throws(RequestError) {
         try member.requireReadable(queue.range, call)
         let state = member.node.state
-        let holders = inherited.block(queue, in: state) ? [] : Set(queue.holders(in: state.view, at: state.time))
+        let holders = Set(queue.holders(behind: state.inheritedLocks, in: state.view, at: state.time))
         var response = DescribeLockResponse()
         response.header = member.header()
         response.places = queue.places(in: state.view, atMost: 1_000).map { hold in

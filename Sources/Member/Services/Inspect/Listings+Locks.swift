@@ -74,7 +74,7 @@ extension Listings {
         (lock.name, lock.length) = (queue.name, UInt64(view.count(queue.range)))
         lock.delayedMilliseconds = queue.delayedMilliseconds(in: state, at: now)
         let places = queue.places(in: view, atMost: isAlone ? Self.entriesMax : Self.entriesInList)
-        let holders = queue.holders(among: places, in: view, at: state.time).count
+        let holders = queue.holders(among: places, behind: state.inheritedLocks, in: view, at: state.time).count
         lock.entries = places.enumerated().map { position, place in
             var entry = ListedLockEntry()
             let key = queue.key(of: place.token)

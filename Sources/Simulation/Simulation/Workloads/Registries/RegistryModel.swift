@@ -25,7 +25,8 @@ struct RegistryModel {
     /// Replaces all registries by those of a state.
     mutating func load(_ state: CoordinationState) {
         (locks, claims, partitions, topics) = (
-            LockModel(state.view), ClaimModel(state), PartitionChecker(state.view), TopicModel(state.view)
+            LockModel(state.view, movedFromEtcdAt: state.history.inheritsLocksThrough), ClaimModel(state),
+            PartitionChecker(state.view), TopicModel(state.view)
         )
         (locks.delaysPerHolder, locks.epoch) = (state.allows(.delayPerHolder), state.history.epoch)
         partitions.replacesByLoad = state.allows(.replacementByLoad)
@@ -51,6 +52,7 @@ struct RegistryModel {
         _ command: Command, index: UInt64, _ outcome: Outcome, _ view: StoreView,
         before: (KeyRange) -> [KeyValue] = { _ in [] }
     ) {
+        defer { locks.dropInherited(changedBy: outcome) }
         guard finding == nil, let found = check(CommandParts(command), outcome, view, before) else { return }
         finding = (found.invariant, "entry \(index) \(found.text)")
     }

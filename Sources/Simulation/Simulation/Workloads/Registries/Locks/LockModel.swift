@@ -25,9 +25,12 @@ struct LockModel {
         /// All tokens that were ever issued, in order.
         var tokens: [Int64] = []
         var delays: [Delay] = []
+        /// The keys of etcd's lock with this name that a move from etcd has brought along.
+        var inherited: Set<[UInt8]> = []
 
         /// The tokens of the current holders: the longest start of the queue whose modes are compatible with each other and with the delays.
         func holders(at time: UInt64) -> [Int64] {
+            guard inherited.isEmpty else { return [] }
             let former = delays.filter { delay in delay.end > time && !places.contains { $0.token == delay.token } }
                 .map(\.mode)
             var count = 0
@@ -73,7 +76,16 @@ struct LockModel {
 
     init() {}
 
-    init(_ view: StoreView) {
+    init(_ view: StoreView, movedFromEtcdAt moved: Revision?) {
+        if let moved {
+            for stored in view.list(.from([1])) where stored.modified <= moved && stored.lease != .none {
+                guard stored.value.isEmpty, let slash = stored.key.lastIndex(of: UInt8(ascii: "/")),
+                    let name = FencedLockQueue(Array(stored.key[..<slash])),
+                    stored.key == EtcdLockQueue(name.name).key(of: stored.lease)
+                else { continue }
+                queues[name, default: Queue()].inherited.insert(stored.key)
+            }
+        }
         for stored in view.list(.prefix(FencedLockQueue.places)) {
             guard let (name, token) = FencedLockQueue.place(ofKey: stored.key),
                 let entry = name.places(in: view).first(where: { $0.token == token })
@@ -101,6 +113,13 @@ struct LockModel {
         case .acquire(let request): take(request, outcome, isAlive: leases.contains(request.lease), at: time)
         case .release(let queue, let token): release(token, of: queue, outcome)
         case .keep(let queue, let token, let milliseconds): keep(token, of: queue, for: milliseconds, outcome, at: time)
+        }
+    }
+
+    mutating func dropInherited(changedBy outcome: Outcome) {
+        for (name, queue) in queues where !queue.inherited.isEmpty {
+            queues[name]?.inherited.subtract(outcome.changes.map(\.current.key))
+            fronts.formUnion(queues[name]?.holders(at: .max) ?? [])
         }
     }
 
@@ -175,7 +194,8 @@ struct LockModel {
             guard max(name.delays(in: view).end, time) == max(end, time) else {
                 return (.l9, "leaves lock \(name.name.text) with another delay than until \(end)")
             }
-            guard end <= time || name.holders(in: view, at: time) == queue.holders(at: time) else {
+            guard end > time, queue.inherited.isEmpty else { continue }
+            guard name.holders(behind: InheritedLocks(), in: view, at: time) == queue.holders(at: time) else {
                 return (.l9, "leaves lock \(name.name.text) with other holders than \(queue.holders(at: time))")
             }
         }

@@ -102,7 +102,8 @@ struct LockUser: RegistryUser {
     /// Updates whether it holds the lock, from its member's state. A member that is behind does not know the queue entry yet.
     private mutating func look(at place: Place, _ state: CoordinationState?) {
         guard let state, state.revision.number >= place.token else { return }
-        switch place.lock.queue.standing(of: place.token, in: state.view, at: state.time) {
+        switch place.lock.queue.standing(of: place.token, behind: state.inheritedLocks, in: state.view, at: state.time)
+        {
         case .holds: self.place?.holds = true
         case .waits: break
         case .gone: self.place = nil
