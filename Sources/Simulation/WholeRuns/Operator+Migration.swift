@@ -57,6 +57,9 @@ extension Operator {
             try await client.get(holder).content != nil
         }
         try await sleep(for: .seconds(4))
+        if try await client.lockStatus(Self.lockName).holders.count != 1 {
+            run.violate(.response, "the status of a lock does not show its holder from etcd")
+        }
         _ = try await client.delete(holder)
         if try await isHeldTwice { run.violate(.oneHolder, "a fenced lock is granted beside its holder from etcd") }
     }

@@ -121,6 +121,8 @@ public struct ListedLockEntry: DescribedMessage {
     public var lease: Int64 = 0
     /// Since when the entry holds the lock or waits; 0 if this member does not know.
     public var sinceUnixSeconds: UInt64 = 0
+    /// For a lock of etcd's API: the entry came with a move from etcd, and the fenced lock of its name waits for it.
+    public var inherited = false
 
     public init() {}
 
@@ -128,6 +130,7 @@ public struct ListedLockEntry: DescribedMessage {
     public static let fields: MessageFields<Self> = [
         .int64(1, "token", \.token), .bool(2, "held", \.held), .string(3, "mode", \.mode), .bytes(4, "label", \.label),
         .int64(5, "lease", \.lease), .uint64(6, "since_unix_seconds", \.sinceUnixSeconds),
+        .bool(7, "inherited", \.inherited),
     ]
 }
 

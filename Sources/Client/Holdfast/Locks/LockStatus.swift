@@ -31,7 +31,8 @@ extension HoldfastClient {
             guard error.code == .unsupported else { throw error }
             return try await statusOfKeyLock(name)
         }
-        let entries = listing.locks.filter { !$0.etcd }.flatMap(\.entries)
+        let inherited = listing.locks.flatMap(\.entries).filter(\.inherited)
+        let entries = inherited + listing.locks.filter { !$0.etcd }.flatMap(\.entries)
         func requests(held: Bool) -> [LockRequest] {
             entries.filter { $0.held == held }.map {
                 LockRequest(label: String(decoding: $0.label, as: UTF8.self), lease: LeaseID($0.lease), token: $0.token)

@@ -17,21 +17,23 @@ public struct InheritedLocks: Sendable {
     public init() {}
 
     /// Reads all keys with a lease.
-    fileprivate init(in state: CoordinationState, through revision: Revision) {
+    fileprivate init(in store: StoreView, _ leased: LeasedKeys, through revision: Revision) {
         self.revision = revision
-        for lease in state.leases.attached.leases {
+        for lease in leased.leases {
             let ending = EtcdLockQueue([]).key(of: lease)
-            for key in state.leases.attached.keys(of: lease) where key.suffix(ending.count).elementsEqual(ending) {
-                if remains(key, in: state.view) { keys[Array(key.dropLast(ending.count)), default: []].append(key) }
+            for key in leased.keys(of: lease) where key.suffix(ending.count).elementsEqual(ending) {
+                if remains(key, in: store) { keys[Array(key.dropLast(ending.count)), default: []].append(key) }
             }
         }
     }
 
     var isEmpty: Bool { keys.isEmpty }
 
-    /// The candidate of an election has a value.
+    /// Whether an entry of one of etcd's locks is among them. The candidate of an election has a value.
+    public func include(_ entry: KeyValue) -> Bool { entry.modified <= revision && entry.value.isEmpty }
+
     private func remains(_ key: [UInt8], in store: StoreView) -> Bool {
-        store.get(key).map { $0.modified <= revision && $0.value.isEmpty } ?? false
+        store.get(key).map(include) ?? false
     }
 
     /// Whether one of them still holds this lock, or waits for it.
@@ -53,12 +55,14 @@ public struct InheritedLocks: Sendable {
 extension CoordinationState {
     /// Call this when the keys and leases have come from etcd.
     mutating func inheritLocks() {
-        inheritedLocks = InheritedLocks(in: self, through: revision)
+        inheritedLocks = InheritedLocks(in: view, leases.attached, through: revision)
         history.inheritsLocksThrough = inheritedLocks.isEmpty ? nil : revision
     }
 
     /// Call this when the keys and leases have been read from a snapshot or a backup.
     mutating func indexInheritedLocks() {
-        if let moved = history.inheritsLocksThrough { inheritedLocks = InheritedLocks(in: self, through: moved) }
+        if let moved = history.inheritsLocksThrough {
+            inheritedLocks = InheritedLocks(in: view, leases.attached, through: moved)
+        }
     }
 }

@@ -118,6 +118,7 @@ extension Listings {
             )
             (entry.label, entry.lease) = (Array(key.value.prefix(Self.labelBytes)), key.lease.rawValue)
             entry.sinceUnixSeconds = times[key.created]
+            entry.inherited = isEntry(key) && state.inheritedLocks.include(key)
             guard entry.held else { return entry }
             let left = view.lastDeletion(in: queue.range, createdBefore: key.created, recordsMax: 256)
             entry.sinceUnixSeconds = left.isComplete ? times[max(key.created, left.revision)] : 0
