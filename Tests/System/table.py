@@ -111,7 +111,7 @@ PARTS = [
          short=[page for page in PAGES if not page.endswith(("/testing.md", "/tutorial.md", "/chaos.md"))]),
     Part("web", tests("operations/web.py"), after=RELEASE, needs=["chromium", "openssl"]),
     Part("monitoring", tests("operations/monitoring.py"), after=RELEASE, needs=["prometheus", "strace"]),
-    Part("upgrade", tests("operations/upgrade.py"), after=[*RELEASE, "released-build"]),
+    Part("upgrade", tests("operations/upgrade.py"), after=[*RELEASE, "released-build"], needs=["etcd-3.5"]),
     Part("tls", tests("operations/tls.py"), GATE, after=RELEASE, needs=["etcdctl", "etcd-3.5", "openssl", "curl"]),
     Part("scheduled-backups", tests("operations/backups.py"), GATE, after=RELEASE,
          short=["moments", "schedule", "full_disk"]),

@@ -18,6 +18,12 @@ package struct HoldfastTarget: MigrationTarget {
         return (response.header?.clusterID ?? 0, MigrationStatus(response))
     }
 
+    /// False if a member runs a release that lets others take the locks that are held in etcd.
+    package func knowsInheritedLocks() async throws -> Bool {
+        let status: UpgradeResponse = try await ask(.upgradeStatus, UpgradeRequest())
+        return status.members.allSatisfy { $0.featureLevel == 0 || $0.featureLevel >= Feature.inheritedLocks.level }
+    }
+
     package func apply(_ command: MigrationCommand) async throws -> MigrationStatus {
         var request = MigrationApplyRequest()
         request.command = Command.migration(command).encode()

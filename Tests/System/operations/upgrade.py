@@ -219,3 +219,20 @@ def test_mirror_of_users_to_abf8708(lab: Lab) -> None:
     wait_for_revision(second, revision)
     expect("it takes over", at_second(second, "takeover", "--force", *TIMEOUT).returncode, 0)
     expect("a client needs no login", second.get("key"), "value")
+
+
+def test_migration_with_a_held_lock_waits_for_the_upgrade(lab: Lab) -> None:
+    etcd, new = lab.member(server=programs.etcd_3_5()).start(), lab.member(server=Server(programs.released("dcc07189")))
+    at = ["--endpoints", new.start().endpoint]
+    wait_until("it has its level", lambda: "feature level 5" in attempt(lab.holdfast, "upgrade", "status", *at).stdout)
+    new.stop()
+    new.server = programs.holdfast()
+    new.start()
+    lab.start("holder", lab.holdfast, "lock", "L", "--ttl", "3600", "--endpoints", etcd.endpoint, "--", "sh", "-c",
+              "echo held; sleep 600").wait_for_output("held")
+    migrate = [lab.holdfast, "migrate", "--from", etcd.endpoint, "--to", new.endpoint]
+    expect("the switch is rejected", "holdfast upgrade finish" in attempt(*migrate).stderr)
+    etcd.put("still open")
+    wait_until("the upgrade is finished", lambda: attempt(lab.holdfast, "upgrade", "finish", *at).returncode == 0)
+    run(*migrate)
+    expect("the lock is held", attempt(lab.holdfast, "lock", "L", "--wait", "0s", *at, "--", "true").returncode, 75)

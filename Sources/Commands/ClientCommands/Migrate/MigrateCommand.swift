@@ -68,6 +68,11 @@ struct MigrateCommand: TwoClusterCommand {
                                 "the new cluster keeps its authentication; it takes the users of etcd only if etcd has it enabled too"
                             )
                         }
+                        if grace != nil, (try? await HoldfastTarget(target).knowsInheritedLocks()) == false {
+                            context.note(
+                                "warning: the new cluster runs an older release, whose fenced locks do not wait for holders from etcd: stop those before others use it"
+                            )
+                        }
                         try await run(migrator, context)
                     }
                 }

@@ -57,6 +57,14 @@ final class MigrationService: Service {
                 "holdfast: this step of a mirror needs feature level \(Feature.fullMirrors.level): run `holdfast upgrade finish`"
             )
         }
+        if case .step(_, _, .finish) = command, !member.node.state.allows(.inheritedLocks), let copy,
+            InheritedLocks.exist(in: copy)
+        {
+            throw RequestError(
+                .failedPrecondition,
+                "holdfast: locks are held in etcd, and below feature level \(Feature.inheritedLocks.level) others could take them here: run `holdfast upgrade finish` at the new cluster"
+            )
+        }
         try checkRoom(for: command, copyBytes: request.copyBytes)
         if request.copyBytes > 0 { try checkRoom(forNewCopy: request) }
         let encoded = try member.authorised(.migration(addingDetails(of: request, to: command)), call).encode()
