@@ -2,6 +2,7 @@
     internal import Mutations
 #endif
 
+internal import Bytes
 internal import HoldfastAPI
 
 /// How far a relay has come: the value of its key in the destination, as words such as `next=17`.
@@ -21,6 +22,8 @@ struct RelayPosition: Equatable, Sendable {
     var bookmark = ""
     /// The offset of the first message that has not taken effect.
     private(set) var next: Int64
+    /// A hash of the message before ``next``; nil if the relay has not applied that.
+    private var lastHash: UInt64?
     /// All messages from this offset up to ``next`` have taken effect.
     private(set) var since: Int64
     /// The messages that took effect before the last gap or reset.
@@ -36,6 +39,7 @@ struct RelayPosition: Equatable, Sendable {
         (topic, target, self.history) = (Self.escaped(status.name), old?.target ?? "", history)
         (next, knownEnd, dataID) = (offset, status.nextOffset, old?.dataID ?? 0)
         since = old.flatMap { $0.next == offset ? $0.since : nil } ?? offset
+        lastHash = old?.next == offset ? old?.lastHash : nil
         earlier = old.flatMap { $0.next == offset ? $0.earlier : $0.lastApplied }
         gapStart = old.flatMap {
             $0.next == offset
@@ -60,17 +64,20 @@ struct RelayPosition: Equatable, Sendable {
         if let start = offset("earlier-since"), let end = offset("earlier-next"), start < end { earlier = start..<end }
         dataID = field("data").flatMap { UInt64($0, radix: 16) } ?? 0
         bookmark = field("bookmark") ?? ""
+        lastHash = field("last").flatMap { UInt64($0, radix: 16) }
     }
 
     var value: Value {
         Value(
             "next=\(next) since=\(since) known-end=\(knownEnd) history=\(String(history, radix: 16)) topic=\(topic) into=\(target)"
                 + (gapStart.map { " gap=\($0)" } ?? "") + (dataID == 0 ? "" : " data=\(String(dataID, radix: 16))")
-                + (startsAtOldest ? " start=oldest" : "") + earlierWords + bookmarkWord
+                + (startsAtOldest ? " start=oldest" : "") + earlierWords + sourceWords
         )
     }
 
-    private var bookmarkWord: String { bookmark.isEmpty ? "" : " bookmark=\(bookmark)" }
+    private var sourceWords: String {
+        (bookmark.isEmpty ? "" : " bookmark=\(bookmark)") + (lastHash.map { " last=\(String($0, radix: 16))" } ?? "")
+    }
 
     private var earlierWords: String {
         earlier.map { " earlier-since=\($0.lowerBound) earlier-next=\($0.upperBound)" } ?? ""
@@ -90,7 +97,17 @@ struct RelayPosition: Equatable, Sendable {
     }
 
     /// The offsets before the position may be those of other messages.
-    mutating func forgetApplied() { (since, earlier) = (next, nil) }
+    mutating func forgetApplied() { (since, earlier, lastHash) = (next, nil, nil) }
+
+    /// Whether the source has another message before the position than the one that was applied.
+    func conflicts(withLast message: Message) -> Bool { lastHash.map { $0 != Self.hash(of: message) } ?? false }
+
+    private static func hash(of message: Message) -> UInt64 {
+        var hash = StableHash()
+        hash.add(UInt64(bitPattern: message.revision.number))
+        hash.add(message.value.bytes)
+        return hash.value
+    }
 
     /// The topic into which the messages are copied; nil for a function, and until a relay has run.
     var targetTopic: String? {
@@ -106,8 +123,9 @@ struct RelayPosition: Equatable, Sendable {
     }
 
     /// Goes on in the history that continues this position's after a planned move. Only if the move has kept the last applied message.
-    mutating func follow(_ moved: TimeResponse, lastMessage revision: Revision) {
-        if moved.history != 0, moved.continues(history, through: revision.number) { history = moved.history }
+    mutating func follow(_ moved: TimeResponse, lastMessage last: Message?) {
+        guard last.map({ !conflicts(withLast: $0) }) ?? (next == 1) else { return }
+        if moved.history != 0, moved.continues(history, through: last?.revision.number ?? 0) { history = moved.history }
     }
 
     /// Whether the source is known to have another history now.
@@ -127,7 +145,7 @@ struct RelayPosition: Equatable, Sendable {
             guard message.offset <= knownEnd else { return false }
             (earlier, gapStart, since) = (lastApplied, gapStart ?? next, message.offset)
         }
-        (next, startsAtOldest) = (message.offset + 1, false)
+        (next, startsAtOldest, lastHash) = (message.offset + 1, false, Self.hash(of: message))
         if history == 0 { history = current }
         return true
     }

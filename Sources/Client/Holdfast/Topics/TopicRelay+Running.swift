@@ -139,16 +139,15 @@ extension TopicRelay {
         }
     }
 
-    /// Nil if the source has no such message. Offset 0 is before the first one, and has revision 0.
-    private func revision(ofOffset offset: Int64) async throws -> Revision? {
-        guard offset > 0 else { return Revision(0) }
+    /// Nil if the source has no such message.
+    func message(at offset: Int64) async throws -> Message? {
         // A subscription in the gap of a restore would wait for the next message.
         guard try await atSource({ try await topic.countMessages(from: offset, before: offset + 1) }) > 0 else {
             return nil
         }
         do {
             return try await topic.withMessages(from: .offset(offset)) {
-                try await $0.reader.nextBatch(atMost: 1).first { $0.offset == offset }?.revision
+                try await $0.reader.nextBatch(atMost: 1).first { $0.offset == offset }
             }
         } catch let error as HoldfastError {
             guard error.code == .offsetGone else { throw SourceError(error: error) }
@@ -178,10 +177,8 @@ extension TopicRelay {
                 "relay \(name) has run before, but this destination has no position, and the source has no messages before offset \(status.firstOffset)"
             )
         }
-        if position.differs(from: history), case let time = try await sourceTime(), time.previousHistory != 0,
-            let last = try await revision(ofOffset: position.next - 1)
-        {
-            position.follow(time, lastMessage: last)
+        if position.differs(from: history), case let time = try await sourceTime(), time.previousHistory != 0 {
+            position.follow(time, lastMessage: try await message(at: position.next - 1))
         }
         if source.setBack || position.differs(from: history) || position.next > status.nextOffset {
             throw restoredError(position)

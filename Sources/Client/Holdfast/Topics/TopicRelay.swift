@@ -67,14 +67,9 @@ public struct TopicRelay: Sendable {
             let next: Int64 = try await destination.transaction { scope in
                 let old = try parse(try await scope.get(key))
                 let source = try await sourceTime(since: old?.bookmark ?? "")
-                guard start != nil || !source.setBack else {
-                    throw HoldfastError(
-                        .failedPrecondition, .notApplied,
-                        "the source of relay \(name) was set back to an earlier copy, and uses offsets again: compare the two sides, and reset it to the first offset that the destination lacks"
-                    )
-                }
+                guard start != nil || !source.setBack else { throw setBackError }
                 if start == nil, let old, old.differs(from: history) {
-                    try await checkContinues(old, status)
+                    try await checkContinues(old, status, source)
                     // This reset accepts the restore. The relay then reports deleted messages, which need another one.
                     if old.next < status.firstOffset, status.messages > 0, try await !isInGap(old.next, status) {
                         var position = RelayPosition(at: old.next, of: status, history: history, after: old)
@@ -122,14 +117,20 @@ public struct TopicRelay: Sendable {
     }
 
     /// Fails if another history of the source has messages before the position that were not applied.
-    private func checkContinues(_ old: RelayPosition, _ status: TopicStatus) async throws {
+    private func checkContinues(_ old: RelayPosition, _ status: TopicStatus, _ source: TimeResponse) async throws {
         guard status.firstOffset < old.next else { return }
         // Offsets jump after a restore.
-        guard status.nextOffset >= 1 << 40, try await sourceTime().mayHaveData(of: old.dataID) else {
+        guard status.nextOffset >= 1 << 40, source.mayHaveData(of: old.dataID) else {
             throw HoldfastError(
                 .failedPrecondition, .notApplied,
                 "the source of relay \(name) was rebuilt, or is another cluster, so there is nothing to continue: reset it to the oldest message, or to an offset"
             )
+        }
+        if let last = try await message(at: old.next - 1),
+            old.conflicts(withLast: last)
+                || (source.previousHistory != 0 && last.revision.number > source.previousRevision)
+        {
+            throw setBackError
         }
         guard let gap = old.gapStart,
             try await atSource({ try await topic.countMessages(from: gap, before: old.since) }) > 0
@@ -174,6 +175,13 @@ public struct TopicRelay: Sendable {
         HoldfastError(
             .exists, .notApplied,
             "the key \(key) of the destination belongs to a relay of another topic, or with another effect: give this relay another name"
+        )
+    }
+
+    private var setBackError: HoldfastError {
+        HoldfastError(
+            .failedPrecondition, .notApplied,
+            "the source of relay \(name) was set back to an earlier copy, and uses offsets again: compare the two sides, and reset it to the first offset that the destination lacks"
         )
     }
 
