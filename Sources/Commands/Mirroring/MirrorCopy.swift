@@ -139,7 +139,7 @@ final class MirrorCopy {
     /// Expects the history of the copy, or the one that continues it after a planned move.
     private func expectHistory(of copy: MigrationResponse) async throws {
         (history, bookmark) = (copy.sourceHistory, copy.sourceBookmark)
-        guard let time = try await source.timeAndHistory(),
+        guard let time = try await source.timeAndHistory(since: bookmark),
             time.continues(history, through: max(copy.revision, copy.sourceRevision))
         else { return }
         guard time.history != 0 else { throw Self.historyIsUnnamed }
@@ -215,7 +215,7 @@ final class MirrorCopy {
         }
         sourceMilliseconds = time.milliseconds
         if history == 0 { history = time.history }
-        if time.setBack, time.history == history { try await endAtLostData() }
+        if time.setBack, [time.history, time.previousHistory].contains(history) { try await endAtLostData() }
         guard time.history != history else { return bookmark = time.bookmark }
         #if Mutations
             if hasMutation(.mirrorIgnoresHistory) { return }

@@ -130,9 +130,9 @@ public struct ArchiveFolder: Hashable, Sendable {
     private static let timelineName = ".timeline"
 
     /// The ID of the timeline of the last entry; 0 below feature level 6. A member cannot read its encrypted files.
-    public var timeline: UInt32 { UInt32(text(of: Self.timelineName), radix: 16) ?? 0 }
+    public var timeline: UInt64 { UInt64(text(of: Self.timelineName), radix: 16) ?? 0 }
 
-    public func record(timeline id: UInt32) throws(ArchiveError) {
+    public func record(timeline id: UInt64) throws(ArchiveError) {
         try ArchiveError.translating {
             try Directory.create(path).replace(
                 Self.timelineName, with: Array(String(id, radix: 16).utf8), by: ".timeline.tmp", isDurable: true)

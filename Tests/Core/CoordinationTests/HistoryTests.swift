@@ -39,9 +39,14 @@ import Testing
             bookmarks.append(try #require(log.state.bookmark))
             try begin(&log, atUnixSecond: Self.day + second)
         }
+        let early = copy.state
         try begin(&copy, atUnixSecond: Self.day + 9)
         for _ in 0..<3 { _ = try numbers(&copy) }
         #expect(bookmarks.map { copy.state.lacks($0, orLater: (.zero, 0)) } == [false, true, true])
+        for (backup, expected) in [(copy.state, [false, true, true]), (early, [false, false, false])] {
+            let restored = try restore(backup, atUnixSecond: Self.day + 10).state
+            #expect(bookmarks.map { restored.lacks($0, orLater: (.zero, 0)) } == expected)
+        }
         for second in 0..<UInt64(Timelines.countMax + 1) {
             #expect(!bookmarks.contains { log.state.lacks($0, orLater: (.zero, 0)) })
             try begin(&log, atUnixSecond: Self.day + 10 + second)

@@ -32,10 +32,14 @@ def write_and_wait(sh: Shell, second: Shell, third: Member, text: str) -> None:
     Shell(third).until(f"holdfast topic subscribe t --from oldest --no-follow | grep {text}")
 
 
-def move(member: Member) -> None:
+def restore(member: Member, *flags: str) -> None:
     member.kill()
     shutil.rmtree(member.directory)
-    member.cluster.restore("move.db", "--keep-revisions").start()
+    member.cluster.restore("move.db", *flags).start()
+
+
+def move(member: Member) -> None:
+    restore(member, "--keep-revisions")
 
 
 def test_readers_continue(lab: Lab) -> None:
@@ -217,3 +221,33 @@ def test_source_is_set_back_after_the_reset_of_a_relay(lab: Lab) -> None:
     first.start()
     sh("for n in $(seq 9); do holdfast topic publish t other; done")
     sh.fails(f"holdfast relay t --to {second.endpoint}", "was restored")
+
+
+def test_source_uses_offsets_again_and_is_restored(lab: Lab) -> None:
+    for name, flags, count in [("moved", ["--keep-revisions"], 9), ("shorter", [], 1), ("older", None, 9)]:
+        sh, second = Shell(first := lab.member().start()), lab.member().start()
+        line = f"holdfast relay t --to {second.endpoint}"
+        sh.wait_for_history()
+        sh("holdfast topic configure t; holdfast snapshot save move.db")
+        restore(first)
+        sh("holdfast topic publish t kept; holdfast snapshot save move.db")
+        first.stop()
+        shutil.copytree(first.directory, name)
+        first.start()
+        sh("for n in 1 2 3; do holdfast topic publish t lost; done")
+        relay = sh.start(name, line)
+        copies = f"holdfast topic subscribe t --from oldest --no-follow --endpoints {second.endpoint}"
+        sh.until(f"test $({copies} | wc -l) = 4")
+        relay.stop()
+        if flags is None:
+            move(first)
+        else:
+            first.kill()
+            shutil.rmtree(first.directory)
+            shutil.copytree(name, first.directory)
+            first.start()
+        sh(f"for n in $(seq {count}); do holdfast topic publish t other; done; holdfast snapshot save move.db")
+        restore(first, *(flags or []))
+        sh.wait_for_history()
+        sh.fails(line, "was restored")
+        sh.fails(f"{line} --reset continue", "uses offsets again")

@@ -138,7 +138,7 @@ public struct TimeResponse: DescribedMessage {
 
     /// Whether the cluster was moved, and has every revision of the earlier history up to this one.
     package func continues(_ earlier: UInt64, through revision: Int64) -> Bool {
-        earlier != 0 && previousHistory == earlier && revision <= previousRevision
+        earlier != 0 && previousHistory == earlier && revision <= previousRevision && !setBack
     }
 
     public init() {}

@@ -17,6 +17,15 @@ public struct ClusterHistory: Hashable, Sendable {
     public internal(set) var timelines = Timelines()
     /// The revision of a move from etcd that has brought ``InheritedLocks``.
     public internal(set) var inheritsLocksThrough: Revision?
+    /// Set by any restore of a state with timelines.
+    var origin: Origin?
+
+    /// The history of a backup, with which the bookmarks of its readers are compared.
+    struct Origin: Hashable, Sendable {
+        let id: UInt64
+        let revision: Revision
+        let timelines: Timelines
+    }
 
     /// The history of a backup. This one has the same revisions up to that of the backup.
     public struct Predecessor: Hashable, Sendable {
@@ -30,8 +39,9 @@ public struct ClusterHistory: Hashable, Sendable {
     var isPristine: Bool { self == ClusterHistory() }
 }
 
-/// The section of a snapshot: flags (1 awaits its revision, 2 has an epoch, 4 has a data ID, 8 has a predecessor, 16 has timelines, 32 inherits locks)
-/// · ID · epoch · data ID · ID of the predecessor (8 bytes each) · its revision (varint) · timelines · revision of the inherited locks (varint).
+/// The section of a snapshot: flags (1 awaits its revision, 2 has an epoch, 4 has a data ID, 8 has a predecessor, 16 has timelines, 32 inherits locks,
+/// 64 has an origin) · ID · epoch · data ID · ID of the predecessor (8 bytes each) · its revision (varint) · timelines
+/// · revision of the inherited locks (varint) · ID, revision and timelines of the origin.
 extension ClusterHistory {
     func encode() -> [UInt8] {
         var bytes: [UInt8] = [(awaitsRevision ? 1 : 0) | (epoch == nil ? 0 : 2)]
@@ -52,11 +62,17 @@ extension ClusterHistory {
             bytes[0] |= 32
             bytes.appendVarint(UInt64(bitPattern: inheritsLocksThrough.number))
         }
+        if let origin {
+            bytes[0] |= 64
+            bytes.appendBigEndian(origin.id)
+            bytes.appendVarint(UInt64(bitPattern: origin.revision.number))
+            origin.timelines.encode(to: &bytes)
+        }
         return bytes
     }
 
     init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
-        let flags = try reader.flags(63)
+        let flags = try reader.flags(127)
         (awaitsRevision, id) = (flags & 1 != 0, try reader.bigEndian(UInt64.self))
         if flags & 2 != 0 { epoch = try reader.bigEndian(UInt64.self) }
         if flags & 4 != 0 { dataID = try reader.bigEndian(UInt64.self) }
@@ -66,6 +82,11 @@ extension ClusterHistory {
         }
         if flags & 16 != 0 { timelines = try Timelines(&reader) }
         if flags & 32 != 0 { inheritsLocksThrough = try reader.revision(atLeast: .initial) }
+        if flags & 64 != 0 {
+            origin = Origin(
+                id: try reader.bigEndian(UInt64.self), revision: try reader.revision(atLeast: .initial),
+                timelines: try Timelines(&reader))
+        }
         guard !isPristine, (flags & 4 != 0) == (dataID != 0) else { throw CommandReader.Malformed() }
     }
 }

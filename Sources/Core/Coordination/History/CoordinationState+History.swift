@@ -27,7 +27,9 @@ extension CoordinationState {
         }
         if history.id == 0 { history.id = timeOfDay.random }
         if allows(.timelines) {
-            let id = max(UInt32(truncatingIfNeeded: (timeOfDay.random ^ timeOfDay.epoch) &+ place.index), 1)
+            // With a clock that is behind, a random step keeps two copies from choosing the same ID.
+            let step = 1 + (timeOfDay.random ^ timeOfDay.epoch) & 0xFF_FFFF
+            let id = max(timeOfDay.epoch &+ time(at: place), history.timelines.current &+ step, 1)
             history.timelines.append(
                 Timelines.Timeline(id: id, index: place.index, term: place.term, revision: revision))
         }

@@ -8,7 +8,7 @@ public import MVCC
 public struct HistoryBookmark: Hashable, Sendable {
     /// The end of the history's ID.
     let history: UInt32
-    let timeline: UInt32
+    let timeline: UInt64
     let revision: Revision
 
     /// Clients store this without reading it.
@@ -18,7 +18,7 @@ public struct HistoryBookmark: Hashable, Sendable {
 extension HistoryBookmark {
     public init?(_ text: String) {
         let parts = text.split(separator: "-", maxSplits: 3, omittingEmptySubsequences: false)
-        guard parts.count == 3, let history = UInt32(parts[0], radix: 16), let timeline = UInt32(parts[1], radix: 16),
+        guard parts.count == 3, let history = UInt32(parts[0], radix: 16), let timeline = UInt64(parts[1], radix: 16),
             let revision = Int64(parts[2])
         else { return nil }
         self.init(history: history, timeline: timeline, revision: Revision(revision))
@@ -36,14 +36,19 @@ extension CoordinationState {
 
     /// Whether a reader has seen something of this history that this state lacks. After a linearizable read, that means it is lost.
     ///
+    /// For the history of a restored backup, it is whether the backup has other changes than the reader has seen, and not only fewer.
+    ///
     /// - Parameter later: the last revision that the reader has seen since the bookmark, and the term of that response.
     public func lacks(_ bookmark: HistoryBookmark, orLater later: (revision: Revision, term: UInt64)) -> Bool {
+        if let origin = history.origin, bookmark.history == UInt32(truncatingIfNeeded: origin.id) {
+            let isAfterBackup = bookmark.timeline > origin.timelines.current && bookmark.revision >= origin.revision
+            return !isAfterBackup && origin.timelines.differ(from: bookmark, orLater: later, through: origin.revision)
+        }
         guard history.id != 0, bookmark.history == UInt32(truncatingIfNeeded: history.id) else { return false }
         guard max(bookmark.revision, later.revision) <= revision else { return true }
         #if Mutations
             if hasMutation(.ignoresTimelines) { return false }
         #endif
-        return !history.timelines.has(bookmark.revision, in: bookmark.timeline)
-            || (later.term > 0 && history.timelines.term(of: later.revision) > later.term)
+        return history.timelines.differ(from: bookmark, orLater: later, through: revision)
     }
 }

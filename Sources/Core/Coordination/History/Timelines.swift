@@ -1,14 +1,14 @@
 internal import Bytes
 internal import MVCC
 
-/// The latest parts of a history. Each ``TimeOfDay`` begins one, with a random ID.
+/// The latest parts of a history. Each ``TimeOfDay`` begins one.
 ///
 /// A cluster whose disks have all gone back to an earlier copy keeps its history ID, and uses its indexes and revisions again.
 /// But its next leader begins another timeline than the one that had those numbers.
 public struct Timelines: Hashable, Sendable {
     struct Timeline: Hashable, Sendable {
-        /// Never 0, which stands for everything before the first timeline.
-        let id: UInt32
+        /// The time of day at its start in nanoseconds, raised above the ID before it. 0 stands for everything before the first timeline.
+        let id: UInt64
         /// Those of its first entry, and the last revision before that.
         let index: UInt64
         let term: UInt64
@@ -21,23 +21,31 @@ public struct Timelines: Hashable, Sendable {
     private var all: [Timeline] = []
 
     /// The ID of the last one; 0 below feature level 6.
-    public var current: UInt32 { all.last?.id ?? 0 }
+    public var current: UInt64 { all.last?.id ?? 0 }
 
     public var currentTerm: UInt64 { all.last?.term ?? 0 }
 
     /// The ID of the timeline of an applied entry; nil if the entry is too old.
-    public func id(at index: UInt64) -> UInt32? {
+    public func id(at index: UInt64) -> UInt64? {
         all.last { $0.index <= index }?.id ?? (all.count < Self.countMax ? 0 : nil)
     }
 
     mutating func append(_ timeline: Timeline) { all = all.suffix(Self.countMax - 1) + [timeline] }
 
     /// False only if it is certain that the timeline has not had this revision here.
-    func has(_ revision: Revision, in id: UInt32) -> Bool {
+    func has(_ revision: Revision, in id: UInt64) -> Bool {
         guard let found = all.lastIndex(where: { $0.id == id }) else {
             return (id == 0 || all.count == Self.countMax) && revision <= all.first?.revision ?? revision
         }
         return revision <= all.dropFirst(found + 1).first?.revision ?? revision
+    }
+
+    /// Whether it is certain that a reader has seen other changes than those that have led to the revision `end` here.
+    func differ(
+        from bookmark: HistoryBookmark, orLater later: (revision: Revision, term: UInt64), through end: Revision
+    ) -> Bool {
+        !has(min(bookmark.revision, end), in: bookmark.timeline)
+            || (later.term > 0 && term(of: min(later.revision, end)) > later.term)
     }
 
     /// The term in which a revision was made, or an earlier one.
@@ -49,7 +57,7 @@ extension Timelines {
     func encode(to bytes: inout [UInt8]) {
         bytes.appendVarint(UInt64(all.count))
         for one in all {
-            for number in [UInt64(one.id), one.index, one.term, UInt64(bitPattern: one.revision.number)] {
+            for number in [one.id, one.index, one.term, UInt64(bitPattern: one.revision.number)] {
                 bytes.appendVarint(number)
             }
         }
@@ -61,7 +69,7 @@ extension Timelines {
         for _ in 0..<count {
             all.append(
                 Timeline(
-                    id: try reader.uint32(), index: try reader.varint(), term: try reader.varint(),
+                    id: try reader.varint(), index: try reader.varint(), term: try reader.varint(),
                     revision: try reader.revision(atLeast: .zero)))
         }
         guard current != 0 else { throw CommandReader.Malformed() }

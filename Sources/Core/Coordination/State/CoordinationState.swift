@@ -307,9 +307,11 @@ public struct CoordinationState: Sendable {
         migration = migration?.inAnotherLog
         let isMove = !history.awaitsRevision && history.id != 0 && !isMigrating && allows(.predecessors)
         let predecessor = isMove ? ClusterHistory.Predecessor(id: history.id, revision: backupRevision) : nil
+        let origin = ClusterHistory.Origin(id: history.id, revision: backupRevision, timelines: history.timelines)
         history = ClusterHistory(
             dataID: history.dataID, awaitsRevision: history.awaitsRevision, predecessor: predecessor,
-            inheritsLocksThrough: history.inheritsLocksThrough)
+            inheritsLocksThrough: history.inheritsLocksThrough,
+            origin: origin.timelines.current == 0 ? history.origin : origin)
         if history.awaitsRevision { featureLevel = max(featureLevel, Command.featureLevel) }
     }
 

@@ -65,7 +65,7 @@ final class ScheduledBackups {
     private var backlogBytes = 0
     private var idleSeconds = 0
     /// The one that the folder has recorded.
-    private var timeline: UInt32 = 0
+    private var timeline: UInt64 = 0
     private var isConfirming = false
     private var beginsFile = false
     private var hasNewDestination = false
