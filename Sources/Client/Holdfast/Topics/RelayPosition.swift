@@ -3,6 +3,7 @@
 #endif
 
 internal import Bytes
+internal import EtcdAPI
 internal import HoldfastAPI
 
 /// How far a relay has come: the value of its key in the destination, as words such as `next=17`.
@@ -24,6 +25,8 @@ struct RelayPosition: Equatable, Sendable {
     private(set) var next: Int64
     /// A hash of the message before ``next``; nil if the relay has not applied that.
     private var lastHash: UInt64?
+    /// A revision at which the source had all messages before ``next``; nil if an older version has stored the position.
+    private var revision: Int64?
     /// All messages from this offset up to ``next`` have taken effect.
     private(set) var since: Int64
     /// The messages that took effect before the last gap or reset.
@@ -40,6 +43,7 @@ struct RelayPosition: Equatable, Sendable {
         (next, knownEnd, dataID) = (offset, status.nextOffset, old?.dataID ?? 0)
         since = old.flatMap { $0.next == offset ? $0.since : nil } ?? offset
         lastHash = old?.next == offset ? old?.lastHash : nil
+        revision = old?.next == offset ? old?.revision : nil
         earlier = old.flatMap { $0.next == offset ? $0.earlier : $0.lastApplied }
         gapStart = old.flatMap {
             $0.next == offset
@@ -64,6 +68,7 @@ struct RelayPosition: Equatable, Sendable {
         if let start = offset("earlier-since"), let end = offset("earlier-next"), start < end { earlier = start..<end }
         dataID = field("data").flatMap { UInt64($0, radix: 16) } ?? 0
         bookmark = field("bookmark") ?? ""
+        revision = offset("revision")
         lastHash = field("last").flatMap { UInt64($0, radix: 16) }
     }
 
@@ -77,6 +82,7 @@ struct RelayPosition: Equatable, Sendable {
 
     private var sourceWords: String {
         (bookmark.isEmpty ? "" : " bookmark=\(bookmark)") + (lastHash.map { " last=\(String($0, radix: 16))" } ?? "")
+            + (revision.map { " revision=\($0)" } ?? "")
     }
 
     private var earlierWords: String {
@@ -90,14 +96,19 @@ struct RelayPosition: Equatable, Sendable {
     /// Moves the start to the oldest message, if no message is lost that was published after the relay was created or reset.
     mutating func skipDeleted(in status: TopicStatus, history: UInt64) -> Bool {
         guard startsAtOldest, next < status.firstOffset, status.firstOffset <= knownEnd else { return false }
-        let (end, known) = (knownEnd, bookmark)
+        let (end, known, seen) = (knownEnd, bookmark, revision)
         self = RelayPosition(at: status.firstOffset, of: status, history: history, after: self)
-        (startsAtOldest, knownEnd, bookmark) = (true, end, known)
+        (startsAtOldest, knownEnd, bookmark, revision) = (true, end, known, seen)
         return true
     }
 
     /// The offsets before the position may be those of other messages.
-    mutating func forgetApplied() { (since, earlier, lastHash) = (next, nil, nil) }
+    mutating func forgetApplied() { (since, earlier, lastHash, revision) = (next, nil, nil, nil) }
+
+    /// Accepts the source as it is now, for a new position or a reset.
+    mutating func accept(_ source: TimeResponse) {
+        (dataID, bookmark, revision) = (source.dataID, source.bookmark, revision ?? source.header?.revision)
+    }
 
     /// Whether the source has another message before the position than the one that was applied.
     func conflicts(withLast message: Message) -> Bool { lastHash.map { $0 != Self.hash(of: message) } ?? false }
@@ -122,10 +133,12 @@ struct RelayPosition: Equatable, Sendable {
         return target == Self.escaped(name)
     }
 
-    /// Goes on in the history that continues this position's after a planned move. Only if the move has kept the last applied message.
+    /// Goes on in the history that continues this position's after a planned move, if that has lost no applied message.
     mutating func follow(_ moved: TimeResponse, lastMessage last: Message?) {
-        guard last.map({ !conflicts(withLast: $0) }) ?? (next == 1) else { return }
-        if moved.history != 0, moved.continues(history, through: last?.revision.number ?? 0) { history = moved.history }
+        guard last.map(conflicts) != true, let needed = last?.revision.number ?? (next == 1 ? 0 : revision),
+            moved.history != 0, moved.continues(history, through: needed)
+        else { return }
+        (history, bookmark) = (moved.history, moved.bookmark)
     }
 
     /// Whether the source is known to have another history now.
@@ -146,6 +159,7 @@ struct RelayPosition: Equatable, Sendable {
             (earlier, gapStart, since) = (lastApplied, gapStart ?? next, message.offset)
         }
         (next, startsAtOldest, lastHash) = (message.offset + 1, false, Self.hash(of: message))
+        revision = message.revision.number
         if history == 0 { history = current }
         return true
     }

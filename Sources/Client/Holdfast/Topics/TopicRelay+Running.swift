@@ -155,6 +155,16 @@ extension TopicRelay {
         }
     }
 
+    /// The position in `history`, if the source was only moved; otherwise unchanged.
+    func followingMove(_ known: RelayPosition, to history: UInt64) async throws -> RelayPosition {
+        guard known.differs(from: history), case let time = try await sourceTime(since: known.bookmark),
+            time.previousHistory != 0
+        else { return known }
+        var position = known
+        position.follow(time, lastMessage: try await message(at: known.next - 1))
+        return position
+    }
+
     private func hasDeletedMessages(_ status: TopicStatus) async throws -> Bool {
         let initial = max(try await atSource { try await topic.description().initial }, 1)
         return status.firstOffset > initial ? try await !isInGap(initial, status) : false
@@ -166,7 +176,10 @@ extension TopicRelay {
         let source = try await sourceTime(since: known?.bookmark ?? "")
         let (status, history) = try await sourceState()
         var position = known ?? RelayPosition(at: status.firstOffset, of: status, history: history)
-        if known == nil { position.startsAtOldest = status.mayDeleteOldest }
+        if known == nil {
+            position.startsAtOldest = status.mayDeleteOldest
+            position.accept(source)
+        }
         guard position.claim(for: target) else { throw takenError }
         // The limits that have deleted messages may have been removed since.
         if known == nil, status.position(of: consumer) != nil, try await hasDeletedMessages(status),
@@ -177,9 +190,7 @@ extension TopicRelay {
                 "relay \(name) has run before, but this destination has no position, and the source has no messages before offset \(status.firstOffset)"
             )
         }
-        if position.differs(from: history), case let time = try await sourceTime(), time.previousHistory != 0 {
-            position.follow(time, lastMessage: try await message(at: position.next - 1))
-        }
+        position = try await followingMove(position, to: history)
         if source.setBack || position.differs(from: history) || position.next > status.nextOffset {
             throw restoredError(position)
         }

@@ -65,7 +65,8 @@ public struct TopicRelay: Sendable {
         return try await namingCluster {
             let (status, history) = try await sourceState()
             let next: Int64 = try await destination.transaction { scope in
-                let old = try parse(try await scope.get(key))
+                var old = try parse(try await scope.get(key))
+                if let known = old { old = try await followingMove(known, to: history) }
                 let source = try await sourceTime(since: old?.bookmark ?? "")
                 guard start != nil || !source.setBack else { throw setBackError }
                 if start == nil, let old, old.differs(from: history) {
@@ -73,7 +74,7 @@ public struct TopicRelay: Sendable {
                     // This reset accepts the restore. The relay then reports deleted messages, which need another one.
                     if old.next < status.firstOffset, status.messages > 0, try await !isInGap(old.next, status) {
                         var position = RelayPosition(at: old.next, of: status, history: history, after: old)
-                        position.bookmark = source.bookmark
+                        position.accept(source)
                         scope.put(key, position.value)
                         return old.next
                     }
@@ -93,8 +94,8 @@ public struct TopicRelay: Sendable {
                     )
                 }
                 var position = RelayPosition(at: offset, of: status, history: history, after: old)
-                (position.dataID, position.bookmark) = (source.dataID, source.bookmark)
                 if start != nil, source.setBack || old?.differs(from: history) == true { position.forgetApplied() }
+                position.accept(source)
                 let skipsDeleted = start == .oldest || (start == nil && offset != old?.next)
                 position.startsAtOldest = skipsDeleted && status.mayDeleteOldest
                 scope.put(key, position.value)
@@ -208,7 +209,7 @@ public struct TopicRelay: Sendable {
 
     func isSourceRestored(since position: RelayPosition) async throws -> Bool {
         let time = try await sourceTime(since: position.bookmark)
-        return time.setBack || position.differs(from: time.history)
+        return time.setBack ? true : try await followingMove(position, to: time.history).differs(from: time.history)
     }
 
     func sourceState() async throws -> (status: TopicStatus, history: UInt64) {
