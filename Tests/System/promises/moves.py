@@ -251,3 +251,59 @@ def test_source_uses_offsets_again_and_is_restored(lab: Lab) -> None:
         sh.wait_for_history()
         sh.fails(line, "was restored")
         sh.fails(f"{line} --reset continue", "uses offsets again")
+
+
+def test_readers_miss_two_moves(lab: Lab) -> None:
+    sh, readers, second, third = start_readers(lab)
+    write_and_wait(sh, second, third, "before")
+    for reader in readers:
+        reader.send_signal(signal.SIGSTOP)
+    for _ in range(2):
+        sh("holdfast put between 1; holdfast snapshot save move.db")
+        move(sh.member)
+        sh.wait_for_history()
+    for reader in readers:
+        reader.send_signal(signal.SIGCONT)
+    write_and_wait(sh, second, third, "after")
+    expect("all go on", [reader.is_running() for reader in readers], [True] * 3)
+
+
+def test_relay_without_a_message_follows_a_move(lab: Lab) -> None:
+    sh, second = Shell(lab.member().start()), lab.member().start()
+    sh.wait_for_history()
+    sh("holdfast snapshot save move.db")
+    restore(sh.member)
+    sh("holdfast topic configure t")
+    relay = sh.start("relay", line := f"holdfast relay t --to {second.endpoint}")
+    wait_until("it has a position", lambda: second.get("holdfast/relays/t"))
+    sh("holdfast snapshot save move.db")
+    move(sh.member)
+    sh(f"{line} --wait-for $(holdfast topic publish t first)")
+    expect("it goes on", relay.is_running())
+
+
+def test_watches_end_when_a_restore_is_undone(lab: Lab) -> None:
+    for name, flags in [("moved", ["--keep-revisions"]), ("restored", [])]:
+        sh = Shell(first := lab.member().start())
+        sh.wait_for_history()
+        sh("holdfast snapshot save move.db")
+        restore(first)
+        sh("holdfast put key kept; holdfast snapshot save move.db")
+        first.stop()
+        shutil.copytree(first.directory, name)
+        restore(first, *flags)
+        sh.wait_for_history()
+        with Client(first.url).watch("key") as events:
+            watch = sh.start(name, f"holdfast watch key --rev {first.put('key', 'lost')}")
+            watch.wait_for_output("lost")
+            events.next()
+            watch.send_signal(signal.SIGSTOP)
+            first.kill()
+            shutil.rmtree(first.directory)
+            shutil.copytree(name, first.directory)
+            first.start()
+            sh("holdfast put key 1; holdfast put key 2")
+            watch.send_signal(signal.SIGCONT)
+            expect("the watch fails", watch.exit_code(), 1)
+            with contextlib.suppress(HistoryGone):
+                expect("Python delivers nothing", events.next(), None)

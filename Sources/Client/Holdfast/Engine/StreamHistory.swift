@@ -46,15 +46,15 @@ struct StreamHistory: Sendable {
         #if Mutations
             if hasMutation(.streamIgnoresHistory) { return true }
         #endif
-        guard time.mayHaveData(of: earlier.time.dataID) else { return false }
+        guard !time.setBack, !time.unrelated, time.mayHaveData(of: earlier.time.dataID) else { return false }
         if time.previousHistory == earlier.time.history {
             return time.continues(earlier.time.history, through: earlier.revision.number)
         }
         // Below feature level 6 a move shows only in another cluster ID with the same cluster time.
         let isMove =
-            time.header?.clusterID != earlier.time.header?.clusterID && revision >= earlier.revision
+            earlier.time.bookmark.isEmpty && time.header?.clusterID != earlier.time.header?.clusterID
             && time.milliseconds + Self.unloggedMillisecondsMax >= earlier.time.milliseconds
-        return isMove || revision.number >= Self.raisedRevisionsMin
+        return revision >= earlier.revision && (isMove || revision.number >= Self.raisedRevisionsMin)
     }
 
     /// By how much a member's cluster time may be ahead of that in a backup from the same moment.

@@ -18,7 +18,7 @@ _CHECKS_WITHOUT_HISTORY_MAX = 30
 
 def _continues(now: JSON, earlier: JSON) -> bool:
     """Compares two responses of Time. A cluster that was rebuilt uses the same revisions and offsets for other data."""
-    if now.get("set_back"):
+    if now.get("set_back") or now.get("unrelated"):
         return False
     if now.get("data_id") and earlier.get("data_id") and now["data_id"] != earlier["data_id"]:
         return False
@@ -26,11 +26,12 @@ def _continues(now: JSON, earlier: JSON) -> bool:
         return _wire.revision(earlier) <= _wire.number(now, "previous_revision")
     # Below feature level 6 a move with --keep-revisions shows only in another cluster ID with the same cluster time.
     is_move = (
-        _wire.cluster_id(now) != _wire.cluster_id(earlier)
-        and _wire.revision(now) >= _wire.revision(earlier)
+        not earlier.get("bookmark")
+        and _wire.cluster_id(now) != _wire.cluster_id(earlier)
         and _wire.number(now, "milliseconds") + 60_000 >= _wire.number(earlier, "milliseconds")
     )
-    return now.get("history") == earlier["history"] or is_move or _wire.revision(now) >= _RAISED_REVISIONS_MIN
+    revision_min = max(_wire.revision(earlier), 0 if is_move else _RAISED_REVISIONS_MIN)
+    return now.get("history") == earlier["history"] or _wire.revision(now) >= revision_min
 
 
 class Stream:

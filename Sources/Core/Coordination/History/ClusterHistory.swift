@@ -12,26 +12,10 @@ public struct ClusterHistory: Hashable, Sendable {
     /// Whether the state was restored, and the next ``TimeOfDay`` chooses its revision.
     public internal(set) var awaitsRevision = false
 
-    /// Set if the state was restored with its revisions, from feature level 6 on.
-    public internal(set) var predecessor: Predecessor?
+    public internal(set) var ancestors = Ancestors()
     public internal(set) var timelines = Timelines()
     /// The revision of a move from etcd that has brought ``InheritedLocks``.
     public internal(set) var inheritsLocksThrough: Revision?
-    /// Set by any restore of a state with timelines.
-    var origin: Origin?
-
-    /// The history of a backup, with which the bookmarks of its readers are compared.
-    struct Origin: Hashable, Sendable {
-        let id: UInt64
-        let revision: Revision
-        let timelines: Timelines
-    }
-
-    /// The history of a backup. This one has the same revisions up to that of the backup.
-    public struct Predecessor: Hashable, Sendable {
-        public let id: UInt64
-        public let revision: Revision
-    }
 
     /// The time of day at a cluster time since the last ``TimeOfDay``, in nanoseconds since 1970.
     public func unixNanoseconds(at time: UInt64) -> UInt64? { epoch.map { $0 &+ time } }
@@ -39,21 +23,15 @@ public struct ClusterHistory: Hashable, Sendable {
     var isPristine: Bool { self == ClusterHistory() }
 }
 
-/// The section of a snapshot: flags (1 awaits its revision, 2 has an epoch, 4 has a data ID, 8 has a predecessor, 16 has timelines, 32 inherits locks,
-/// 64 has an origin) · ID · epoch · data ID · ID of the predecessor (8 bytes each) · its revision (varint) · timelines
-/// · revision of the inherited locks (varint) · ID, revision and timelines of the origin.
+/// The section of a snapshot: flags (1 awaits its revision, 2 has an epoch, 4 has a data ID, 16 has timelines, 32 inherits locks, 64 has ancestors)
+/// · ID · epoch · data ID (8 bytes each) · timelines · revision of the inherited locks (varint) · ancestors.
 extension ClusterHistory {
     func encode() -> [UInt8] {
         var bytes: [UInt8] = [(awaitsRevision ? 1 : 0) | (epoch == nil ? 0 : 2)]
         if dataID != 0 { bytes[0] |= 4 }
-        if predecessor != nil { bytes[0] |= 8 }
         bytes.appendBigEndian(id)
         if let epoch { bytes.appendBigEndian(epoch) }
         if dataID != 0 { bytes.appendBigEndian(dataID) }
-        if let predecessor {
-            bytes.appendBigEndian(predecessor.id)
-            bytes.appendVarint(UInt64(bitPattern: predecessor.revision.number))
-        }
         if timelines.current != 0 {
             bytes[0] |= 16
             timelines.encode(to: &bytes)
@@ -62,31 +40,23 @@ extension ClusterHistory {
             bytes[0] |= 32
             bytes.appendVarint(UInt64(bitPattern: inheritsLocksThrough.number))
         }
-        if let origin {
+        if !ancestors.isEmpty {
             bytes[0] |= 64
-            bytes.appendBigEndian(origin.id)
-            bytes.appendVarint(UInt64(bitPattern: origin.revision.number))
-            origin.timelines.encode(to: &bytes)
+            ancestors.encode(to: &bytes)
         }
         return bytes
     }
 
     init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
-        let flags = try reader.flags(127)
+        let flags = try reader.flags(127 - 8)
         (awaitsRevision, id) = (flags & 1 != 0, try reader.bigEndian(UInt64.self))
         if flags & 2 != 0 { epoch = try reader.bigEndian(UInt64.self) }
         if flags & 4 != 0 { dataID = try reader.bigEndian(UInt64.self) }
-        if flags & 8 != 0 {
-            predecessor = Predecessor(
-                id: try reader.bigEndian(UInt64.self), revision: try reader.revision(atLeast: .initial))
-        }
         if flags & 16 != 0 { timelines = try Timelines(&reader) }
         if flags & 32 != 0 { inheritsLocksThrough = try reader.revision(atLeast: .initial) }
-        if flags & 64 != 0 {
-            origin = Origin(
-                id: try reader.bigEndian(UInt64.self), revision: try reader.revision(atLeast: .initial),
-                timelines: try Timelines(&reader))
+        if flags & 64 != 0 { ancestors = try Ancestors(&reader) }
+        guard !isPristine, (flags & 4 != 0) == (dataID != 0), (flags & 16 != 0) == (timelines.current != 0) else {
+            throw CommandReader.Malformed()
         }
-        guard !isPristine, (flags & 4 != 0) == (dataID != 0) else { throw CommandReader.Malformed() }
     }
 }

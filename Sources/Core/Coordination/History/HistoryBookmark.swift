@@ -11,6 +11,8 @@ public struct HistoryBookmark: Hashable, Sendable {
     let timeline: UInt64
     let revision: Revision
 
+    func isOf(history id: UInt64) -> Bool { history == UInt32(truncatingIfNeeded: id) }
+
     /// Clients store this without reading it.
     public var text: String { "\(String(history, radix: 16))-\(String(timeline, radix: 16))-\(revision.number)" }
 }
@@ -34,17 +36,23 @@ extension CoordinationState {
             history: UInt32(truncatingIfNeeded: history.id), timeline: history.timelines.current, revision: revision)
     }
 
+    /// Whether the bookmark is neither of this history nor of one that has led to it. A second site cannot tell.
+    public func isUnrelated(to bookmark: HistoryBookmark) -> Bool {
+        let knowsAncestors = history.dataID != 0 || !history.ancestors.isEmpty
+        return knowsAncestors && !bookmark.isOf(history: history.id) && history.ancestors[bookmark] == nil
+    }
+
     /// Whether a reader has seen something of this history that this state lacks. After a linearizable read, that means it is lost.
     ///
     /// For the history of a restored backup, it is whether the backup has other changes than the reader has seen, and not only fewer.
     ///
     /// - Parameter later: the last revision that the reader has seen since the bookmark, and the term of that response.
     public func lacks(_ bookmark: HistoryBookmark, orLater later: (revision: Revision, term: UInt64)) -> Bool {
-        if let origin = history.origin, bookmark.history == UInt32(truncatingIfNeeded: origin.id) {
+        if let origin = history.ancestors[bookmark] {
             let isAfterBackup = bookmark.timeline > origin.timelines.current && bookmark.revision >= origin.revision
             return !isAfterBackup && origin.timelines.differ(from: bookmark, orLater: later, through: origin.revision)
         }
-        guard history.id != 0, bookmark.history == UInt32(truncatingIfNeeded: history.id) else { return false }
+        guard history.id != 0, bookmark.isOf(history: history.id) else { return false }
         guard max(bookmark.revision, later.revision) <= revision else { return true }
         #if Mutations
             if hasMutation(.ignoresTimelines) { return false }

@@ -72,6 +72,6 @@ extension Timelines {
                     id: try reader.varint(), index: try reader.varint(), term: try reader.varint(),
                     revision: try reader.revision(atLeast: .zero)))
         }
-        guard current != 0 else { throw CommandReader.Malformed() }
+        guard all.isEmpty || current != 0 else { throw CommandReader.Malformed() }
     }
 }

@@ -305,13 +305,10 @@ public struct CoordinationState: Sendable {
         (appliedIndex, appliedTerm, runningHash, beforeBatch) = (1, 0, hash, nil)
         (members, alarms) = (MemberTable(), AlarmTable())
         migration = migration?.inAnotherLog
-        let isMove = !history.awaitsRevision && history.id != 0 && !isMigrating && allows(.predecessors)
-        let predecessor = isMove ? ClusterHistory.Predecessor(id: history.id, revision: backupRevision) : nil
-        let origin = ClusterHistory.Origin(id: history.id, revision: backupRevision, timelines: history.timelines)
+        let ancestors = !isMigrating && allows(.predecessors) ? .after(history, at: backupRevision) : Ancestors()
         history = ClusterHistory(
-            dataID: history.dataID, awaitsRevision: history.awaitsRevision, predecessor: predecessor,
-            inheritsLocksThrough: history.inheritsLocksThrough,
-            origin: origin.timelines.current == 0 ? history.origin : origin)
+            dataID: history.dataID, awaitsRevision: history.awaitsRevision, ancestors: ancestors,
+            inheritsLocksThrough: history.inheritsLocksThrough)
         if history.awaitsRevision { featureLevel = max(featureLevel, Command.featureLevel) }
     }
 

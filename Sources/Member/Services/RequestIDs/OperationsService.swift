@@ -32,21 +32,21 @@ final class OperationsService: Service {
     }
 
     private func time(_ request: TimeRequest, _ call: Call) throws(RequestError) {
-        guard !request.bookmark.isEmpty else { return call.respond(now(isSetBack: false).encoded()) }
+        guard !request.bookmark.isEmpty else { return call.respond(now(since: nil, isSetBack: false).encoded()) }
         guard let bookmark = HistoryBookmark(request.bookmark) else {
             throw RequestError(.invalidArgument, "holdfast: bookmark must be that of an earlier response")
         }
         let later = (Revision(request.revision), request.term)
         guard member.node.state.lacks(bookmark, orLater: later) || member.node.state.history.id == 0 else {
-            return call.respond(now(isSetBack: false).encoded())
+            return call.respond(now(since: bookmark, isSetBack: false).encoded())
         }
         // This member may only be behind.
         member.read(call) { [self] in
-            call.respond(now(isSetBack: member.node.state.lacks(bookmark, orLater: later)).encoded())
+            call.respond(now(since: bookmark, isSetBack: member.node.state.lacks(bookmark, orLater: later)).encoded())
         }
     }
 
-    private func now(isSetBack: Bool) -> TimeResponse {
+    private func now(since bookmark: HistoryBookmark?, isSetBack: Bool) -> TimeResponse {
         var response = TimeResponse()
         (response.bookmark, response.setBack) = (member.node.state.bookmark?.text ?? "", isSetBack)
         response.header = member.header()
@@ -54,7 +54,8 @@ final class OperationsService: Service {
         response.history = member.node.state.history.id
         response.bookmarkTerm = member.node.state.history.timelines.currentTerm
         response.dataID = member.node.state.history.dataID
-        if let previous = member.node.state.history.predecessor {
+        response.unrelated = bookmark.map(member.node.state.isUnrelated) ?? false
+        if let previous = member.node.state.history.ancestors.moved(since: bookmark) {
             (response.previousHistory, response.previousRevision) = (previous.id, previous.revision.number)
         }
         return response
