@@ -307,3 +307,32 @@ def test_watches_end_when_a_restore_is_undone(lab: Lab) -> None:
             expect("the watch fails", watch.exit_code(), 1)
             with contextlib.suppress(HistoryGone):
                 expect("Python delivers nothing", events.next(), None)
+
+
+def test_python_has_a_bookmark_for_each_event(lab: Lab) -> None:
+    """The cluster that was set back uses the number of the event's term again."""
+    cluster = lab.cluster().start()
+    sh = Shell(cluster[0])
+    sh.wait_for_history()
+    sh.until("holdfast move-leader m0")
+    with Client(cluster[0].url).watch("key") as events:
+        sh("holdfast put key kept")
+        events.next()
+        for member in cluster:
+            member.process.send_signal(signal.SIGSTOP)
+        for member in cluster:
+            shutil.copytree(member.directory, member.name)
+        for member in cluster:
+            member.process.send_signal(signal.SIGCONT)
+        for name in ["m1", "m2", "m1"]:
+            sh.until(f"holdfast move-leader {name}")
+        sh("holdfast put key lost")
+        events.next()
+        cluster.kill()
+        for member in cluster:
+            shutil.rmtree(member.directory)
+            shutil.copytree(member.name, member.directory)
+        cluster.start()
+        sh.until("holdfast put key 1; holdfast put key 2")
+        with contextlib.suppress(HistoryGone):
+            expect("Python delivers nothing", events.next(), None)

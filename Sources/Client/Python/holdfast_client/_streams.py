@@ -43,6 +43,8 @@ class Stream:
         #: Whether its reader can poll instead. It then leaves connections to the application's own streams.
         self.is_optional = False
         self._exchange: Exchange | None = None
+        #: A response of the exchange that waits for a new bookmark.
+        self._received: JSON | None = None
         #: The response of Time that names the history of the position. None if that is not compared.
         self._history: JSON | None = None
         self._checks_without_history = 0
@@ -56,13 +58,17 @@ class Stream:
         """None if nothing has come in time."""
         cluster = self._cluster
         if self._process != cluster.runtime.process():
-            self._exchange, self._process = None, cluster.runtime.process()
+            self._exchange, self._received, self._process = None, None, cluster.runtime.process()
         while True:
             self._check()
             try:
-                if self._takes_new_history():
-                    await self._check_history(cluster.runtime.now() + SILENCE_SECONDS)
-                return await self._receive(self._exchange or await self._open(until), until)
+                await self._renew_history()
+                if self._received is None:
+                    self._received = await self._receive(self._exchange or await self._open(until), until)
+                if self._received is not None:
+                    await self._renew_history()
+                result, self._received = self._received, None
+                return result
             except (HoldfastError, ValueError) as error:
                 await self.resume(error if isinstance(error, HoldfastError) else Unavailable(str(error)))
             except Cancelled:
@@ -70,6 +76,10 @@ class Stream:
                 raise
             if cluster.runtime.now() >= until:
                 return None
+
+    async def _renew_history(self) -> None:
+        if self._takes_new_history():
+            await self._check_history(self._cluster.runtime.now() + SILENCE_SECONDS)
 
     def _takes_new_history(self) -> bool:
         """True once if the history had no ID, and once for each term after that of the bookmark."""
@@ -164,7 +174,7 @@ class Stream:
         return result
 
     def close(self) -> None:
-        exchange, self._exchange = self._exchange, None
+        exchange, self._exchange, self._received = self._exchange, None, None
         # After a fork the connection is the parent's.
         if exchange and self._process == self._cluster.runtime.process():
             exchange.connection.close()
