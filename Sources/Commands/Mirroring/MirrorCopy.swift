@@ -138,7 +138,7 @@ final class MirrorCopy {
 
     /// Expects the history of the copy, or the one that continues it after a planned move.
     private func expectHistory(of copy: MigrationResponse) async throws {
-        (history, bookmark) = (copy.sourceHistory, copy.sourceBookmark)
+        (history, bookmark) = (copy.sourceHistory, TimeRequest.bookmark(copy.sourceBookmark, of: copy.sourceHistory))
         guard let time = try await source.timeAndHistory(since: bookmark),
             time.continues(history, through: max(copy.revision, copy.sourceRevision))
         else { return }

@@ -4,6 +4,8 @@ It is also the second site of a mirror.
 """
 
 import re
+import shutil
+import signal
 
 from second_site import TIMEOUT, at_second, holdfast, mirror, protect, wait_for_revision
 
@@ -236,3 +238,42 @@ def test_migration_with_a_held_lock_waits_for_the_upgrade(lab: Lab) -> None:
     wait_until("the upgrade is finished", lambda: attempt(lab.holdfast, "upgrade", "finish", *at).returncode == 0)
     run(*migrate)
     expect("the lock is held", attempt(lab.holdfast, "lock", "L", "--wait", "0s", *at, "--", "true").returncode, 75)
+
+
+def test_readers_from_before_the_upgrade_notice_a_set_back(lab: Lab) -> None:
+    member, second = lab.member(server=Server(programs.released("dcc07189"))).start(), lab.member().start()
+    at = ["--endpoints", member.endpoint]
+    wait_until("it names its history", lambda: member.call("/holdfast/v1/operations/time").get("history"))
+    run(lab.holdfast, "topic", "configure", "t", *at)
+    member.stop()
+    shutil.copytree(member.directory, "level-5")
+    member.server = programs.holdfast()
+    watch = lab.start("watch", lab.holdfast, "watch", "key", "--rev", member.start().put("key", "first"), *at)
+    watch.wait_for_output("first")
+    line = [lab.holdfast, "relay", "t", "--to", second.endpoint, *at]
+    relay = lab.start("relay", *line)
+    run(*line, "--wait-for", run(lab.holdfast, "topic", "publish", "t", "lost", *at).strip())
+    run(lab.holdfast, "upgrade", "finish", *at)
+    timeline = member.call("/holdfast/v1/operations/time")["bookmark"].split("-")[1]
+    wait_until("the relay has a bookmark", lambda: f"-{timeline}-" in str(second.get("holdfast/relays/t")))
+    relay.stop()
+    member.process.send_signal(signal.SIGSTOP)
+    shutil.copytree(member.directory, "level-6")
+    member.process.send_signal(signal.SIGCONT)
+    member.put("key", "lost")
+    watch.wait_for_output("lost")
+
+    def set_back(copy: str) -> None:
+        member.kill()
+        shutil.rmtree(member.directory)
+        shutil.copytree(copy, member.directory)
+        member.start()
+        for _ in range(9):
+            run(lab.holdfast, "topic", "publish", "t", "other", *at)
+
+    watch.send_signal(signal.SIGSTOP)
+    set_back("level-6")
+    watch.send_signal(signal.SIGCONT)
+    expect("the watch fails", watch.exit_code(), 1)
+    set_back("level-5")
+    expect("the relay fails", "was restored" in attempt(*line).stderr)

@@ -112,6 +112,11 @@ public struct TimeRequest: DescribedMessage {
 
     package init(bookmark: String) { self.bookmark = bookmark }
 
+    /// The stored bookmark. A position from below feature level 6 has none, and gets that of the start of its history.
+    package static func bookmark(_ stored: String, of history: UInt64) -> String {
+        stored.isEmpty && history != 0 ? "\(String(history & 0xFFFF_FFFF, radix: 16))-0-0" : stored
+    }
+
     public static let name = "holdfast.v1.TimeRequest"
     public static let fields: MessageFields<Self> = [
         .string(1, "bookmark", \.bookmark), .int64(2, "revision", \.revision), .uint64(3, "term", \.term),

@@ -14,7 +14,8 @@ struct StreamHistory: Sendable {
 
     /// Nil for etcd, and if the member rejects the call.
     init?(of client: HoldfastClient, after earlier: StreamHistory? = nil) async throws(HoldfastError) {
-        var request = TimeRequest(bookmark: earlier?.time.bookmark ?? "")
+        var request = TimeRequest(
+            bookmark: earlier.map { TimeRequest.bookmark($0.time.bookmark, of: $0.time.history) } ?? "")
         if let header = earlier?.time.header { (request.revision, request.term) = (header.revision, header.raftTerm) }
         do throws(HoldfastError) {
             time = try await client.read(.operationsTime, request)
@@ -31,7 +32,8 @@ struct StreamHistory: Sendable {
 
     /// Whether a response may be of a later timeline than the bookmark.
     func isOutdated(by header: ResponseHeader) -> Bool {
-        !time.bookmark.isEmpty && header.raftTerm > time.bookmarkTerm && header.revision > revision.number
+        let term = time.bookmark.isEmpty ? time.header?.raftTerm ?? .max : time.bookmarkTerm
+        return hasID && header.raftTerm > term && header.revision > revision.number
     }
 
     /// Records how far the stream has come in this history.

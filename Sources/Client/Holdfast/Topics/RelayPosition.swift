@@ -19,7 +19,7 @@ struct RelayPosition: Equatable, Sendable {
     private var history: UInt64 = 0
     /// The source's data ID, which its restores keep; 0 if it has none.
     var dataID: UInt64 = 0
-    /// A state of the source that has all messages before ``next``; empty below feature level 6.
+    /// A state of the source that has all messages before ``next``. Below feature level 6 it names only the history.
     var bookmark = ""
     /// The offset of the first message that has not taken effect.
     private(set) var next: Int64
@@ -67,7 +67,7 @@ struct RelayPosition: Equatable, Sendable {
         (gapStart, startsAtOldest) = (offset("gap"), field("start") == "oldest")
         if let start = offset("earlier-since"), let end = offset("earlier-next"), start < end { earlier = start..<end }
         dataID = field("data").flatMap { UInt64($0, radix: 16) } ?? 0
-        bookmark = field("bookmark") ?? ""
+        bookmark = TimeRequest.bookmark(field("bookmark") ?? "", of: history)
         revision = offset("revision")
         lastHash = field("last").flatMap { UInt64($0, radix: 16) }
     }
@@ -79,6 +79,9 @@ struct RelayPosition: Equatable, Sendable {
                 + (startsAtOldest ? " start=oldest" : "") + earlierWords + sourceWords
         )
     }
+
+    /// Whether the bookmark is from below feature level 6.
+    var hasOnlyHistory: Bool { bookmark == TimeRequest.bookmark("", of: history) }
 
     private var sourceWords: String {
         (bookmark.isEmpty ? "" : " bookmark=\(bookmark)") + (lastHash.map { " last=\(String($0, radix: 16))" } ?? "")

@@ -207,6 +207,9 @@ extension TopicRelay {
             )
         }
         position.dataID = source.dataID
+        if position.hasOnlyHistory, source.history == history, !source.bookmark.isEmpty {
+            position.bookmark = source.bookmark
+        }
         guard position != known else { return position }
         return try await destination.transaction { [position] scope in
             guard try parse(try await scope.get(key)) == known else {
@@ -308,6 +311,7 @@ extension TopicRelay {
                 return Self.restart("the position has gone back: the destination was restored, or the relay was reset")
             }
             guard let source = try? await sourceTime(since: position.bookmark) else { continue }
+            if position.hasOnlyHistory, !source.bookmark.isEmpty { return Self.restart("the source was upgraded") }
             if source.setBack || position.differs(from: source.history) {
                 return Self.restart("the source has another history")
             }

@@ -89,7 +89,7 @@ class Stream:
             return True
         term, earlier = _wire.number(known.get("header", {}), "raft_term"), self._asked_in_term
         self._asked_in_term = term
-        return bool(known.get("bookmark")) and earlier != term > _wire.number(known, "bookmark_term")
+        return bool(known.get("history")) and earlier != term > _wire.number(known, "bookmark_term")
 
     def _leave_if_silent(self) -> None:
         """A reader that is cancelled again and again never completes a probe."""
@@ -119,7 +119,8 @@ class Stream:
         if self._history is None:
             return
         seen: JSON = {}
-        if bookmark := self._history.get("bookmark"):
+        if history := _wire.number(self._history, "history"):
+            bookmark = self._history.get("bookmark") or f"{history & 0xFFFFFFFF:x}-0-0"
             term = self._history["header"].get("raft_term", 0)
             seen = {"bookmark": bookmark, "revision": _wire.revision(self._history), "term": term}
         call = Call("/holdfast/v1/operations/time", seen, check=self._check, deadline=deadline)
@@ -138,6 +139,8 @@ class Stream:
             if not _continues(now, self._history):
                 raise HistoryGone("the cluster was rebuilt or set back, and does not continue this stream: read again")
         self._history, self._checks_without_history = now, 0
+        if not now.get("bookmark"):
+            self._asked_in_term = _wire.number(now.get("header", {}), "raft_term")
 
     async def _open(self, until: float) -> Exchange:
         begin_lasting(self, self.is_optional)

@@ -53,7 +53,8 @@ final class MakeMirrorCopy: Sendable {
         var done = first.revision > 1 ? Revision(first.revision - 1) : nil
         var next = first
         do {
-            let time = try await source.timeAndHistory(since: first.bookmark) ?? TimeResponse()
+            let bookmark = TimeRequest.bookmark(first.bookmark, of: UInt64(first.histories.first ?? 0))
+            let time = try await source.timeAndHistory(since: bookmark) ?? TimeResponse()
             guard !time.setBack else { throw Self.replaced("the source") }
             var known = (source: time.history, target: try await target.history() ?? 0)
             next.bookmark = time.bookmark
@@ -128,7 +129,8 @@ final class MakeMirrorCopy: Sendable {
         while true {
             do throws(HoldfastError) {
                 let now = try await source.count(.key(Key(KeyRange.prefix(prefix).bounds.key))).revision
-                let present = try await source.timeAndHistory(at: now, since: next.bookmark) ?? TimeResponse()
+                let bookmark = TimeRequest.bookmark(next.bookmark, of: history)
+                let present = try await source.timeAndHistory(at: now, since: bookmark) ?? TimeResponse()
                 let isSame = now >= revision && !present.setBack && (history == 0 || present.history == history)
                 guard isSame || present.continues(history, through: revision.number) else { break }
                 if isSame || present.history != 0 {

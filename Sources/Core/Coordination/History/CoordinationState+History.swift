@@ -26,15 +26,16 @@ extension CoordinationState {
             history.dataID = timeOfDay.random
         }
         if history.id == 0 { history.id = timeOfDay.random }
-        if allows(.timelines) {
-            // With a clock that is behind, a random step keeps two copies from choosing the same ID.
-            let step = 1 + (timeOfDay.random ^ timeOfDay.epoch) & 0xFF_FFFF
-            let id = max(timeOfDay.epoch &+ time(at: place), history.timelines.current &+ step, 1)
-            history.timelines.append(
-                Timelines.Timeline(id: id, index: place.index, term: place.term, revision: revision))
-        }
+        beginTimeline(at: place, random: timeOfDay.random ^ timeOfDay.epoch)
         if history.awaitsRevision { chooseFirstRevision(at: place) }
         return finish(.stamp, at: place, about: payload)
+    }
+
+    mutating func beginTimeline(at place: Place, random: UInt64 = 0) {
+        guard allows(.timelines), let now = history.unixNanoseconds(at: time(at: place)) else { return }
+        // With a clock that is behind, a random step keeps two copies from choosing the same ID.
+        let id = max(now, history.timelines.current &+ 1 &+ (random & 0xFF_FFFF), 1)
+        history.timelines.append(Timelines.Timeline(id: id, index: place.index, term: place.term, revision: revision))
     }
 
     /// Also raises the other numbers that must not repeat: generations of leases, client IDs, the revision of users, offsets of topics and sequences.

@@ -1,7 +1,7 @@
 internal import Bytes
 internal import MVCC
 
-/// The latest parts of a history. Each ``TimeOfDay`` begins one.
+/// The latest parts of a history. Each ``TimeOfDay`` begins one, and so does the upgrade to feature level 6.
 ///
 /// A cluster whose disks have all gone back to an earlier copy keeps its history ID, and uses its indexes and revisions again.
 /// But its next leader begins another timeline than the one that had those numbers.

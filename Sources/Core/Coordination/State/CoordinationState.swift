@@ -205,6 +205,7 @@ public struct CoordinationState: Sendable {
             return finish(.publish, at: place, about: payload)
         case .raiseFeatureLevel(let level):
             featureLevel = max(featureLevel, level)
+            if history.timelines.current == 0 { beginTimeline(at: place) }
             return finish(.raiseFeatureLevel, at: place, about: payload)
         case .pledgeVote(let pledge):
             members.take(pledge)
