@@ -114,7 +114,9 @@ struct RelayPosition: Equatable, Sendable {
     }
 
     /// Whether the source has another message before the position than the one that was applied.
-    func conflicts(withLast message: Message) -> Bool { lastHash.map { $0 != Self.hash(of: message) } ?? false }
+    func conflicts(withLast message: Message) -> Bool { lastHash != nil && !endsWith(message) }
+
+    func endsWith(_ message: Message) -> Bool { lastHash == Self.hash(of: message) }
 
     private static func hash(of message: Message) -> UInt64 {
         var hash = StableHash()

@@ -120,14 +120,15 @@ public struct TopicRelay: Sendable {
     /// Fails if another history of the source has messages before the position that were not applied.
     private func checkContinues(_ old: RelayPosition, _ status: TopicStatus, _ source: TimeResponse) async throws {
         guard status.firstOffset < old.next else { return }
-        // Offsets jump after a restore.
-        guard status.nextOffset >= 1 << 40, source.mayHaveData(of: old.dataID) else {
+        let last = try await message(at: old.next - 1)
+        // Offsets jump after a restore, unless it keeps the revisions.
+        guard status.nextOffset >= 1 << 40 || last.map(old.endsWith) == true, source.mayHaveData(of: old.dataID) else {
             throw HoldfastError(
                 .failedPrecondition, .notApplied,
-                "the source of relay \(name) was rebuilt, or is another cluster, so there is nothing to continue: reset it to the oldest message, or to an offset"
+                "the source of relay \(name) was rebuilt, was moved with an outdated backup, or is another cluster, so there is nothing to continue at offset \(old.next): reset it to an offset, or to the oldest message, which applies all stored messages"
             )
         }
-        if let last = try await message(at: old.next - 1),
+        if let last,
             old.conflicts(withLast: last)
                 || (source.previousHistory != 0 && last.revision.number > source.previousRevision)
         {
