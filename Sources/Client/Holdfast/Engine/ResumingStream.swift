@@ -144,8 +144,7 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
         guard !now.continues(earlier) else { return }
         var error = HoldfastError(
             method == .watch ? .compacted : .offsetGone, .notApplied,
-            "the cluster was rebuilt or set back, and its data does not continue what this stream has delivered: read it again from the start"
-        )
+            HoldfastError.otherHistoryMessage)
         if method == .watch { error.restartAt = now.revision }
         state.withLock { $0.gap = error }
         end()

@@ -62,3 +62,8 @@ struct StreamHistory: Sendable {
     /// By how much a member's cluster time may be ahead of that in a backup from the same moment.
     private static let unloggedMillisecondsMax: UInt64 = 60_000
 }
+
+extension HoldfastError {
+    package static let otherHistoryMessage =
+        "the cluster was rebuilt or set back, and its data does not continue what this stream has delivered: read it again from the start"
+}
