@@ -51,6 +51,8 @@ final class MirrorCopy {
     private var history: UInt64 = 0
     /// A state of the first site that is about as new as the copy, or newer.
     private var bookmark = ""
+    /// What the second site has from the last report.
+    private var reported = (bookmark: "", sourceRevision: MVCC.Revision.zero)
     private var sourceMilliseconds: UInt64 = 0
     /// False for etcd.
     private var sourceTellsTime = true
@@ -483,9 +485,14 @@ final class MirrorCopy {
         request.completeUnixMilliseconds = now - min(now, UInt64(lag))
         let report = MirrorReport(prefix: prefix, sourceRevision: sourceRevision ?? goal.revision, lagMilliseconds: lag)
         try await send(.report(report), request)
+        reported = (bookmark, report.sourceRevision)
     }
 
     private func send(_ step: MigrationStep, _ request: MigrationApplyRequest = MigrationApplyRequest()) async throws {
+        // A later run can verify only the changes that the stored bookmark covers.
+        if case .mirror = step, bookmark != reported.bookmark {
+            try await report(sourceRevision: reported.sourceRevision)
+        }
         steps += 1
         do throws(HoldfastError) {
             _ = try await target.apply(.step(attempt: attempt, number: steps, step), request)

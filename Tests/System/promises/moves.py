@@ -150,8 +150,6 @@ def test_readers_of_a_cluster_that_was_set_back_end(lab: Lab) -> None:
     shutil.copytree(first.directory, "copy")
     first.start()
     write_and_wait(sh, second, third, "lost")
-    wait_until("the mirror has a new bookmark", lambda: second.member.call("/holdfast/v1/migration/status").get(
-        "source_bookmark") == first.call("/holdfast/v1/operations/time")["bookmark"])
     with Client(first.url).watch("key") as events:
         watch = sh.start("watch", f"holdfast watch key --rev {first.put('key', 'seen')}")
         watch.wait_for_output("seen")
@@ -336,3 +334,21 @@ def test_python_has_a_bookmark_for_each_event(lab: Lab) -> None:
         sh.until("holdfast put key 1; holdfast put key 2")
         with contextlib.suppress(HistoryGone):
             expect("Python delivers nothing", events.next(), None)
+
+
+def test_no_mirror_is_ahead_of_its_bookmark(lab: Lab) -> None:
+    sh, readers, second, third = start_readers(lab)
+    write_and_wait(sh, second, third, "before")
+    for number in range(5):
+        revision = sh.member.put(f"key{number}")
+
+        def level_status(revision: int = revision) -> dict[str, str] | None:
+            status = second.member.call("/holdfast/v1/migration/status")
+            return status if int(status["revision"]) >= revision else None
+
+        status = wait_until("the mirror is level", level_status)
+        expect("the bookmark covers its copy", int(status["source_bookmark"].split("-")[-1]) >= revision)
+    wait_until("the key arrives", lambda: third.get("key4"))
+    readers[1].stop()
+    start = readers[1].output().split("--rev ")[1].split(".")[0]
+    expect("the bookmark covers --rev", int(start.split("-")[-1]) >= int(start.split(":")[0]) - 1)

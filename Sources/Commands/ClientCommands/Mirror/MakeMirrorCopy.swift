@@ -1,3 +1,4 @@
+internal import EtcdAPI
 internal import Holdfast
 internal import HoldfastAPI
 internal import Synchronization
@@ -76,11 +77,21 @@ final class MakeMirrorCopy: Sendable {
             }
             try await source.withWatch(of: .prefix(prefix), after: start) { changes in
                 async let _ = changes.keepRequestingProgress()
-                var nextCheck = source.clock.now
+                var covered = start.number
                 while true {
                     guard let batch = try await changes.nextUnlessResumed() else {
                         known.source = try await checkSource(continues: known.source, through: done ?? start, &next)
                         continue
+                    }
+                    // A later run can verify only what the bookmark covers. One bookmark serves a whole backlog.
+                    if known.source != 0, batch.revision.number > covered {
+                        let now = try? await source.timeAndHistory(at: batch.revision, since: next.bookmark)
+                        if let now, !now.setBack, now.history == known.source {
+                            (next.bookmark, covered) = (now.bookmark, now.header?.revision ?? 0)
+                        } else {
+                            known.source = try await checkSource(
+                                continues: known.source, through: batch.revision, &next)
+                        }
                     }
                     // Events with the same revision are written in one transaction, as in the source.
                     var rest = batch.events[...]
@@ -94,11 +105,6 @@ final class MakeMirrorCopy: Sendable {
                         done = first.revision
                     }
                     done = max(done ?? batch.revision, batch.revision)
-                    // A new bookmark costs a round trip, which is too much for each batch of a distant source.
-                    guard known.source != 0, source.clock.now >= nextCheck else { continue }
-                    let now = try? await source.timeAndHistory(at: done, since: next.bookmark)
-                    if let now, !now.setBack, now.history == known.source { next.bookmark = now.bookmark }
-                    nextCheck = source.clock.now + .seconds(1)
                 }
             }
         } catch let error as HoldfastError {
