@@ -208,13 +208,9 @@ final class MirrorCopy {
     /// A first site that was rebuilt with its usual flags has the same cluster ID, and soon the same revisions.
     private func checkHistory() async throws {
         guard sourceTellsTime else { return }
-        var time = TimeResponse()
-        do throws(HoldfastError) {
-            time = try await source.ask(.operationsTime, TimeRequest(bookmark: bookmark))
-        } catch {
-            guard error.code == .unsupported else { throw error }
-            sourceTellsTime = false
-        }
+        let response = try await source.timeAndHistory(since: bookmark)
+        let time = response ?? TimeResponse()
+        sourceTellsTime = response != nil
         sourceMilliseconds = time.milliseconds
         if history == 0 { history = time.history }
         if time.setBack, [time.history, time.previousHistory].contains(history) { try await endAtLostData() }

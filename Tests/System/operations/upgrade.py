@@ -275,5 +275,25 @@ def test_readers_from_before_the_upgrade_notice_a_set_back(lab: Lab) -> None:
     set_back("level-6")
     watch.send_signal(signal.SIGCONT)
     expect("the watch fails", watch.exit_code(), 1)
-    set_back("level-5")
-    expect("the relay fails", "was restored" in attempt(*line).stderr)
+    expect("it names no compaction", "oldest revision" not in watch.output())
+    for server in [programs.holdfast(), Server(programs.released("dcc07189"))]:
+        member.server = server
+        set_back("level-5")
+        expect("the relay fails", "was restored" in attempt(*line).stderr)
+
+
+def test_relay_continues_after_a_move_at_level_5(lab: Lab) -> None:
+    member, second = lab.member(server=Server(programs.released("dcc07189"))).start(), lab.member().start()
+    at = ["--endpoints", member.endpoint]
+    wait_until("it names its history", lambda: member.call("/holdfast/v1/operations/time").get("history"))
+    run(lab.holdfast, "topic", "configure", "t", *at)
+    line = [lab.holdfast, "relay", "t", "--to", second.endpoint, *at]
+    relay = lab.start("relay", *line)
+    run(*line, "--wait-for", run(lab.holdfast, "topic", "publish", "t", "first", *at).strip())
+    backup = member.cluster.save_backup()
+    member.kill()
+    shutil.rmtree(member.directory)
+    member.cluster.restore(backup, "--keep-revisions").start()
+    expect("the relay stops", relay.exit_code(), 1)
+    run(*line, "--reset", "continue")
+    expect("it keeps its position", str(second.get("holdfast/relays/t")).split()[0], "next=2")

@@ -16,11 +16,23 @@ extension HoldfastClient {
         -> TimeResponse?
     {
         do throws(HoldfastError) {
-            return try await read(.operationsTime, TimeRequest(bookmark: bookmark), minRevision: revision)
+            return try await time(for: TimeRequest(bookmark: bookmark), at: revision)
         } catch {
             guard error.code == .unsupported else { throw error }
             return nil
         }
+    }
+
+    func time(for request: TimeRequest, at revision: Revision? = nil) async throws(HoldfastError) -> TimeResponse {
+        var time: TimeResponse = try await read(.operationsTime, request, minRevision: revision)
+        // A feature level is never lowered, and members of an older release do not compare bookmarks.
+        let start = TimeRequest.bookmark("", of: time.history)
+        if time.bookmark.isEmpty, request.bookmark != start,
+            request.bookmark.split(separator: "-").first == start.split(separator: "-").first
+        {
+            time.setBack = true
+        }
+        return time
     }
 }
 

@@ -18,7 +18,7 @@ struct StreamHistory: Sendable {
             bookmark: earlier.map { TimeRequest.bookmark($0.time.bookmark, of: $0.time.history) } ?? "")
         if let header = earlier?.time.header { (request.revision, request.term) = (header.revision, header.raftTerm) }
         do throws(HoldfastError) {
-            time = try await client.read(.operationsTime, request)
+            time = try await client.time(for: request)
         } catch {
             guard error.isOutage || error.kind == .cancelled else { return nil }
             throw error

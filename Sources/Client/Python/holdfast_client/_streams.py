@@ -20,6 +20,9 @@ def _continues(now: JSON, earlier: JSON) -> bool:
     """Compares two responses of Time. A cluster that was rebuilt uses the same revisions and offsets for other data."""
     if now.get("set_back") or now.get("unrelated"):
         return False
+    # A feature level is never lowered, and members of an older release do not compare bookmarks.
+    if earlier.get("bookmark") and not now.get("bookmark"):
+        return False
     if now.get("data_id") and earlier.get("data_id") and now["data_id"] != earlier["data_id"]:
         return False
     if now.get("previous_history") == earlier["history"]:
