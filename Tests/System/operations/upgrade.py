@@ -6,6 +6,7 @@ It is also the second site of a mirror.
 import re
 import shutil
 import signal
+import sys
 
 from second_site import TIMEOUT, at_second, holdfast, mirror, protect, wait_for_revision
 
@@ -104,6 +105,9 @@ def test_fenced_commands_at_released_members(lab: Lab) -> None:
         stale = run(*under_lock, "printenv", "HOLDFAST_FENCE", environment=variables).strip()
         late = attempt(lab.holdfast, "role", "add", "app", environment={**variables, "HOLDFAST_FENCE": stale})
         expect(f"{commit}: a stale token is rejected", (late.returncode, "STALE_TOKEN" in late.stderr), (1, True))
+        put = f"from holdfast_client import Client; Client('{member.url}').put('late', 'x')"
+        late = attempt(sys.executable, "-c", put, environment={"HOLDFAST_FENCE": stale})
+        expect(f"{commit}: also that of Python", (member.get("late"), "LockLost" in late.stderr), (None, True))
         run(*under_lock, lab.holdfast, "role", "add", "app", environment=variables)
 
 

@@ -312,7 +312,9 @@ class Cluster:
     async def _transmit(
         self, exchange: Exchange, path: str, headers: list[str], message: JSON, deadline: float
     ) -> None:
-        headers = [*headers, "Grpc-Metadata-Hasleader: true"]
+        # Members of 0.2.0 ignore metadata without this prefix.
+        headers = [f"Grpc-Metadata-{line}" if line.startswith("Holdfast-") else line for line in headers]
+        headers.append("Grpc-Metadata-Hasleader: true")
         request = _wire.request(str(self.configuration.endpoints[exchange.member]), path, headers, message)
         try:
             seconds = min(deadline - self.runtime.now(), self.configuration.timeout / min(self.size, 3))
