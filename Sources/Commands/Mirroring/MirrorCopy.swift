@@ -51,6 +51,7 @@ final class MirrorCopy {
     private var history: UInt64 = 0
     /// A state of the first site that is about as new as the copy, or newer.
     private var bookmark = ""
+    private var followed: [WatchEvents] = []
     /// What the second site has from the last report.
     private var reported = (bookmark: "", sourceRevision: MVCC.Revision.zero)
     private var sourceMilliseconds: UInt64 = 0
@@ -214,7 +215,10 @@ final class MirrorCopy {
         sourceMilliseconds = time.milliseconds
         if history == 0 { history = time.history }
         if time.setBack, [time.history, time.previousHistory].contains(history) { try await endAtLostData() }
-        guard time.history != history else { return bookmark = time.bookmark }
+        guard time.history != history else {
+            for watch in followed { try await watch.checkDelivered(before: time) }
+            return bookmark = time.bookmark
+        }
         #if Mutations
             if hasMutation(.mirrorIgnoresHistory) { return }
         #endif
@@ -375,6 +379,7 @@ final class MirrorCopy {
 
     /// Merges the watches by revision. Only the one that is furthest behind is read, so each has at most one batch here.
     private func follow(_ watches: [WatchEvents]) async throws {
+        followed = watches
         async let _ = Self.requestProgress(of: watches)
         var readers = watches.map {
             (events: $0, through: complete, waiting: ArraySlice<WatchEvent>())

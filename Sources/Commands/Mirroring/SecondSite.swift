@@ -32,7 +32,9 @@ package struct SecondSite: Sendable {
                 }
                 if error.code == .unsupported { throw MirrorError("--to is etcd, or an older release of Holdfast") }
                 guard error.isPassing || error.code == .compacted else { throw error }
-                if error.code == .compacted { lostAt = copy.complete }
+                if error.code == .compacted, error.message != HoldfastError.otherHistoryMessage {
+                    lostAt = copy.complete
+                }
                 if error.message != lastProblem {
                     observer.note("trying again: \(error.message)" + (error.clusterRole.map { " (at \($0))" } ?? ""))
                 }

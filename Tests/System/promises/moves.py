@@ -8,7 +8,7 @@ import signal
 from holdfast_client import Client, HistoryGone
 from shell import Shell
 
-from harness import Lab, Member, expect, programs, wait_until
+from harness import Cluster, Lab, Member, expect, programs, wait_until
 from harness.processes import Process
 
 
@@ -40,6 +40,23 @@ def restore(member: Member, *flags: str) -> None:
 
 def move(member: Member) -> None:
     restore(member, "--keep-revisions")
+
+
+def copy_disks(cluster: Cluster) -> None:
+    for member in cluster:
+        member.process.send_signal(signal.SIGSTOP)
+    for member in cluster:
+        shutil.copytree(member.directory, member.name)
+    for member in cluster:
+        member.process.send_signal(signal.SIGCONT)
+
+
+def set_back(cluster: Cluster) -> None:
+    cluster.kill()
+    for member in cluster:
+        shutil.rmtree(member.directory)
+        shutil.copytree(member.name, member.directory)
+    cluster.start()
 
 
 def test_readers_continue(lab: Lab) -> None:
@@ -316,21 +333,12 @@ def test_python_has_a_bookmark_for_each_event(lab: Lab) -> None:
     with Client(cluster[0].url).watch("key") as events:
         sh("holdfast put key kept")
         events.next()
-        for member in cluster:
-            member.process.send_signal(signal.SIGSTOP)
-        for member in cluster:
-            shutil.copytree(member.directory, member.name)
-        for member in cluster:
-            member.process.send_signal(signal.SIGCONT)
+        copy_disks(cluster)
         for name in ["m1", "m2", "m1"]:
             sh.until(f"holdfast move-leader {name}")
         sh("holdfast put key lost")
         events.next()
-        cluster.kill()
-        for member in cluster:
-            shutil.rmtree(member.directory)
-            shutil.copytree(member.name, member.directory)
-        cluster.start()
+        set_back(cluster)
         sh.until("holdfast put key 1; holdfast put key 2")
         with contextlib.suppress(HistoryGone):
             expect("Python delivers nothing", events.next(), None)
@@ -352,3 +360,40 @@ def test_no_mirror_is_ahead_of_its_bookmark(lab: Lab) -> None:
     readers[1].stop()
     start = readers[1].output().split("--rev ")[1].split(".")[0]
     expect("the bookmark covers --rev", int(start.split("-")[-1]) >= int(start.split(":")[0]) - 1)
+
+
+def test_unread_responses_of_a_cluster_that_was_set_back(lab: Lab) -> None:
+    """Each reader ends, or gets the first write after the copy."""
+    cluster, second = lab.cluster().start(), Shell(lab.member().start())
+    sh = Shell(cluster[0])
+    sh.wait_for_history()
+    sh.until("holdfast topic configure t; holdfast move-leader m0")
+    line = f"holdfast relay t --to {second.member.endpoint}"
+    relay, watch = sh.start("relay", line), sh.start("watch", "holdfast watch key --rev 1")
+
+    def write(text: str, count: int) -> None:
+        sh(f"for n in $(seq {count}); do holdfast put key {text}$n; holdfast topic publish t {text}$n; done")
+
+    with Client(cluster[0].url).watch("key") as events:
+        write("first", 1)
+        events.next()
+        watch.wait_for_output("first1")
+        sh(f"{line} --wait-for 1")
+        for reader in [relay, watch]:
+            reader.send_signal(signal.SIGSTOP)
+        sh.until("holdfast move-leader m1")
+        write("kept", 1)
+        copy_disks(cluster)
+        write("lost", 3)
+        set_back(cluster)
+        write("new", 8)
+        values: list[str] = []
+        with contextlib.suppress(HistoryGone):
+            while not any("new" in value for value in values):
+                values.append(str(events.next()))
+            expect("Python skips nothing", "new1" in values[-1])
+    copies = "holdfast topic subscribe t --from oldest --no-follow"
+    for reader, output in [(watch, watch.output), (relay, lambda: second(copies))]:
+        reader.send_signal(signal.SIGCONT)
+        wait_until("it ends or catches up", lambda one=reader, read=output: not one.is_running() or "new8" in read())
+        expect("it skips nothing", "new8" not in output() or "new1" in output())

@@ -4,6 +4,7 @@
 
 internal import ClientCore
 internal import EtcdAPI
+internal import HoldfastAPI
 internal import Protobuf
 internal import Synchronization
 
@@ -108,7 +109,13 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
                 let header = runtime.saw(next.message)
                 let response = try Self.decode(next.message)
                 if let earlier = state.withLock({ $0.takeHistoryToCheck(before: header) }) {
-                    try await checkHistory(continues: earlier)
+                    let now = try await history(after: earlier)
+                    state.withLock { ($0.history, $0.hasMoved) = (now, false) }
+                    // A new bookmark does not cover the unread responses of a member that has ended: they may be lost since.
+                    if let end = stream.inbox.end, end.isOutage, course.knowsPosition, !earlier.isCovered(by: now.time)
+                    {
+                        throw end
+                    }
                 }
                 return state.withLock { state in
                     state.failures = 0
@@ -134,19 +141,25 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
 
     private static var attemptsWithoutHistoryID: Int { 100 }
 
-    private func checkHistory(continues earlier: StreamHistory) async throws(HoldfastError) {
+    /// Fails if the cluster has lost what the stream has delivered. Call this before you store that with the bookmark of `time`.
+    func checkDelivered(before time: TimeResponse) async throws(HoldfastError) {
+        guard let own = state.withLock({ $0.history }), own.hasID, !own.isCovered(by: time) else { return }
+        _ = try await history(after: own)
+    }
+
+    /// Ends the stream unless the present history continues the earlier one.
+    private func history(after earlier: StreamHistory) async throws(HoldfastError) -> StreamHistory {
         var now = try await StreamHistory(of: client, after: earlier) ?? earlier
         for _ in 0..<Self.attemptsWithoutHistoryID where earlier.hasID && !now.hasID {
             try await client.pause(for: .milliseconds(100))
             now = try await StreamHistory(of: client, after: earlier) ?? earlier
         }
-        state.withLock { ($0.history, $0.hasMoved) = (now, false) }
-        guard !now.continues(earlier) else { return }
+        guard !now.continues(earlier) else { return now }
         var error = HoldfastError(
             method == .watch ? .compacted : .offsetGone, .notApplied,
             HoldfastError.otherHistoryMessage)
         if method == .watch { error.restartAt = now.revision }
-        state.withLock { $0.gap = error }
+        state.withLock { ($0.history, $0.hasMoved, $0.gap) = (now, false, error) }
         end()
         throw error
     }

@@ -10,13 +10,17 @@ struct StreamHistory: Sendable {
     /// A restore or a takeover raises revisions above this, so it repeats none.
     private static let raisedRevisionsMin: Int64 = 1 << 50
 
-    private var time: TimeResponse
+    private(set) var time: TimeResponse
+    /// The header of the last response, if that is of an earlier term than the bookmark. It has waited, and may be lost since.
+    private var overtaken: ResponseHeader?
 
     /// Nil for etcd, and if the member rejects the call.
     init?(of client: HoldfastClient, after earlier: StreamHistory? = nil) async throws(HoldfastError) {
         var request = TimeRequest(
             bookmark: earlier.map { TimeRequest.bookmark($0.time.bookmark, of: $0.time.history) } ?? "")
-        if let header = earlier?.time.header { (request.revision, request.term) = (header.revision, header.raftTerm) }
+        if let header = earlier?.overtaken ?? earlier?.time.header {
+            (request.revision, request.term) = (header.revision, header.raftTerm)
+        }
         do throws(HoldfastError) {
             time = try await client.time(for: request)
         } catch {
@@ -38,9 +42,16 @@ struct StreamHistory: Sendable {
 
     /// Records how far the stream has come in this history.
     mutating func advance(to reached: ResponseHeader?) {
+        if let reached, reached.raftTerm > 0 { overtaken = reached.raftTerm < time.bookmarkTerm ? reached : nil }
         guard let reached, reached.revision > revision.number else { return }
         time.header?.revision = reached.revision
         time.header?.raftTerm = reached.raftTerm
+    }
+
+    /// Whether a later response of Time covers all that the stream has delivered.
+    func isCovered(by later: TimeResponse) -> Bool {
+        overtaken == nil && time.history == later.history
+            && time.bookmark.split(separator: "-").dropLast() == later.bookmark.split(separator: "-").dropLast()
     }
 
     func continues(_ earlier: StreamHistory) -> Bool {

@@ -23,6 +23,9 @@ final class StreamInbox: Sendable {
 
     var hasMessage: Bool { contents.withLock { $0.head < $0.messages.count } }
 
+    /// The error that follows the messages, once it is known.
+    var end: HoldfastError? { contents.withLock { $0.end } }
+
     func accept() { contents.withLock { $0.wasAccepted = true } }
 
     /// Adds a message. Returns whether the stream must pause.

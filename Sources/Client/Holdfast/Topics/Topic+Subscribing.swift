@@ -93,7 +93,7 @@ public struct Messages: AsyncSequence, Sendable {
 
 /// Reads one subscription, and keeps the rest of its last response.
 final class MessageReader: Sendable {
-    private let stream: ResumingStream<SubscriptionProgress>
+    let stream: ResumingStream<SubscriptionProgress>
     private let ready = Mutex<ArraySlice<PublishedMessage>>([])
 
     init(_ stream: ResumingStream<SubscriptionProgress>) { self.stream = stream }

@@ -231,7 +231,7 @@ extension TopicRelay {
                 while true {
                     let batch = try await messages.nextBatch(atMost: Topic.publishedMax)
                     // Only errors of the subscription are thrown here.
-                    do { try await process(batch, progress, &size, apply) } catch { return error }
+                    do { try await process(batch, of: messages, progress, &size, apply) } catch { return error }
                 }
             }
         } catch let error as HoldfastError {
@@ -243,7 +243,8 @@ extension TopicRelay {
     }
 
     private func process(
-        _ batch: [Message], _ progress: Progress, _ size: inout PartSize, isolation: isolated (any Actor)? = #isolation,
+        _ batch: [Message], of reader: MessageReader, _ progress: Progress, _ size: inout PartSize,
+        isolation: isolated (any Actor)? = #isolation,
         _ apply: Apply
     ) async throws {
         var rest = batch.drop { $0.offset < progress.next.load(ordering: .relaxed) }
@@ -251,6 +252,9 @@ extension TopicRelay {
         guard let last = rest.last else { return }
         let source = try await sourceTime(at: last.revision, since: progress.bookmark.withLock { $0 })
         guard !source.setBack else { throw Self.restart("the source was set back") }
+        do throws(HoldfastError) { try await reader.stream.checkDelivered(before: source) } catch {
+            throw SourceError(error: error.code == .offsetGone ? Self.restart(error.message) : error)
+        }
         progress.bookmark.withLock { $0 = source.bookmark }
         while !rest.isEmpty {
             let (part, known) = (rest.prefix(size.messages), progress.next.load(ordering: .relaxed))

@@ -5,7 +5,7 @@ internal import Synchronization
 
 /// Reads one watch.
 final class WatchReader: Sendable {
-    private let stream: ResumingStream<WatchProgress>
+    let stream: ResumingStream<WatchProgress>
     private let awaitsProgress = Atomic(false)
     private let hasUser: Bool
     private let prefix: KeyPrefix?

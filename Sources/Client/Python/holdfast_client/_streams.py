@@ -14,6 +14,7 @@ from .errors import HistoryGone, HoldfastError, Unavailable
 # A restore or a takeover raises revisions above this, so it repeats none.
 _RAISED_REVISIONS_MIN = 1 << 50
 _CHECKS_WITHOUT_HISTORY_MAX = 30
+_READS_AHEAD_MAX = 128
 
 
 def _continues(now: JSON, earlier: JSON) -> bool:
@@ -50,6 +51,8 @@ class Stream:
         self._received: JSON | None = None
         #: The response of Time that names the history of the position. None if that is not compared.
         self._history: JSON | None = None
+        #: The header of the last response since the bookmark, if that is of an earlier term than the bookmark.
+        self._overtaken: JSON = {}
         self._checks_without_history = 0
         #: A stream that begins in the first moments of a cluster must ask for the history once more.
         self._asks_again_at = cluster.runtime.now() + 1
@@ -70,6 +73,7 @@ class Stream:
                     self._received = await self._receive(self._exchange or await self._open(until), until)
                 if self._received is not None:
                     await self._renew_history()
+                    self._note_term(self._received.get("header", {}))
                 result, self._received = self._received, None
                 return result
             except (HoldfastError, ValueError) as error:
@@ -80,9 +84,23 @@ class Stream:
             if cluster.runtime.now() >= until:
                 return None
 
+    def _note_term(self, header: JSON) -> None:
+        if self._history and (term := _wire.number(header, "raft_term")):
+            self._overtaken = header if term < _wire.number(self._history, "bookmark_term") else {}
+
     async def _renew_history(self) -> None:
         if self._takes_new_history():
             await self._check_history(self._cluster.runtime.now() + SILENCE_SECONDS)
+            if self._exchange:
+                await self._require_open(self._exchange)
+
+    async def _require_open(self, exchange: Exchange) -> None:
+        """A new bookmark does not cover the unread responses of a member that has ended: they may be lost since."""
+        for _ in range(_READS_AHEAD_MAX):
+            if exchange.response.is_complete:
+                raise Unavailable("the stream has ended")
+            if not await self._cluster.listen(exchange, 0, self._check, probes=False):
+                return
 
     def _takes_new_history(self) -> bool:
         """True once if the history had no ID, and once for each term after that of the bookmark."""
@@ -124,8 +142,8 @@ class Stream:
         seen: JSON = {}
         if history := _wire.number(self._history, "history"):
             bookmark = self._history.get("bookmark") or f"{history & 0xFFFFFFFF:x}-0-0"
-            term = self._history["header"].get("raft_term", 0)
-            seen = {"bookmark": bookmark, "revision": _wire.revision(self._history), "term": term}
+            header = self._overtaken or self._history["header"]
+            seen = {"bookmark": bookmark, "revision": header.get("revision", 0), "term": header.get("raft_term", 0)}
         call = Call("/holdfast/v1/operations/time", seen, check=self._check, deadline=deadline)
         try:
             now = await self._cluster.call(call)
@@ -141,7 +159,7 @@ class Stream:
                 raise Unavailable("the member does not name its history yet")
             if not _continues(now, self._history):
                 raise HistoryGone("the cluster was rebuilt or set back, and does not continue this stream: read again")
-        self._history, self._checks_without_history = now, 0
+        self._history, self._overtaken, self._checks_without_history = now, {}, 0
         if not now.get("bookmark"):
             self._asked_in_term = _wire.number(now.get("header", {}), "raft_term")
 

@@ -77,22 +77,25 @@ final class MakeMirrorCopy: Sendable {
             }
             try await source.withWatch(of: .prefix(prefix), after: start) { changes in
                 async let _ = changes.keepRequestingProgress()
-                var covered = start.number
+                var latest = TimeResponse()
                 while true {
                     guard let batch = try await changes.nextUnlessResumed() else {
+                        latest = TimeResponse()
                         known.source = try await checkSource(continues: known.source, through: done ?? start, &next)
                         continue
                     }
                     // A later run can verify only what the bookmark covers. One bookmark serves a whole backlog.
-                    if known.source != 0, batch.revision.number > covered {
+                    if known.source != 0, batch.revision.number > latest.header?.revision ?? 0 {
                         let now = try? await source.timeAndHistory(at: batch.revision, since: next.bookmark)
                         if let now, !now.setBack, now.history == known.source {
-                            (next.bookmark, covered) = (now.bookmark, now.header?.revision ?? 0)
+                            (next.bookmark, latest) = (now.bookmark, now)
                         } else {
+                            latest = TimeResponse()
                             known.source = try await checkSource(
                                 continues: known.source, through: batch.revision, &next)
                         }
                     }
+                    try await check(changes, before: latest)
                     // Events with the same revision are written in one transaction, as in the source.
                     var rest = batch.events[...]
                     while let first = rest.first {
@@ -122,6 +125,17 @@ final class MakeMirrorCopy: Sendable {
                 )
             }
             throw error
+        }
+    }
+
+    /// Waits through outages.
+    private func check(_ changes: WatchEvents, before time: TimeResponse) async throws {
+        var backoff = Backoff()
+        while true {
+            do throws(HoldfastError) { return try await changes.checkDelivered(before: time) } catch {
+                guard error.isPassing else { throw error }
+                try await source.clock.sleep(for: backoff.next())
+            }
         }
     }
 
