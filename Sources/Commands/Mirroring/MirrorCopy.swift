@@ -243,7 +243,12 @@ final class MirrorCopy {
     private func checkPosition() async throws -> (cluster: UInt64, revision: MVCC.Revision) {
         let now = try await position()
         guard now.cluster == sourceID else {
-            if history != 0, try await source.timeAndHistory()?.previousHistory == history { try await checkHistory() }
+            if history != 0,
+                try await source.timeAndHistory(since: TimeRequest.bookmark(bookmark, of: history))?.previousHistory
+                    == history
+            {
+                try await checkHistory()
+            }
             throw MirrorError("another cluster now responds at --from")
         }
         guard now.revision < complete else { return now }

@@ -97,7 +97,8 @@ package struct SecondSite: Sendable {
         var first = try await source?.askWhetherAlive()
         // The second site knows a first one that has moved by its earlier ID.
         if ![id, 0, nil].contains(first?.clusterID), copy.sourceHistory != 0,
-            let time = try? await source?.timeAndHistory(),
+            let time = try? await source?.timeAndHistory(
+                since: TimeRequest.bookmark(copy.sourceBookmark, of: copy.sourceHistory)),
             time.history == copy.sourceHistory || time.continues(copy.sourceHistory, through: copy.revision)
         {
             first?.clusterID = id

@@ -277,6 +277,8 @@ def test_readers_miss_two_moves(lab: Lab) -> None:
         sh("holdfast put between 1; holdfast snapshot save move.db")
         move(sh.member)
         sh.wait_for_history()
+    takeover = f"holdfast mirror takeover --from {sh.member.endpoint} --to {second.member.endpoint}"
+    sh.fails(takeover, "the first site responds")
     for reader in readers:
         reader.send_signal(signal.SIGCONT)
     write_and_wait(sh, second, third, "after")
