@@ -19,6 +19,8 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
         /// The deadline until which a member must have accepted the stream; nil once one has.
         var mustBeginBy: HoldfastClock.Instant?
         var history: StreamHistory?
+        /// That of the responses before ``gap``.
+        var lostHistory: StreamHistory?
         /// Whether the history has to be compared before the next response counts.
         var hasMoved = false
         /// Set if the stream began in the first moments of a cluster, before that had named its history.
@@ -83,13 +85,16 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
     /// False for etcd, and if the history is not checked.
     var hasHistory: Bool { state.withLock { $0.history != nil } }
 
+    /// Names what the stream has delivered.
+    var seen: TimeRequest? { state.withLock { $0.lostHistory ?? $0.history }?.seen }
+
     /// The progress of the stream, from which it resumes.
     var course: Course { state.withLock { $0.course } }
 
     func changeCourse(_ change: (inout Course) -> Void) {
         state.withLock {
             change(&$0.course)
-            $0.gap = nil
+            ($0.gap, $0.lostHistory) = (nil, nil)
         }
     }
 
@@ -159,7 +164,7 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
             method == .watch ? .compacted : .offsetGone, .notApplied,
             HoldfastError.otherHistoryMessage)
         if method == .watch { error.restartAt = now.revision }
-        state.withLock { ($0.history, $0.hasMoved, $0.gap) = (now, false, error) }
+        state.withLock { ($0.history, $0.lostHistory, $0.hasMoved, $0.gap) = (now, earlier, false, error) }
         end()
         throw error
     }

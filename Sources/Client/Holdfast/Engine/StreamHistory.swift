@@ -16,17 +16,21 @@ struct StreamHistory: Sendable {
 
     /// Nil for etcd, and if the member rejects the call.
     init?(of client: HoldfastClient, after earlier: StreamHistory? = nil) async throws(HoldfastError) {
-        var request = TimeRequest(
-            bookmark: earlier.map { TimeRequest.bookmark($0.time.bookmark, of: $0.time.history) } ?? "")
-        if let header = earlier?.overtaken ?? earlier?.time.header {
-            (request.revision, request.term) = (header.revision, header.raftTerm)
-        }
         do throws(HoldfastError) {
-            time = try await client.time(for: request)
+            time = try await client.time(for: earlier?.seen ?? TimeRequest())
         } catch {
             guard error.isOutage || error.kind == .cancelled else { return nil }
             throw error
         }
+    }
+
+    /// How far the stream has come, for a member to compare.
+    var seen: TimeRequest {
+        var request = TimeRequest(bookmark: TimeRequest.bookmark(time.bookmark, of: time.history))
+        if let header = overtaken ?? time.header {
+            (request.revision, request.term) = (header.revision, header.raftTerm)
+        }
+        return request
     }
 
     /// False below feature level 5, and in the first moments of a cluster.

@@ -70,6 +70,7 @@ package struct ConsumerShare: Sendable {
         try await topic.withCommits(of: consumer, backlog: backlog) { commits in
             var hasPosition = try await claimPosition()
             try await topic.withMessages(from: .consumer(consumer)) { messages in
+                commits.follow(messages)
                 for try await message in messages {
                     // Messages that have arrived already are delivered after a cancellation too.
                     try Task.checkCancellation()
@@ -99,6 +100,7 @@ package struct ConsumerShare: Sendable {
         try await topic.withCommits(of: consumer, backlog: backlog) { commits in
             var hasPosition = try await claimPosition()
             try await topic.withMessages(from: .consumer(consumer)) { stream in
+                commits.follow(stream)
                 let messages = stream.reader
                 while true {
                     let batch = try await topic.client.run(

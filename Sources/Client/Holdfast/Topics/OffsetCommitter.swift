@@ -27,6 +27,7 @@ package final class OffsetCommitter: Sendable {
         var processed: Int64 = 0
         var committed: Int64 = 0
         var endsAtReset = false
+        var reader: MessageReader?
         /// What was skipped since the last commit became due.
         var skipped: (messages: Int, bytes: Int, since: HoldfastClock.Instant)?
     }
@@ -62,7 +63,8 @@ package final class OffsetCommitter: Sendable {
 
     private func send(_ offset: Int64, isFinal: Bool = false) async throws(HoldfastError) {
         let floor = state.withLock { $0.endsAtReset ? $0.committed : nil }
-        try await topic.commit(offset, of: consumer, token: token, isFinal: isFinal, floor: floor)
+        let seen = state.withLock { $0.reader }?.stream.seen
+        try await topic.commit(offset, of: consumer, token: token, isFinal: isFinal, floor: floor, seen: seen)
         state.withLock { $0.committed = max($0.committed, offset) }
     }
 
@@ -75,6 +77,9 @@ package final class OffsetCommitter: Sendable {
         }
         if let position { state.withLock { ($0.committed, $0.endsAtReset) = (position, true) } }
     }
+
+    /// Makes a commit fail if the cluster has lost messages that this subscription has delivered.
+    package func follow(_ messages: Messages) { state.withLock { $0.reader = messages.reader } }
 
     package func processed(_ message: Message) {
         state.withLock { ($0.processed, $0.skipped) = (message.offset + 1, nil) }

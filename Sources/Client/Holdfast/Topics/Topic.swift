@@ -116,13 +116,17 @@ public struct Topic: Sendable {
     ///   - token: for a task that has none, or a lower one.
     ///   - isFinal: whether the request continues when the task is cancelled.
     ///   - floor: the commit fails if the position was reset below this. For a reader that no token stops.
-    func commit(_ offset: Int64, of consumer: String, token: Int64, isFinal: Bool, floor: Int64? = nil)
+    ///   - seen: names the history of the offset.
+    func commit(
+        _ offset: Int64, of consumer: String, token: Int64, isFinal: Bool, floor: Int64? = nil, seen: TimeRequest? = nil
+    )
         async throws(HoldfastError)
     {
         var request = CommitRequest()
         request.topic = name
         request.consumer = consumer
         request.offset = offset
+        request.seen = seen
         let own = try await FencingContext.current.known(to: client).commitToken(of: consumer, in: name)
         request.token = max(own ?? 0, token)
         guard let floor else { return _ = try await client.write(.topicsCommit, request, isFinal: isFinal) }

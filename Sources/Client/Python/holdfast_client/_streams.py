@@ -136,15 +136,19 @@ class Stream:
         with contextlib.suppress(HoldfastError, ValueError):
             await self._open(0)
 
+    def seen(self) -> JSON:
+        """Names what the stream has delivered, for a member to compare."""
+        known = self._history or {}
+        if not (history := _wire.number(known, "history")):
+            return {}
+        header = self._overtaken or known["header"]
+        bookmark = known.get("bookmark") or f"{history & 0xFFFFFFFF:x}-0-0"
+        return {"bookmark": bookmark, "revision": header.get("revision", 0), "term": header.get("raft_term", 0)}
+
     async def _check_history(self, deadline: float) -> None:
         if self._history is None:
             return
-        seen: JSON = {}
-        if history := _wire.number(self._history, "history"):
-            bookmark = self._history.get("bookmark") or f"{history & 0xFFFFFFFF:x}-0-0"
-            header = self._overtaken or self._history["header"]
-            seen = {"bookmark": bookmark, "revision": header.get("revision", 0), "term": header.get("raft_term", 0)}
-        call = Call("/holdfast/v1/operations/time", seen, check=self._check, deadline=deadline)
+        call = Call("/holdfast/v1/operations/time", self.seen(), check=self._check, deadline=deadline)
         try:
             now = await self._cluster.call(call)
         except Unavailable:

@@ -149,7 +149,7 @@ class Consumer(_Subscription):
 
     async def _try_commit(self, deadline: float) -> None:
         request = {"topic": self._topic, "consumer": self._name, "offset": self._delivered, "token": self._token}
-        commit = await self._client._write_call(f"{_TOPICS}/commit", request)
+        commit = await self._client._write_call(f"{_TOPICS}/commit", {**request, "seen": self._stream.seen()})
         commit.deadline = deadline
         try:
             await self._client._cluster.call(commit)

@@ -61,13 +61,13 @@ struct TopicSubscribeCommand: ClientCommand {
                 end = newest ?? 0
             }
             guard case .consumer(let name) = start else {
-                try await report(topic, until: end, context) { _ in }
+                try await report(topic, until: end, context, commits: nil)
                 return .done
             }
             try await topic.withCommits(of: name, token: topic.tokenToContinue(name)) { commits in
                 try await commits.endAtReset()
                 do {
-                    try await report(topic, until: end, context) { commits.processed($0) }
+                    try await report(topic, until: end, context, commits: commits)
                 } catch is OutputClosed {
                     // Not an error here: the offsets of the printed messages must still be committed.
                 } catch let error as HoldfastError {
@@ -100,14 +100,14 @@ struct TopicSubscribeCommand: ClientCommand {
 
     /// - Parameter end: the offset of the last message to print; nil to follow the topic.
     private func report(
-        _ topic: Topic, until end: Int64?, _ context: CommandContext, _ reported: @escaping @Sendable (Message) -> Void
+        _ topic: Topic, until end: Int64?, _ context: CommandContext, commits: OffsetCommitter?
     ) async throws {
         let hasBegun = Atomic(false)
         try await withThrowingTaskGroup(of: Bool.self) { race in
             race.addTask { @Sendable in
-                try await printMessages(of: topic, until: end, context) { message in
+                try await printMessages(of: topic, until: end, context, commits) { message in
                     hasBegun.store(true, ordering: .relaxed)
-                    reported(message)
+                    commits?.processed(message)
                 }
                 return true
             }
@@ -127,10 +127,12 @@ struct TopicSubscribeCommand: ClientCommand {
     }
 
     private func printMessages(
-        of topic: Topic, until end: Int64?, _ context: CommandContext, _ reported: (Message) -> Void
+        of topic: Topic, until end: Int64?, _ context: CommandContext, _ commits: OffsetCommitter?,
+        _ reported: (Message) -> Void
     ) async throws {
         var (end, printed) = (end, 0)
         try await topic.withMessages(from: start) { messages in
+            commits?.follow(messages)
             for try await message in messages {
                 #if Mutations
                     if end ?? .max < message.offset, hasMutation(.noFollowWaitsForDeleted) { end = nil }

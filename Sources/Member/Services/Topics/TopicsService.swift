@@ -29,7 +29,19 @@ final class TopicsService: Service {
                 try write(.configure(try Topic(named: request.topic), retention), with: request.transaction, call)
             },
             Route(.topicsCommit) { [self] request, call throws(RequestError) in
-                try write(.commit(try commit(request)), with: request.transaction, call)
+                let command = TopicCommand.commit(try commit(request))
+                guard lacks(request.seen) else { return try write(command, with: request.transaction, call) }
+                // This member may only be behind.
+                member.read(call) { [unowned self] () throws(RequestError) in
+                    guard !lacks(request.seen) else {
+                        throw RequestError(
+                            RegistryError(
+                                .offsetGone,
+                                "the cluster was set back, and may have other messages at these offsets: start the consumer again"
+                            ))
+                    }
+                    try write(command, with: request.transaction, call)
+                }
             },
             Route(.topicsDelete) { [self] request, call throws(RequestError) in
                 try write(.delete(try Topic(named: request.topic)), with: request.transaction, call)
@@ -49,6 +61,12 @@ final class TopicsService: Service {
 
     private func write(_ command: TopicCommand, with transaction: [UInt8], _ call: Call) throws(RequestError) {
         try member.write(.registry(.topic(command), member.attachedTransaction(transaction)), call)
+    }
+
+    private func lacks(_ seen: TimeRequest?) -> Bool {
+        guard let seen, let bookmark = HistoryBookmark(seen.bookmark) else { return false }
+        return member.node.state.lacks(bookmark, orLater: (Revision(seen.revision), seen.term))
+            || member.node.state.isUnrelated(to: bookmark)
     }
 
     private func commit(_ request: CommitRequest) throws(RequestError) -> TopicCommit {
