@@ -51,6 +51,9 @@ public struct ChangeFeed: Sendable {
             .snapshotNeeded, .notApplied,
             "feed \(name) is too far behind: changes that it has not read were compacted. Start it again from a snapshot"
         )
+        if compacted.message == HoldfastError.otherHistoryMessage {
+            error.message = "feed \(name): \(compacted.message)"
+        }
         error.current = compacted.restartAt?.number
         return error
     }
