@@ -162,7 +162,13 @@ def test_first_member_starts_without_its_disk(lab: Lab) -> None:
     revision = first.put("old")
     first.kill()
     shutil.rmtree(first.directory)
-    first.launch(among=[first]).process.wait_for_output("belong to another cluster with the same ID")
+    # If they reject it before it has elected itself, it ends with the error for a replaced disk.
+    for other in cluster.members[1:]:
+        other.kill()
+    first.launch(among=[first]).wait_until_ready()
+    for other in cluster.members[1:]:
+        other.launch()
+    first.process.wait_for_output("belong to another cluster with the same ID")
     first.process.exit_code()
     # Now no peer tells it.
     sh.until(f"holdfast member remove {first.name}")
