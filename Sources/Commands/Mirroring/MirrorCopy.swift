@@ -125,7 +125,9 @@ final class MirrorCopy {
         try await checkHistory()
         rulesReader.begin()
         try await rulesReader.update()
-        if status.mirrorsUsers, rulesReader.rules == nil { throw Self.outdatedUsers(because: Self.lacksRoot) }
+        if status.mirrorsUsers, rulesReader.rules == nil {
+            throw MirrorError.outdatedUsers(because: MirrorError.lacksRoot)
+        }
         let claimedAt = clock.now
         claimed = try await target.apply(.claim(source: status.mirror ? status.source : sourceID))
         (attempt, complete) = (claimed.attempt, MVCC.Revision(claimed.revision))
@@ -171,7 +173,7 @@ final class MirrorCopy {
         } else if rules?.auth.isEnabled != false {
             try await goOnWithoutRules(
                 because: rules == nil
-                    ? Self.lacksRoot
+                    ? MirrorError.lacksRoot
                     : "the second site is below feature level \(Feature.fullMirrors.level)")
         }
         rulesVersion = rules?.version ?? 0
@@ -185,16 +187,8 @@ final class MirrorCopy {
         try await send(.rules)
     }
 
-    private static let lacksRoot = "the user of the first site lacks the role root"
-
-    private static func outdatedUsers(because reason: String) -> MirrorError {
-        MirrorError(
-            "the mirror has the first site's users and cannot keep them up to date, because \(reason). A takeover would enable outdated permissions"
-        )
-    }
-
     private func goOnWithoutRules(because reason: String) async throws {
-        guard !claimed.mirrorsUsers else { throw Self.outdatedUsers(because: reason) }
+        guard !claimed.mirrorsUsers else { throw MirrorError.outdatedUsers(because: reason) }
         // Earlier releases do not say it in their response.
         let isProtected = claimed.authenticates ? true : try await target.users.status().mustLogIn
         guard !isProtected, !options.allowsNoAuthentication else {
@@ -450,16 +444,7 @@ final class MirrorCopy {
 
     private func add(_ keyValue: MVCC.KeyValue, isChange: Bool) async throws {
         if let feature = keyValue.neededFeature, !claimed.allows(feature) {
-            let records =
-                switch feature {
-                case .delayPerHolder: "a lock delay or a minimum time of a lock"
-                case .partitionSuccessors: "a member of a partition group that restarts"
-                case .nameRules: "a blocked name, or a namespace that was changed or removed"
-                default: "names with the step unicode, or partitions that follow load"
-                }
-            throw MirrorError(
-                "the first site has \(records), and the second site is below feature level \(feature.level). Upgrade the second site"
-            )
+            throw MirrorError.secondSiteLacks(feature)
         }
         last = (keyValue.modified, keyValue.modified == last.revision ? last.order + 1 : 0)
         // A takeover undoes a part of a revision by writing its keys again, which changes their revisions and versions.
