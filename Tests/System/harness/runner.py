@@ -46,8 +46,8 @@ class RunningPart:
         # `nice` would not do: under root, `swift build` starts its compilers with the normal priority.
         priority = ["chrt", "--idle", "0"] if part.load is Load.COMPUTES else []
         with open(self.log, "wb") as log:
-            # Tests end programs with SIGINT, which is ignored if the run is a background job of a shell.
-            command = ["env", "--default-signal=INT,QUIT", *priority, *part.command]
+            # Tests send these signals, which are ignored if the run is a background job of a shell, or under nohup.
+            command = ["env", "--default-signal=HUP,INT,QUIT", *priority, *part.command]
             self.process = subprocess.Popen(
                 command, stdin=subprocess.DEVNULL, stdout=None if is_shown else log, stderr=subprocess.STDOUT,
                 env={**environment, "SKIPS_FILE": str(self.skips)}, process_group=0)
