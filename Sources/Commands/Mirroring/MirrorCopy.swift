@@ -20,16 +20,16 @@ final class MirrorCopy {
     /// For how long pages are copied before the changes have their turn again. The history of busy registries lasts about a second.
     private static let scanTime = Duration.milliseconds(150)
 
-    private let source: HoldfastClient
+    let source: HoldfastClient
     private let target: HoldfastClient
     private let clock = HoldfastClock()
     private let options: MirrorOptions
-    private var prefix: [UInt8] { options.prefix }
+    var prefix: [UInt8] { options.prefix }
     private let rulesReader: RulesReader
     private let observer: MirrorObserver
 
-    private var sourceID: UInt64 = 0
-    private var attempt: UInt64 = 0
+    private(set) var sourceID: UInt64 = 0
+    private(set) var attempt: UInt64 = 0
     private var steps: UInt64 = 0
     /// The second site, as it responded to the claim.
     private var claimed = MigrationResponse()
@@ -48,15 +48,15 @@ final class MirrorCopy {
     /// The second site has every write that was acknowledged before this time.
     private var caughtUpAt = HoldfastClock().now
     /// The history from which the copy is; 0 if the first site has no ID for it.
-    private var history: UInt64 = 0
+    var history: UInt64 = 0
     /// A state of the first site that is about as new as the copy, or newer.
-    private var bookmark = ""
-    private var followed: [WatchEvents] = []
+    var bookmark = ""
+    private(set) var followed: [WatchEvents] = []
     /// What the second site has from the last report.
     private var reported = (bookmark: "", sourceRevision: MVCC.Revision.zero)
-    private var sourceMilliseconds: UInt64 = 0
+    var sourceMilliseconds: UInt64 = 0
     /// False for etcd.
-    private var sourceTellsTime = true
+    var sourceTellsTime = true
 
     init(
         from source: HoldfastClient, to target: HoldfastClient, _ options: MirrorOptions, _ rulesReader: RulesReader,
@@ -141,19 +141,6 @@ final class MirrorCopy {
         try await checkSource()
     }
 
-    /// Expects the history of the copy, or the one that continues it after a planned move.
-    private func expectHistory(of copy: MigrationResponse) async throws {
-        (history, bookmark) = (copy.sourceHistory, TimeRequest.bookmark(copy.sourceBookmark, of: copy.sourceHistory))
-        guard let time = try await source.timeAndHistory(since: bookmark),
-            time.continues(history, through: max(copy.revision, copy.sourceRevision))
-        else { return }
-        guard time.history != 0 else { throw Self.historyIsUnnamed }
-        history = time.history
-    }
-
-    private static let historyIsUnnamed = HoldfastError(
-        .unavailable, .notApplied, "the first site does not name its history yet")
-
     /// Call this after anything is read from the first site, and before that is sent to the second. So no key arrives before the rules that protect it.
     private func checkSource() async throws {
         try await rulesReader.update()
@@ -200,68 +187,12 @@ final class MirrorCopy {
                 + "Enable authentication at the second site before it becomes a mirror, or use --allow-no-auth")
     }
 
-    /// A first site that was rebuilt with its usual flags has the same cluster ID, and soon the same revisions.
-    private func checkHistory() async throws {
-        guard sourceTellsTime else { return }
-        let response = try await source.timeAndHistory(since: bookmark)
-        let time = response ?? TimeResponse()
-        sourceTellsTime = response != nil
-        sourceMilliseconds = time.milliseconds
-        if history == 0 { history = time.history }
-        if time.setBack, [time.history, time.previousHistory].contains(history) { try await endAtLostData() }
-        guard time.history != history else {
-            for watch in followed { try await watch.checkDelivered(before: time) }
-            return bookmark = time.bookmark
-        }
-        #if Mutations
-            if hasMutation(.mirrorIgnoresHistory) { return }
-        #endif
-        guard time.history != 0 || !sourceTellsTime else { throw Self.historyIsUnnamed }
-        // The next attempt finds out whether the copy is ahead of the move.
-        if attempt != 0, time.previousHistory == history {
-            throw HoldfastError(.unavailable, .notApplied, "the first site was moved")
-        }
-        throw MirrorError.sourceWasRebuilt
-    }
-
     /// Two clusters with the same peer addresses and token have the same ID. They differ if the claim has not closed the first site.
     private func checkSitesDiffer() async throws {
         let first: MigrationResponse = try await source.ask(.migrationStatus, MigrationStatusRequest())
         guard first.state == .copying else { return }
         try await send(.abort)
         throw MirrorError("--from and --to are the same cluster")
-    }
-
-    /// All that shows a rebuilt site which names no history.
-    @discardableResult
-    private func checkPosition() async throws -> (cluster: UInt64, revision: MVCC.Revision) {
-        let now = try await position()
-        guard now.cluster == sourceID else {
-            if history != 0,
-                try await source.timeAndHistory(since: TimeRequest.bookmark(bookmark, of: history))?.previousHistory
-                    == history
-            {
-                try await checkHistory()
-            }
-            throw MirrorError("another cluster now responds at --from")
-        }
-        guard now.revision < complete else { return now }
-        try await checkHistory()
-        try await endAtLostData()
-    }
-
-    private func endAtLostData() async throws -> Never {
-        // No cluster has this history, so later runs find that it differs, also once the revisions have caught up.
-        history = .max
-        if attempt != 0 { try await report() }
-        throw MirrorError.sourceWentBack
-    }
-
-    private func position() async throws -> (cluster: UInt64, revision: MVCC.Revision) {
-        var request = RangeRequest(key: prefix.isEmpty ? [0] : prefix)
-        request.countOnly = true
-        let response: RangeResponse = try await source.ask(.kvRange, request)
-        return (response.header?.clusterID ?? 0, MVCC.Revision(response.header?.revision ?? 0))
     }
 
     /// Whether the first site still has the changes after the copy.
@@ -467,7 +398,7 @@ final class MirrorCopy {
         (batch, complete) = (emptyBatch, revision)
     }
 
-    private func report(sourceRevision: MVCC.Revision? = nil) async throws {
+    func report(sourceRevision: MVCC.Revision? = nil) async throws {
         var request = MigrationApplyRequest()
         let now = Clocks.realtime() / 1_000_000
         let lag = UInt32(clamping: Int((clock.now - caughtUpAt) / .milliseconds(1)) + 1)
