@@ -84,18 +84,20 @@ final class MakeMirrorCopy: Sendable {
                         known.source = try await checkSource(continues: known.source, through: done ?? start, &next)
                         continue
                     }
+                    var checked = next
                     // A later run can verify only what the bookmark covers. One bookmark serves a whole backlog.
                     if known.source != 0, batch.revision.number > latest.header?.revision ?? 0 {
                         let now = try? await source.timeAndHistory(at: batch.revision, since: next.bookmark)
                         if let now, !now.setBack, now.history == known.source {
-                            (next.bookmark, latest) = (now.bookmark, now)
+                            (checked.bookmark, latest) = (now.bookmark, now)
                         } else {
                             latest = TimeResponse()
                             known.source = try await checkSource(
-                                continues: known.source, through: batch.revision, &next)
+                                continues: known.source, through: batch.revision, &checked)
                         }
                     }
                     try await check(changes, before: latest)
+                    next = checked
                     // Events with the same revision are written in one transaction, as in the source.
                     var rest = batch.events[...]
                     while let first = rest.first {
