@@ -310,6 +310,8 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case releaseFailsFinishedWork = 474
     case ignoresTimelines = 475
     case ignoresInheritedLocks = 476
+    case feedIgnoresSetBack = 477
+    case commitIgnoresSetBack = 478
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

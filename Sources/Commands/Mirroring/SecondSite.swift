@@ -32,7 +32,7 @@ package struct SecondSite: Sendable {
                 }
                 if error.code == .unsupported { throw MirrorError("--to is etcd, or an older release of Holdfast") }
                 guard error.isPassing || error.code == .compacted else { throw error }
-                if error.code == .compacted, error.message != HoldfastError.otherHistoryMessage {
+                if error.code == .compacted, !error.isOfOtherHistory {
                     lostAt = copy.complete
                 }
                 if error.message != lastProblem {

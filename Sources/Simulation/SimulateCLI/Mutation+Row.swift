@@ -187,6 +187,10 @@
                 Row(
                     "a cluster that is restored with its usual flags has the ID of the old one", whole: "backup",
                     seeds: 40)
+            case .feedIgnoresSetBack:
+                Row("a feed commits a revision that the cluster has lost", whole: "set-back", seeds: 40)
+            case .commitIgnoresSetBack:
+                Row("a consumer commits an offset that the cluster has lost", whole: "set-back", seeds: 40)
             case .ignoresTimelines:
                 Row("a watch goes on in a cluster whose disks were set back", whole: "set-back", seeds: 40)
             case .streamIgnoresHistory:

@@ -85,8 +85,8 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
     /// False for etcd, and if the history is not checked.
     var hasHistory: Bool { state.withLock { $0.history != nil } }
 
-    /// Names what the stream has delivered.
-    var seen: TimeRequest? { state.withLock { $0.lostHistory ?? $0.history }?.seen }
+    /// That of the responses that the stream has delivered.
+    var history: StreamHistory? { state.withLock { $0.lostHistory ?? $0.history } }
 
     /// The progress of the stream, from which it resumes.
     var course: Course { state.withLock { $0.course } }
@@ -144,8 +144,6 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
         }
     }
 
-    private static var attemptsWithoutHistoryID: Int { 100 }
-
     /// Fails if the cluster has lost what the stream has delivered. Call this before you store that with the bookmark of `time`.
     func checkDelivered(before time: TimeResponse) async throws(HoldfastError) {
         guard let own = state.withLock({ $0.history }), own.hasID, !own.isCovered(by: time) else { return }
@@ -154,11 +152,7 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
 
     /// Ends the stream unless the present history continues the earlier one.
     private func history(after earlier: StreamHistory) async throws(HoldfastError) -> StreamHistory {
-        var now = try await StreamHistory(of: client, after: earlier) ?? earlier
-        for _ in 0..<Self.attemptsWithoutHistoryID where earlier.hasID && !now.hasID {
-            try await client.pause(for: .milliseconds(100))
-            now = try await StreamHistory(of: client, after: earlier) ?? earlier
-        }
+        let now = try await earlier.present(of: client)
         guard !now.continues(earlier) else { return now }
         var error = HoldfastError(
             method == .watch ? .compacted : .offsetGone, .notApplied,

@@ -9,19 +9,34 @@ internal import HoldfastAPI
 struct StreamHistory: Sendable {
     /// A restore or a takeover raises revisions above this, so it repeats none.
     private static let raisedRevisionsMin: Int64 = 1 << 50
+    private static let attemptsWithoutID = 100
 
     private(set) var time: TimeResponse
     /// The header of the last response, if that is of an earlier term than the bookmark. It has waited, and may be lost since.
     private var overtaken: ResponseHeader?
 
     /// Nil for etcd, and if the member rejects the call.
-    init?(of client: HoldfastClient, after earlier: StreamHistory? = nil) async throws(HoldfastError) {
+    ///
+    /// - Parameter revision: one that the member must have applied.
+    init?(of client: HoldfastClient, after earlier: StreamHistory? = nil, at revision: Revision? = nil)
+        async throws(HoldfastError)
+    {
         do throws(HoldfastError) {
-            time = try await client.time(for: earlier?.seen ?? TimeRequest())
+            time = try await client.time(for: earlier?.seen ?? TimeRequest(), at: revision)
         } catch {
             guard error.isOutage || error.kind == .cancelled else { return nil }
             throw error
         }
+    }
+
+    /// The cluster's history now, as compared with this one. It waits for a new cluster to name it.
+    func present(of client: HoldfastClient) async throws(HoldfastError) -> StreamHistory {
+        var now = try await StreamHistory(of: client, after: self) ?? self
+        for _ in 0..<Self.attemptsWithoutID where hasID && !now.hasID {
+            try await client.pause(for: .milliseconds(100))
+            now = try await StreamHistory(of: client, after: self) ?? self
+        }
+        return now
     }
 
     /// How far the stream has come, for a member to compare.
@@ -79,6 +94,9 @@ struct StreamHistory: Sendable {
 }
 
 extension HoldfastError {
-    package static let otherHistoryMessage =
+    /// Whether a stream has ended because the cluster has lost data, and not because of a compaction or a retention.
+    package var isOfOtherHistory: Bool { message == Self.otherHistoryMessage }
+
+    static let otherHistoryMessage =
         "the cluster was rebuilt or set back, and its data does not continue what this stream has delivered: read it again from the start"
 }

@@ -12,6 +12,7 @@ public struct ChangeFeed: Sendable {
     public let name: String
     public let range: KeyRange
     let client: HoldfastClient
+    let delivered = Delivered()
 
     /// The key of the position. It is outside the client's prefix, where the leader finds it.
     var key: Key { Key(FeedPosition.prefix + client.absolute(Key(name)).bytes) }
@@ -37,6 +38,10 @@ public struct ChangeFeed: Sendable {
         do {
             return try await client.withWatch(of: range, after: position) { events in
                 hasBegun = true
+                try await client.whenAvailable { () throws(HoldfastError) in
+                    try await checkCluster(continues: delivered.history)
+                }
+                delivered.history = events.reader.stream.history
                 async let _ = events.keepRequestingProgress()
                 return try await body(FeedChanges(self, events, at: stored))
             }
@@ -51,9 +56,7 @@ public struct ChangeFeed: Sendable {
             .snapshotNeeded, .notApplied,
             "feed \(name) is too far behind: changes that it has not read were compacted. Start it again from a snapshot"
         )
-        if compacted.message == HoldfastError.otherHistoryMessage {
-            error.message = "feed \(name): \(compacted.message)"
-        }
+        if compacted.isOfOtherHistory { error.message = "feed \(name): \(compacted.message)" }
         error.current = compacted.restartAt?.number
         return error
     }
@@ -66,16 +69,19 @@ public struct ChangeFeed: Sendable {
         let before = try await stored()
         var keys = try await client.pages(of: range)
         keys.hidden = hidden
-        return FeedSnapshot(keys: keys, before: before)
+        let history = try await StreamHistory(of: client, at: keys.revision)
+        delivered.history = history
+        return FeedSnapshot(keys: keys, before: before, history: history)
     }
 
     /// Moves the position to the revision of the snapshot, together with the operations.
     ///
-    /// - Throws: ``HoldfastError/Code/conflict`` if another reader has moved the feed since the snapshot began.
+    /// - Throws: ``HoldfastError/Code/conflict`` if another reader has moved the feed since the snapshot began,
+    ///   and ``HoldfastError/Code/snapshotNeeded`` if the cluster has lost its revision.
     public func commit(
         _ snapshot: FeedSnapshot, with build: (inout Transaction.Operations) -> Void = { _ in }
     ) async throws(HoldfastError) {
-        _ = try await move(to: snapshot.keys.revision, from: snapshot.before, build)
+        _ = try await move(to: snapshot.keys.revision, in: snapshot.history, from: snapshot.before, build)
     }
 
     /// Deletes the position. No more history is kept for the feed.
@@ -123,8 +129,10 @@ public struct ChangeFeed: Sendable {
     }
 
     func move(
-        to position: Revision, events: Int = 0, from before: Stored, _ build: (inout Transaction.Operations) -> Void
+        to position: Revision, events: Int = 0, in history: StreamHistory?, from before: Stored,
+        _ build: (inout Transaction.Operations) -> Void
     ) async throws(HoldfastError) -> Stored {
+        try await checkCluster(continues: history)
         var own = Transaction()
         own.then { operations in
             build(&operations)
@@ -152,6 +160,7 @@ public struct ChangeFeed: Sendable {
 public struct FeedSnapshot: Sendable {
     public let keys: KeyPages
     let before: ChangeFeed.Stored
+    let history: StreamHistory?
 }
 
 /// The state of a feed.

@@ -1,3 +1,4 @@
+internal import HoldfastAPI
 internal import Synchronization
 
 /// The changes of a ``ChangeFeed`` after its position, in batches of whole revisions. The sequence ends only with an error.
@@ -27,7 +28,8 @@ public final class FeedChanges: AsyncSequence, Sendable {
 
     /// Moves the position behind this batch, and makes the operations in the same transaction. Of several writes to one key the last one counts.
     ///
-    /// - Throws: ``HoldfastError/Code/conflict`` if the batch is committed already, or another reader has moved the feed. Nothing is written then.
+    /// - Throws: ``HoldfastError/Code/conflict`` if the batch is committed already, or another reader has moved the feed,
+    ///   and ``HoldfastError/Code/snapshotNeeded`` if the cluster has lost the batch. Nothing is written then.
     public func commit(
         _ batch: WatchEventBatch, with build: (inout Transaction.Operations) -> Void = { _ in }
     ) async throws(HoldfastError) {
@@ -42,9 +44,12 @@ public final class FeedChanges: AsyncSequence, Sendable {
     func commit(through revision: Revision, andEvents count: Int, with build: (inout Transaction.Operations) -> Void)
         async throws(HoldfastError)
     {
-        let before = stored.withLock { $0 }
+        var before = stored.withLock { $0 }
+        let history = reading.withLock { $0.history }
+        // After a planned move the watch continues in another history.
+        if let history, history.hasID { before.history = history.time.history }
         let events = count + (before.position == revision ? before.events : 0)
-        let after = try await feed.move(to: revision, events: events, from: before, build)
+        let after = try await feed.move(to: revision, events: events, in: history, from: before, build)
         stored.withLock { $0 = after }
     }
 
@@ -64,8 +69,12 @@ public final class FeedChanges: AsyncSequence, Sendable {
             do throws(HoldfastError) {
                 batch = try await events.reader.next()
             } catch {
+                if error.isOfOtherHistory { try await feed.abandonPosition() }
                 throw error.code == .compacted ? feed.behind(error) : error
             }
+            let history = events.reader.stream.history
+            feed.delivered.history = history
+            reading.withLock { $0.history = history }
             if let hidden = feed.hidden { batch.events.removeAll { hidden.contains($0.key) } }
             if reading.withLock({ $0.add(batch) }) { return batch }
         }
@@ -79,6 +88,7 @@ public final class FeedChanges: AsyncSequence, Sendable {
         /// Events of the first revision that an earlier reader has committed.
         var committed: Int
         var waiting: ArraySlice<WatchEvent> = []
+        var history: StreamHistory?
 
         /// Returns whether the batch is to be delivered as progress.
         mutating func add(_ batch: WatchEventBatch) -> Bool {

@@ -63,7 +63,7 @@ package final class OffsetCommitter: Sendable {
 
     private func send(_ offset: Int64, isFinal: Bool = false) async throws(HoldfastError) {
         let floor = state.withLock { $0.endsAtReset ? $0.committed : nil }
-        let seen = state.withLock { $0.reader }?.stream.seen
+        let seen = state.withLock { $0.reader }?.stream.history?.seen
         try await topic.commit(offset, of: consumer, token: token, isFinal: isFinal, floor: floor, seen: seen)
         state.withLock { $0.committed = max($0.committed, offset) }
     }

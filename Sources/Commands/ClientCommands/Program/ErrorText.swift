@@ -11,7 +11,7 @@ struct ErrorText: CustomStringConvertible {
         if error.code == .unsupported, error.message.contains("unknown method"), error.message.contains("holdfast.v1") {
             text += "\nThe member runs an older release: upgrade it, or ask another member."
         }
-        if let revision = error.restartAt, error.message != HoldfastError.otherHistoryMessage {
+        if let revision = error.restartAt, !error.isOfOtherHistory {
             text += "\nThe oldest revision that is kept is \(revision)."
         }
         // The message of that code says what happened.
