@@ -1,6 +1,5 @@
 """Readers of a cluster that is moved with --keep-revisions continue, unless they are ahead of its backup."""
 
-import base64
 import contextlib
 import json
 import shutil
@@ -400,47 +399,3 @@ def test_unread_responses_of_a_cluster_that_was_set_back(lab: Lab) -> None:
         reader.send_signal(signal.SIGCONT)
         wait_until("it ends or catches up", lambda one=reader, read=output: not one.is_running() or "new8" in read())
         expect("it skips nothing", "new8" not in output() or "new1" in output())
-
-
-def test_consumers_commit_no_lost_offset(lab: Lab) -> None:
-    sh = Shell(member := lab.member().start())
-    sh.wait_for_history()
-    sh("holdfast topic configure t; holdfast topic publish t kept")
-    command = sh.start("consumer", "holdfast topic subscribe t --consumer command")
-    with contextlib.suppress(HistoryGone), Client(member.url).consume("t", "python", ttl=3600) as messages:
-        messages.next()
-        messages.commit()
-        sh.until("holdfast topic info t | grep 'command: next offset 2'")
-        command.send_signal(signal.SIGSTOP)
-        copy_disks(member.cluster)
-        sh("holdfast topic publish t lost")
-        messages.next()
-        set_back(member.cluster)
-        sh("for n in 1 2 3; do holdfast topic publish t new$n; done")
-        messages.commit()
-    expect("Python keeps its position", "python: next offset 2" in sh("holdfast topic info t"))
-    command.send_signal(signal.SIGCONT)
-    wait_until("it ends or catches up", lambda: not command.is_running() or "new3" in command.output())
-    command.stop()
-    output = command.output() + sh("holdfast topic subscribe t --consumer command --no-follow")
-    expect("the command skips nothing", "new1" in output)
-
-
-def test_busy_feed_of_a_cluster_that_was_set_back(lab: Lab) -> None:
-    sh = Shell(member := lab.member().start())
-    sh.wait_for_history()
-    key = {name: base64.b64encode(f"d/{name}".encode()).decode() for name in ["kept", "lost", "new1", "new2"]}
-    program = f"if tee -a seen | grep -q {key['lost']}; then until test -e go; do sleep 0.1; done; fi"
-    line = f"holdfast feed follow f d/ --prefix --ttl 3600 -- sh -c '{program}'"
-    sh.start("feed", line)
-    sh.until("holdfast feed list | grep -w f")
-    member.put("d/kept")
-    sh.until(f"grep {key['kept']} seen")
-    copy_disks(member.cluster)
-    member.put("d/lost")
-    sh.until(f"grep {key['lost']} seen")
-    set_back(member.cluster)
-    member.put("d/new1")
-    sh("holdfast put d/new2 x; touch go")
-    sh.until(f"grep {key['new2']} seen")
-    expect("it skips nothing", key["new1"] in sh("cat seen"))

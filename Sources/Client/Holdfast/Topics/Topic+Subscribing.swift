@@ -44,7 +44,10 @@ extension HoldfastClient {
         let stream = ResumingStream(.topicsSubscribe, SubscriptionProgress(positions, oldest: oldest), of: self)
         defer { stream.end() }
         try await stream.begin()
-        return try await body(Messages(reader: MessageReader(stream)))
+        let open = Topic.subscriptions + topics.keys.map { (topic: $0, stream: stream) }
+        return try await Topic.$subscriptions.withValue(open) {
+            try await body(Messages(reader: MessageReader(stream)))
+        }
     }
 
     /// A stream that resumes must know its offset. If the next member resolved the start again, it could skip messages.

@@ -2,6 +2,7 @@
     internal import Mutations
 #endif
 
+internal import ClientCore
 internal import EtcdAPI
 internal import HoldfastAPI
 internal import Protobuf
@@ -15,6 +16,9 @@ public struct Topic: Sendable {
     package static let publishedMax = 1_024
     /// A size of messages that fits into a request, beside a transaction.
     package static let batchBytesMax = 500_000
+
+    /// Those in whose scope the task runs, the innermost last.
+    @TaskLocal static var subscriptions: [(topic: String, stream: ResumingStream<SubscriptionProgress>)] = []
 
     /// How much a topic keeps. Messages beyond any of these limits are deleted, the oldest ones first; the newest message always stays.
     public struct Retention: Hashable, Sendable {
@@ -105,11 +109,13 @@ public struct Topic: Sendable {
     /// Stores how far a consumer has read, so that it can continue there with ``Start/consumer(_:)``.
     ///
     /// A lower offset than the stored one changes nothing. Under a lock, the commit carries the lock's token:
-    /// earlier holders of the lock can then no longer commit.
+    /// earlier holders of the lock can then no longer commit. Inside `withMessages` it fails with ``HoldfastError/Code/offsetGone``
+    /// if the cluster has lost messages that the subscription has delivered.
     ///
     /// - Parameter offset: the first message that the consumer has not processed.
     public func commit(_ offset: Int64, of consumer: String) async throws(HoldfastError) {
-        try await commit(offset, of: consumer, token: 0, isFinal: false)
+        let stream = Self.subscriptions.last { $0.topic == name && $0.stream.client.runtime === client.runtime }?.stream
+        try await commit(offset, of: consumer, token: 0, isFinal: false, seen: stream?.history?.seen)
     }
 
     /// - Parameters:

@@ -21,6 +21,9 @@ public struct Ancestors: Hashable, Sendable {
 
     subscript(bookmark: HistoryBookmark) -> Ancestor? { all.last { bookmark.isOf(history: $0.id) } }
 
+    /// Whether another history was between that one and this one.
+    func hasSuccessor(of ancestor: Ancestor) -> Bool { all.last?.id != ancestor.id }
+
     /// The history of the bookmark, or else the last one, if only moves have led from it to this one.
     public func moved(since bookmark: HistoryBookmark?) -> Ancestor? {
         [bookmark.flatMap { self[$0] }, all.last].compactMap(\.self).first(where: \.isMoved)

@@ -42,6 +42,20 @@ extension CoordinationState {
         return knowsAncestors && !bookmark.isOf(history: history.id) && history.ancestors[bookmark] == nil
     }
 
+    /// Whether revisions and offsets that a reader has seen may stand for other data here.
+    public func reusesNumbers(of bookmark: HistoryBookmark, orLater later: (revision: Revision, term: UInt64)) -> Bool {
+        #if Mutations
+            if hasMutation(.commitIgnoresSetBack) { return false }
+        #endif
+        // A later restore raises the numbers, but keeps what was written after a move.
+        if let origin = history.ancestors[bookmark], max(bookmark.revision, later.revision) > origin.revision,
+            origin.isMoved || history.ancestors.hasSuccessor(of: origin)
+        {
+            return true
+        }
+        return lacks(bookmark, orLater: later) || isUnrelated(to: bookmark)
+    }
+
     /// Whether a reader has seen something of this history that this state lacks. After a linearizable read, that means it is lost.
     ///
     /// For the history of a restored backup, it is whether the backup has other changes than the reader has seen, and not only fewer.

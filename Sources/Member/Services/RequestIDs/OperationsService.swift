@@ -32,9 +32,8 @@ final class OperationsService: Service {
     }
 
     private func time(_ request: TimeRequest, _ call: Call) throws(RequestError) {
-        guard !request.bookmark.isEmpty else { return call.respond(now(since: nil, isSetBack: false).encoded()) }
-        guard let bookmark = HistoryBookmark(request.bookmark) else {
-            throw RequestError(.invalidArgument, "holdfast: bookmark must be that of an earlier response")
+        guard let bookmark = try request.parsedBookmark() else {
+            return call.respond(now(since: nil, isSetBack: false).encoded())
         }
         let later = (Revision(request.revision), request.term)
         guard member.node.state.lacks(bookmark, orLater: later) || member.node.state.history.id == 0 else {
@@ -59,5 +58,15 @@ final class OperationsService: Service {
             (response.previousHistory, response.previousRevision) = (previous.id, previous.revision.number)
         }
         return response
+    }
+}
+
+extension TimeRequest {
+    func parsedBookmark() throws(RequestError) -> HistoryBookmark? {
+        guard !bookmark.isEmpty else { return nil }
+        guard let parsed = HistoryBookmark(bookmark) else {
+            throw RequestError(.invalidArgument, "holdfast: bookmark must be that of an earlier response")
+        }
+        return parsed
     }
 }

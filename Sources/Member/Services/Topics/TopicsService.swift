@@ -30,10 +30,10 @@ final class TopicsService: Service {
             },
             Route(.topicsCommit) { [self] request, call throws(RequestError) in
                 let command = TopicCommand.commit(try commit(request))
-                guard lacks(request.seen) else { return try write(command, with: request.transaction, call) }
+                guard try lacks(request.seen) else { return try write(command, with: request.transaction, call) }
                 // This member may only be behind.
                 member.read(call) { [unowned self] () throws(RequestError) in
-                    guard !lacks(request.seen) else {
+                    guard try !lacks(request.seen) else {
                         throw RequestError(
                             RegistryError(
                                 .offsetGone,
@@ -63,10 +63,9 @@ final class TopicsService: Service {
         try member.write(.registry(.topic(command), member.attachedTransaction(transaction)), call)
     }
 
-    private func lacks(_ seen: TimeRequest?) -> Bool {
-        guard let seen, let bookmark = HistoryBookmark(seen.bookmark) else { return false }
-        return member.node.state.lacks(bookmark, orLater: (Revision(seen.revision), seen.term))
-            || member.node.state.isUnrelated(to: bookmark)
+    private func lacks(_ seen: TimeRequest?) throws(RequestError) -> Bool {
+        guard let seen, let bookmark = try seen.parsedBookmark() else { return false }
+        return member.node.state.reusesNumbers(of: bookmark, orLater: (Revision(seen.revision), seen.term))
     }
 
     private func commit(_ request: CommitRequest) throws(RequestError) -> TopicCommit {

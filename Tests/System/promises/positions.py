@@ -1,0 +1,107 @@
+"""Feeds and consumers that are busy while their cluster loses data commit no lost position."""
+
+import base64
+import contextlib
+import signal
+
+from holdfast_client import Client, HistoryGone
+from moves import copy_disks, move, set_back
+from shell import Shell
+
+from harness import Lab, expect, wait_until
+
+KEYS = {name: base64.b64encode(f"d/{name}".encode()).decode() for name in ["kept", "lost", "new1", "new2"]}
+# It waits at the key `lost`, also after SIGTERM.
+FOLLOW = f"""holdfast feed follow f d/ --prefix --ttl 3600 -- sh -c 'trap "" TERM; echo $HOLDFAST_FEED_STEP >>steps
+    if tee -a seen | grep -q {KEYS['lost']}; then until test -e go; do sleep 0.1; done; fi'"""
+
+
+def start_cluster(lab: Lab) -> Shell:
+    sh = Shell(lab.member().start())
+    sh.wait_for_history()
+    return sh
+
+
+def deliver(sh: Shell, name: str) -> None:
+    """Returns when the feed has committed the key."""
+    revision = sh.member.put(f"d/{name}")
+    wait_until("the feed commits", lambda: int(sh("holdfast get holdfast/feeds/f --print-value-only; echo 0")
+                                               .split()[0]) >= revision)
+
+
+def check_busy_feed(lab: Lab, is_stopped: bool) -> None:
+    sh = start_cluster(lab)
+    feed = sh.start("feed", FOLLOW)
+    deliver(sh, "kept")
+    copy_disks(sh.member.cluster)
+    sh.member.put("d/lost")
+    sh.until(f"grep {KEYS['lost']} seen")
+    set_back(sh.member.cluster)
+    sh("holdfast put d/new1 x; holdfast put d/new2 x")
+    if is_stopped:
+        feed.send_signal(signal.SIGTERM)
+        sh.start("next", FOLLOW)
+    sh("touch go")
+    sh.until(f"grep {KEYS['new2']} seen")
+    expect("it skips nothing", KEYS["new1"] in sh("cat seen"))
+    expect("it drops what it has derived from the lost key", sh("cat steps").count("reset") >= 2)
+
+
+def test_busy_feed(lab: Lab) -> None:
+    check_busy_feed(lab, is_stopped=False)
+
+
+def test_busy_feed_that_is_replaced(lab: Lab) -> None:
+    check_busy_feed(lab, is_stopped=True)
+
+
+def test_feed_keeps_its_position_after_a_move(lab: Lab) -> None:
+    sh = start_cluster(lab)
+    feed = sh.start("feed", FOLLOW)
+    deliver(sh, "kept")
+    deliver(sh, "kept")
+    sh("holdfast snapshot save move.db")
+    move(sh.member)
+    deliver(sh, "new1")
+    feed.stop()
+    sh.start("next", FOLLOW)
+    deliver(sh, "new2")
+    expect("it has started from a snapshot only once", sh("cat steps").count("reset"), 1)
+
+
+def test_consumer_ahead_of_a_move(lab: Lab) -> None:
+    sh = start_cluster(lab)
+    sh("holdfast topic configure t; holdfast topic publish t kept")
+    with contextlib.suppress(HistoryGone), Client(sh.member.url).consume("t", "python", ttl=3600) as messages:
+        messages.next()
+        messages.commit()
+        sh("holdfast snapshot save move.db; holdfast topic publish t lost")
+        messages.next()
+        move(sh.member)
+        sh("for n in 1 2 3; do holdfast topic publish t new$n; done")
+        messages.commit()
+    expect("it keeps its position", "python: next offset 2" in sh("holdfast topic info t"))
+
+
+def test_consumers_commit_no_lost_offset(lab: Lab) -> None:
+    sh = Shell(member := lab.member().start())
+    sh.wait_for_history()
+    sh("holdfast topic configure t; holdfast topic publish t kept")
+    command = sh.start("consumer", "holdfast topic subscribe t --consumer command")
+    with contextlib.suppress(HistoryGone), Client(member.url).consume("t", "python", ttl=3600) as messages:
+        messages.next()
+        messages.commit()
+        sh.until("holdfast topic info t | grep 'command: next offset 2'")
+        command.send_signal(signal.SIGSTOP)
+        copy_disks(member.cluster)
+        sh("holdfast topic publish t lost")
+        messages.next()
+        set_back(member.cluster)
+        sh("for n in 1 2 3; do holdfast topic publish t new$n; done")
+        messages.commit()
+    expect("Python keeps its position", "python: next offset 2" in sh("holdfast topic info t"))
+    command.send_signal(signal.SIGCONT)
+    wait_until("it ends or catches up", lambda: not command.is_running() or "new3" in command.output())
+    command.stop()
+    output = command.output() + sh("holdfast topic subscribe t --consumer command --no-follow")
+    expect("the command skips nothing", "new1" in output)
