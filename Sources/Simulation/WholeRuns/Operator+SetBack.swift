@@ -3,7 +3,7 @@ internal import Simulation
 internal import WholeSimulation
 internal import Workloads
 
-/// The disk of a second cluster goes back to an earlier copy, or only loses power, while a watch is not read.
+/// The disk of a second cluster goes back to an earlier copy, or only loses power, while a reader is busy.
 extension Operator {
     func setBackSecondSite(within time: Duration) async throws {
         var second = try world.startSecondSite()
@@ -13,32 +13,97 @@ extension Operator {
         try await HoldfastClient.connected(with: second) { client in
             while try await client.history() == 0 { try await sleep(for: .milliseconds(100)) }
         }
-        for round in 0..<4 {
-            try await HoldfastClient.connected(with: second) { try await checkWatch(of: Key("round/\(round)"), $0) }
+        for round in 0..<6 {
+            try await HoldfastClient.connected(with: second) { client in
+                switch run.choose(below: 4) {
+                case 0: try await checkFeed("round-\(round)", client)
+                case 1: try await checkConsumer(of: client.topic("round-\(round)"))
+                default: try await checkWatch(of: Key("round/\(round)"), client)
+                }
+            }
         }
         try await faults
     }
 
-    private func checkWatch(of key: Key, _ client: HoldfastClient) async throws {
+    /// Copies the disk. The result restarts the cluster, mostly with that copy, and returns whether it was set back.
+    private func planRestart() -> () -> Bool {
         let isSetBack = run.choose(below: 3) > 0
-        try await client.put(key, "kept")
         let setBack = world.copySecondSite()
         if run.choose(below: 2) == 0 {
             world.setSecondSite(isUp: false)
             world.setSecondSite(isUp: true)
         }
-        try await client.withWatch(of: .key(key)) { changes in
-            try await client.put(key, "after the copy")
-            for try await batch in changes where !batch.events.isEmpty { break }
+        return { [world] in
             world.setSecondSite(isUp: false)
             if isSetBack { setBack() }
             world.setSecondSite(isUp: true)
+            return isSetBack
+        }
+    }
+
+    private func expect(
+        _ reader: String, endsWith code: HoldfastError.Code, if isSetBack: Bool, _ step: () async throws -> Void
+    ) async throws {
+        do {
+            try await step()
+            if isSetBack { run.violate(.watchContents, "\(reader) skips changes of a cluster that was set back") }
+        } catch let error as HoldfastError where error.code == code {
+            if !isSetBack { run.violate(.goesOn, "\(reader) ends at a restart: \(error)") }
+        }
+    }
+
+    private func checkWatch(of key: Key, _ client: HoldfastClient) async throws {
+        try await client.put(key, "kept")
+        let restart = planRestart()
+        try await client.withWatch(of: .key(key)) { changes in
+            try await client.put(key, "after the copy")
+            for try await batch in changes where !batch.events.isEmpty { break }
+            let isSetBack = restart()
             for _ in 0..<3 { try await client.put(key, "later") }
-            do {
+            try await expect("a watch", endsWith: .compacted, if: isSetBack) {
                 for try await batch in changes where !batch.events.isEmpty { break }
-                if isSetBack { run.violate(.watchContents, "a watch skips changes of a cluster that was set back") }
-            } catch let error as HoldfastError where error.code == .compacted {
-                if !isSetBack { run.violate(.goesOn, "a watch ends at a restart: \(error)") }
+            }
+        }
+    }
+
+    /// The restart comes before the commit of a snapshot or of a batch, or between two watches.
+    private func checkFeed(_ name: String, _ client: HoldfastClient) async throws {
+        let feed = client.changeFeed(name, of: .key(Key(name)))
+        try await feed.commit(feed.snapshot())
+        let restart = planRestart()
+        try await client.put(Key(name), "after the copy")
+        func afterRestart(_ step: () async throws -> Void) async throws {
+            let isSetBack = restart()
+            for _ in 0..<3 { try await client.put(Key(name), "later") }
+            try await expect("a feed", endsWith: .snapshotNeeded, if: isSetBack, step)
+            if isSetBack, try await feed.position() != nil {
+                run.violate(.watchContents, "a feed keeps its position in a cluster that was set back")
+            }
+        }
+        guard run.choose(below: 3) > 0 else {
+            let snapshot = try await feed.snapshot()
+            return try await afterRestart { try await feed.commit(snapshot) }
+        }
+        let commitsFirst = run.choose(below: 2) == 0
+        try await feed.withChanges { changes in
+            for try await batch in changes {
+                if commitsFirst { return try await changes.commit(batch) }
+                return try await afterRestart { try await changes.commit(batch) }
+            }
+        }
+        if commitsFirst { try await afterRestart { try await feed.withChanges { _ in } } }
+    }
+
+    private func checkConsumer(of topic: Topic) async throws {
+        try await topic.configure()
+        let restart = planRestart()
+        let offset = try await topic.publish("after the copy")
+        try await topic.withMessages(from: .oldest) { messages in
+            for try await _ in messages { break }
+            let isSetBack = restart()
+            for _ in 0..<3 { try await topic.publish("later") }
+            try await expect("a consumer", endsWith: .offsetGone, if: isSetBack) {
+                try await topic.commit(offset + 1, of: "consumer")
             }
         }
     }
