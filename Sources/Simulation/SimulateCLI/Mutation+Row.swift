@@ -191,6 +191,8 @@
                 Row("a feed commits a revision that the cluster has lost", whole: "set-back", seeds: 40)
             case .commitIgnoresSetBack:
                 Row("a consumer commits an offset that the cluster has lost", whole: "set-back", seeds: 40)
+            case .setBackRepeatsClientIDs:
+                Row("a cluster that was set back gives two clients one ID", whole: "set-back", seeds: 40)
             case .ignoresTimelines:
                 Row("a watch goes on in a cluster whose disks were set back", whole: "set-back", seeds: 40)
             case .streamIgnoresHistory:

@@ -15,9 +15,10 @@ extension Operator {
         }
         for round in 0..<6 {
             try await HoldfastClient.connected(with: second) { client in
-                switch run.choose(below: 4) {
+                switch run.choose(below: 5) {
                 case 0: try await checkFeed("round-\(round)", client)
                 case 1: try await checkConsumer(of: client.topic("round-\(round)"))
+                case 2: try await checkClientIDs(client, second)
                 default: try await checkWatch(of: Key("round/\(round)"), client)
                 }
             }
@@ -92,6 +93,20 @@ extension Operator {
             }
         }
         if commitsFirst { try await afterRestart { try await feed.withChanges { _ in } } }
+    }
+
+    /// Two clients send the same requests. The first has got its ID after the copy.
+    private func checkClientIDs(_ first: HoldfastClient, _ configuration: HoldfastClient.Configuration) async throws {
+        let restart = planRestart()
+        try await first.put("tick", "")
+        _ = restart()
+        try await HoldfastClient.connected(with: configuration) { second in
+            try await second.put("tick", "")
+            let earlier = try await second.put("tick", "")
+            if try await first.put("tick", "") <= earlier {
+                run.violate(.watchContents, "a client gets the result of another one in a cluster that was set back")
+            }
+        }
     }
 
     private func checkConsumer(of topic: Topic) async throws {

@@ -36,6 +36,11 @@ extension CoordinationState {
         // With a clock that is behind, a random step keeps two copies from choosing the same ID.
         let id = max(now, history.timelines.current &+ 1 &+ (random & 0xFF_FFFF), 1)
         history.timelines.append(Timelines.Timeline(id: id, index: place.index, term: place.term, revision: revision))
+        #if Mutations
+            if hasMutation(.setBackRepeatsClientIDs) { return }
+        #endif
+        // A client may have its ID from a timeline that was lost. Two clients with one ID would get each other's results.
+        if (1..<Self.grantsMax).contains(operations.issued) { operations.issued += random & 0x3FFF_FFFF }
     }
 
     /// Also raises the other numbers that must not repeat: generations of leases, client IDs, the revision of users, offsets of topics and sequences.
