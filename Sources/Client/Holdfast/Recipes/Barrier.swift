@@ -35,7 +35,7 @@ extension HoldfastClient {
         func current() async throws(HoldfastError) -> Read<KeyValue?> { try await get(key) }
         var read = try await whenAvailable(current)
         guard let created = read.content?.created else { return }
-        while try await !waitForChange(of: .key(key), after: read.revision, checksHistory: true, where: \.isDeletion) {
+        while try await !waitForChange(of: .key(key), after: read.revision, where: \.isDeletion) {
             read = try await whenAvailable(current)
             guard read.content?.created == created else { return }
         }

@@ -49,7 +49,7 @@ public struct TopicRelay: Sendable {
                     }
                     if offset < position.next { return }
                 }
-                try await destination.waitForChange(of: .key(key), after: found.revision, checksHistory: true)
+                try await destination.waitForChange(of: .key(key), after: found.revision)
             }
         }
     }

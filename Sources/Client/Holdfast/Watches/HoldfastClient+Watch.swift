@@ -69,17 +69,20 @@ extension HoldfastClient {
         }
     }
 
-    /// Waits for a matching change after a read. Returns false if the changes since then were compacted, or a second after a quota has rejected the watch: read again.
+    /// Waits for a matching change after a read. Returns false if the caller has to read again: the changes since then were compacted,
+    /// a quota has rejected the watch a second ago, or the watch has resumed, perhaps in a cluster that has lost that revision.
     @discardableResult
     func waitForChange(
-        of range: KeyRange, after revision: Revision, checksHistory: Bool = false,
+        of range: KeyRange, after revision: Revision,
         where matches: (WatchEvent) -> Bool = { _ in true }
     ) async throws -> Bool {
         do {
-            try await withWatch(of: range, after: revision, fields: [], checksHistory: checksHistory) { changes in
-                for try await batch in changes where batch.events.contains(where: matches) { return }
+            return try await withWatch(of: range, after: revision, fields: [], checksHistory: false) { changes in
+                while let batch = try await changes.nextUnlessResumed() {
+                    if batch.events.contains(where: matches) { return true }
+                }
+                throw HoldfastError(.compacted, .notApplied, "the watch has resumed")
             }
-            return true
         } catch let error as HoldfastError where error.code == .compacted {
             #if Mutations
                 if hasMutation(.waitEndsAtCompaction) { throw error }

@@ -213,6 +213,19 @@ class _Watch(Reader[Event]):
             self._after = max(self._after, _wire.revision(response))
 
 
+class _Wait(_Watch):
+    """Ends when it has resumed, because the cluster may have lost the revision meanwhile."""
+
+    _has_begun = False
+
+    async def _take(self, response: JSON) -> None:
+        await super()._take(response)
+        if response.get("created") and not response.get("canceled"):
+            if self._has_begun:
+                raise HistoryGone("the watch has resumed")
+            self._has_begun = True
+
+
 class Keys(Sessions):
     """Keys and values are bytes; text is encoded as UTF-8. Reads are linearizable."""
 
@@ -320,7 +333,7 @@ class Keys(Sessions):
 
     async def _wait_for_change(self, keys: JSON, after: int, until: float, check: Check) -> Event | None:
         """Returns None when the keys may have changed, or at `until`."""
-        with contextlib.closing(_Watch(self._cluster, keys, after, check)) as events:
+        with contextlib.closing(_Wait(self._cluster, keys, after, check)) as events:
             events._stream.is_optional = True
             try:
                 return await events.next(until - self._runtime.now())
