@@ -245,7 +245,9 @@ public struct TopicRelay: Sendable {
                     guard let cause = (error as? SourceError)?.error ?? error as? HoldfastError,
                         cause.isPassing || cause.code == .conflict
                     else { throw error }
-                    let cluster = error is SourceError ? "source" : "destination"
+                    // The supervisor of a run can return only a `HoldfastError`.
+                    let cluster =
+                        error is SourceError || cause.message.hasPrefix("the source ") ? "source" : "destination"
                     destination.configuration.log(
                         .warning, "a relay starts again", ["relay": name, "cluster": cluster, "reason": cause.message])
                     try await backoff.pause(after: cause)
