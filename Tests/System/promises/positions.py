@@ -105,3 +105,66 @@ def test_consumers_commit_no_lost_offset(lab: Lab) -> None:
     command.stop()
     output = command.output() + sh("holdfast topic subscribe t --consumer command --no-follow")
     expect("the command skips nothing", "new1" in output)
+
+
+def test_consumer_ends_after_its_session(lab: Lab) -> None:
+    sh = start_cluster(lab)
+    sh("holdfast topic configure t")
+    copy_disks(sh.member.cluster)
+    consumers = [sh.start(name, f"holdfast topic consume t {name} {flags} --ttl 2 -- cat")
+                 for name, flags in [("alone", ""), ("shared", "--group --partitions 2")]]
+    sh("holdfast topic publish t first")
+    for consumer in consumers:
+        consumer.wait_for_output("first")
+    sh.member.kill()
+    for consumer in consumers:
+        consumer.wait_for_output("new session")
+    set_back(sh.member.cluster)
+    for consumer in consumers:
+        expect("it ends, and says why", (consumer.exit_code(), "set back" in consumer.output()), (1, True))
+
+
+def test_feed_that_another_process_takes_over(lab: Lab) -> None:
+    sh = start_cluster(lab)
+    line = FOLLOW.replace("3600", "2")
+    feed = sh.start("feed", line)
+    deliver(sh, "kept")
+    copy_disks(sh.member.cluster)
+    sh("touch go")
+    deliver(sh, "lost")
+    feed.send_signal(signal.SIGSTOP)
+    set_back(sh.member.cluster)
+    sh.start("next", line)
+    deliver(sh, "new1")
+    sh(": >steps")
+    feed.send_signal(signal.SIGCONT)
+    sh.until("grep reset steps")
+
+
+def test_idle_worker(lab: Lab) -> None:
+    sh = start_cluster(lab)
+    worker = sh.start("worker", "holdfast queue work q --ttl 3600 -- cat")
+
+    def process(item: str) -> None:
+        sh(f"holdfast queue put q {item}")
+        worker.wait_for_output(item)
+        sh.until("holdfast queue status q | grep '0 waiting, 0 taken'")
+
+    process("item1")
+    copy_disks(sh.member.cluster)
+    for _ in range(20):
+        sh.member.put("other")
+    process("item2")
+    set_back(sh.member.cluster)
+    process("item3")
+
+
+def test_client_ids_do_not_repeat(lab: Lab) -> None:
+    member = start_cluster(lab).member
+    member.call("/holdfast/v1/operations/open")
+    copy_disks(member.cluster)
+    issued = set()
+    for _ in range(3):
+        issued.add(member.call("/holdfast/v1/operations/open")["client"])
+        set_back(member.cluster)
+    expect("each is new", len(issued), 3)

@@ -112,6 +112,10 @@ public struct TimeRequest: DescribedMessage {
 
     package init(bookmark: String) { self.bookmark = bookmark }
 
+    /// The error of a reader whose bookmark the cluster does not continue.
+    package static let otherHistoryMessage =
+        "the cluster was rebuilt or set back, and its data does not continue what this stream has delivered: read it again from the start"
+
     /// The stored bookmark. A position from below feature level 6 has none, and gets that of the start of its history.
     package static func bookmark(_ stored: String, of history: UInt64) -> String {
         stored.isEmpty && history != 0 ? "\(String(history & 0xFFFF_FFFF, radix: 16))-0-0" : stored

@@ -129,6 +129,10 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
                     return state.course.take(response)
                 }
             } catch {
+                // A topic or an offset that no longer exists.
+                if error.code == .notFound, let earlier = state.withLock({ $0.hasMoved ? $0.history : nil }) {
+                    _ = try await history(after: earlier)
+                }
                 if !Course.confirmsStart, stream.inbox.wasAccepted {
                     guard course.knowsPosition else { throw error }
                     state.withLock { $0.mustBeginBy = nil }
@@ -156,7 +160,7 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
         guard !now.continues(earlier) else { return now }
         var error = HoldfastError(
             method == .watch ? .compacted : .offsetGone, .notApplied,
-            HoldfastError.otherHistoryMessage)
+            TimeRequest.otherHistoryMessage)
         if method == .watch { error.restartAt = now.revision }
         state.withLock { ($0.history, $0.lostHistory, $0.hasMoved, $0.gap) = (now, earlier, false, error) }
         end()

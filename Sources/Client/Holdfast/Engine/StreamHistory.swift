@@ -39,6 +39,12 @@ struct StreamHistory: Sendable {
         return now
     }
 
+    /// Whether the cluster no longer has something that was read in this history.
+    func isLost(in client: HoldfastClient) async throws(HoldfastError) -> Bool {
+        guard hasID else { return false }
+        return try await !present(of: client).continues(self)
+    }
+
     /// How far the stream has come, for a member to compare.
     var seen: TimeRequest {
         var request = TimeRequest(bookmark: TimeRequest.bookmark(time.bookmark, of: time.history))
@@ -95,8 +101,5 @@ struct StreamHistory: Sendable {
 
 extension HoldfastError {
     /// Whether a stream has ended because the cluster has lost data, and not because of a compaction or a retention.
-    package var isOfOtherHistory: Bool { message == Self.otherHistoryMessage }
-
-    static let otherHistoryMessage =
-        "the cluster was rebuilt or set back, and its data does not continue what this stream has delivered: read it again from the start"
+    package var isOfOtherHistory: Bool { message.contains(TimeRequest.otherHistoryMessage) }
 }

@@ -51,6 +51,11 @@ extension ChangeFeed {
         try await withoutActuallyEscaping(body) { body in
             try await client.withoutPrefix.withRenewedSessions(timeToLive: timeToLive, isolation: isolation) {
                 session in
+                // Another process may get the lock, and does not know what this one has delivered.
+                do throws(HoldfastError) { try await checkCluster(continues: delivered.history) } catch {
+                    guard error.code == .snapshotNeeded else { throw error }
+                    logRestart(after: error)
+                }
                 try await session.withLock(
                     "\(key)", .exclusive, waitAtMost: nil, label: "", afterEntry: afterEntry, isolation: isolation
                 ) { try await body($0, session) }
@@ -87,19 +92,24 @@ extension ChangeFeed {
                     }
                 }
                 try await withChanges { changes in
-                    for try await batch in changes { try await process(batch, of: changes, isFinal: isFinal, apply) }
+                    while true {
+                        try await process(changes.next(checksPosition: true), of: changes, isFinal: isFinal, apply)
+                    }
                 }
             } catch let error as HoldfastError {
                 let mustRebuild = error.code == .snapshotNeeded || (needsSnapshot && error.code == .compacted)
                 guard mustRebuild || error.isPassing || error.code == .conflict else { throw error }
-                client.configuration.log(
-                    .warning, "a change feed starts again", ["feed": name, "reason": error.message])
+                logRestart(after: error)
                 // Changes must not be applied to half a rebuild.
                 // Otherwise the stored position decides: a commit with an unknown outcome may have been applied.
                 needsSnapshot = error.code == .snapshotNeeded || isRebuilding
                 if error.code != .snapshotNeeded { try await backoff.pause(after: error) }
             }
         }
+    }
+
+    private func logRestart(after error: HoldfastError) {
+        client.configuration.log(.warning, "a change feed starts again", ["feed": name, "reason": error.message])
     }
 
     /// Repeats a commit while the store or a quota is full, so that the work before it is not repeated.

@@ -12,7 +12,7 @@ public struct ChangeFeed: Sendable {
     public let name: String
     public let range: KeyRange
     let client: HoldfastClient
-    let delivered = Delivered()
+    let delivered = ReaderHistory()
 
     /// The key of the position. It is outside the client's prefix, where the leader finds it.
     var key: Key { Key(FeedPosition.prefix + client.absolute(Key(name)).bytes) }

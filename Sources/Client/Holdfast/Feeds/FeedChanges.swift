@@ -63,7 +63,11 @@ public final class FeedChanges: AsyncSequence, Sendable {
         }
     }
 
-    private func next(isolation: isolated (any Actor)? = #isolation) async throws(HoldfastError) -> WatchEventBatch {
+    /// - Parameter checksPosition: whether it notices a deleted position while it waits. Otherwise only a commit does.
+    func next(checksPosition: Bool = false, isolation: isolated (any Actor)? = #isolation) async throws(HoldfastError)
+        -> WatchEventBatch
+    {
+        var checked = stored.withLock { $0.written }
         while reading.withLock({ $0.waiting.isEmpty }) {
             var batch: WatchEventBatch
             do throws(HoldfastError) {
@@ -75,8 +79,16 @@ public final class FeedChanges: AsyncSequence, Sendable {
             let history = events.reader.stream.history
             feed.delivered.history = history
             reading.withLock { $0.history = history }
+            let isProgress = batch.events.isEmpty
             if let hidden = feed.hidden { batch.events.removeAll { hidden.contains($0.key) } }
             if reading.withLock({ $0.add(batch) }) { return batch }
+            guard checksPosition, batch.revision > checked, isProgress,
+                let found = try? await feed.client.withoutPrefix.count(.key(feed.key))
+            else { continue }
+            checked = found.revision
+            if found.content == 0 {
+                throw HoldfastError(.snapshotNeeded, .notApplied, "the position of feed \(feed.name) was deleted")
+            }
         }
         let most = feed.client.configuration.instruments.slice(Self.eventsMax)
         return reading.withLock { $0.take(atMost: most) }

@@ -11,6 +11,7 @@ package struct ConsumerShare: Sendable {
     package let consumer: String
     package let session: Session
     package let token: FencingToken
+    let delivered: ReaderHistory
     /// Nil without a group.
     package var partition: Int?
     var isOwn: @Sendable (Message) -> Bool = { _ in true }
@@ -63,14 +64,25 @@ package struct ConsumerShare: Sendable {
         try await topic.storePosition(of: consumer, storesToken: true)
     }
 
+    private func withMessages(
+        for commits: OffsetCommitter, isolation: isolated (any Actor)? = #isolation,
+        _ body: (Messages) async throws -> Void
+    ) async throws {
+        try await topic.withMessages(from: .consumer(consumer)) { messages in
+            try await topic.checkCluster(continues: delivered)
+            defer { delivered.include(messages.reader.stream.history) }
+            commits.follow(messages)
+            try await body(messages)
+        }
+    }
+
     /// Commits in the background.
     func processMessages(
         isolation: isolated (any Actor)? = #isolation, _ process: (Message) async throws -> Void
     ) async throws {
         try await topic.withCommits(of: consumer, backlog: backlog) { commits in
             var hasPosition = try await claimPosition()
-            try await topic.withMessages(from: .consumer(consumer)) { messages in
-                commits.follow(messages)
+            try await withMessages(for: commits) { messages in
                 for try await message in messages {
                     // Messages that have arrived already are delivered after a cancellation too.
                     try Task.checkCancellation()
@@ -99,8 +111,7 @@ package struct ConsumerShare: Sendable {
     ) async throws {
         try await topic.withCommits(of: consumer, backlog: backlog) { commits in
             var hasPosition = try await claimPosition()
-            try await topic.withMessages(from: .consumer(consumer)) { stream in
-                commits.follow(stream)
+            try await withMessages(for: commits) { stream in
                 let messages = stream.reader
                 while true {
                     let batch = try await topic.client.run(

@@ -1,4 +1,5 @@
 internal import Bytes
+internal import HoldfastAPI
 
 extension Topic {
     /// Processes messages in order and commits them, until the task is cancelled or `process` throws. It waits through outages.
@@ -17,11 +18,21 @@ extension Topic {
         of consumer: String, timeToLive: Duration, isolation: isolated (any Actor)? = #isolation,
         _ body: @escaping (ConsumerShare) async throws -> Void
     ) async throws {
+        let delivered = ReaderHistory()
         try await client.withoutPrefix.withRenewedSessions(timeToLive: timeToLive) { session in
+            try await checkCluster(continues: delivered)
             try await session.withLock(lockName(of: consumer)) { lock in
-                try await body(ConsumerShare(topic: self, consumer: consumer, session: session, token: lock.token))
+                try await body(
+                    ConsumerShare(
+                        topic: self, consumer: consumer, session: session, token: lock.token, delivered: delivered))
             }
         }
+    }
+
+    /// Ends a consumer that would deliver other messages with offsets that it has delivered before.
+    func checkCluster(continues delivered: ReaderHistory) async throws(HoldfastError) {
+        guard let read = delivered.history, try await read.isLost(in: client) else { return }
+        throw HoldfastError(.offsetGone, .notApplied, TimeRequest.otherHistoryMessage)
     }
 
     func lockName(of consumer: String) -> String {
@@ -62,7 +73,9 @@ extension Topic {
     ) async throws {
         let members = client.partitions(of: group)
         let use = GroupUse(topic: name, division: division, hasKey: key != nil)
+        let delivered = ReaderHistory()
         try await client.withRenewedSessions(timeToLive: timeToLive) { session in
+            try await checkCluster(continues: delivered)
             // The topic first, so that a wrong name leaves no group behind.
             let status = try await status()
             let retention = status.retention
@@ -82,7 +95,7 @@ extension Topic {
                 partition in
                 var share = ConsumerShare(
                     topic: self, consumer: "\(group)/\(partition.number)\(division)", session: session,
-                    token: partition.token,
+                    token: partition.token, delivered: delivered,
                     partition: partition.number, backlog: .init(partitions: partitions, retention))
                 share.isOwn = { message in
                     var hash = StableHash()

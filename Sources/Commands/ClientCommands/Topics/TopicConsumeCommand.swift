@@ -139,7 +139,7 @@ struct TopicConsumeCommand: SupervisingCommand {
                 )
                 (retries.attempt, retries.limit) = (retries.attempt + 1, (max(run.count / 2, 1), run.last))
                 try await share.pause(for: .seconds(pause))
-            } catch let error as HoldfastError where error.code == .offsetGone {
+            } catch let error as HoldfastError where error.code == .offsetGone && !error.isOfOtherHistory {
                 let text = "\(ErrorText(error, changesData: false))"
                 let advice = "To continue with the oldest message: \(reset(consumer))"
                 // The other partitions go on, or they would be overtaken too.

@@ -71,7 +71,7 @@ struct TopicSubscribeCommand: ClientCommand {
                 } catch is OutputClosed {
                     // Not an error here: the offsets of the printed messages must still be committed.
                 } catch let error as HoldfastError {
-                    guard error.code == .offsetGone else { throw error }
+                    guard error.code == .offsetGone, !error.isOfOtherHistory else { throw error }
                     throw CommandError(
                         "\(ErrorText(error, changesData: false))\nTo continue with the oldest message, use `holdfast topic reset`."
                     )

@@ -35,10 +35,7 @@ final class TopicsService: Service {
                 member.read(call) { [unowned self] () throws(RequestError) in
                     guard try !lacks(request.seen) else {
                         throw RequestError(
-                            RegistryError(
-                                .offsetGone,
-                                "the cluster was set back, and may have other messages at these offsets: start the consumer again"
-                            ))
+                            RegistryError(.offsetGone, TimeRequest.otherHistoryMessage))
                     }
                     try write(command, with: request.transaction, call)
                 }
