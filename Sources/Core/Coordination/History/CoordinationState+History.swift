@@ -40,7 +40,10 @@ extension CoordinationState {
             if hasMutation(.setBackRepeatsClientIDs) { return }
         #endif
         // A client may have its ID from a timeline that was lost. Two clients with one ID would get each other's results.
-        if (1..<Self.grantsMax).contains(operations.issued) { operations.issued += random & 0x3FFF_FFFF }
+        guard (1..<Self.grantsMax).contains(operations.issued), !history.awaitsRevision else { return }
+        // After a restore the IDs are times, and must not overtake the clock.
+        let isTime = operations.issued >= Self.timedRevisionsMin && operations.issued < now / 1_000
+        operations.issued = isTime ? now / 1_000 : operations.issued + (random & 0x3FFF_FFFF)
     }
 
     /// Also raises the other numbers that must not repeat: generations of leases, client IDs, the revision of users, offsets of topics and sequences.
