@@ -38,9 +38,9 @@ extension ServedCommands {
                     try await waitFor("b/last", "1\n")
                     #expect(await there.run("get", "b/new", "--print-value-only").output == "1\n")
                     #expect(await there.run("get", "b/0").output == "")
-                    #expect(await there.run("get", "", "--prefix", "--count-only").output == "602\n")
                     running.cancel()
                     _ = await running.value
+                    #expect(await there.run("get", "", "--prefix", "--count-only").output == "602\n")
                 }
             }
         }

@@ -243,8 +243,8 @@ extension HoldfastClient {
         }
     }
 
-    /// For a read that prepares a stream. Nil if a member rejects it, so that the stream reports its own error.
-    func unlessRejected<Success>(
+    /// For a read that prepares a stream or other work. Nil if a member rejects it, so that the work reports its own error.
+    package func unlessRejected<Success>(
         _ read: () async throws(HoldfastError) -> Success
     ) async throws(HoldfastError) -> Success? {
         do throws(HoldfastError) {

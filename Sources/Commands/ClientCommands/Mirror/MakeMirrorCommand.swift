@@ -10,10 +10,11 @@ struct MakeMirrorCommand: TwoClusterCommand {
             let parts = text.split(separator: ":", omittingEmptySubsequences: false)
             let histories = parts.dropFirst().prefix(2).compactMap { UInt32($0, radix: 16) }
             guard let number = FlagValueType<Int>.number(in: 0...Int.max).read(String(parts[0])),
-                parts.count == 1 || (parts.count <= 4 && histories.count == 2)
+                parts.count == 1 || (parts.count <= 5 && histories.count == 2)
             else { return nil }
             return MakeMirrorCopy.Start(
-                revision: Int64(number), histories: histories, bookmark: parts.dropFirst(3).joined())
+                revision: Int64(number), histories: histories, bookmark: parts.dropFirst(3).prefix(1).joined(),
+                destinationBookmark: parts.dropFirst(4).joined())
         },
         "copy only the changes since this revision (default: all keys, then their changes)")
     private static let operationsMax = Flag(
@@ -71,8 +72,23 @@ struct MakeMirrorCommand: TwoClusterCommand {
 
     /// Two clusters can have the same ID, but only one has a new lease.
     private func isOneCluster(_ source: HoldfastClient, _ target: HoldfastClient) async throws -> Bool {
-        try await target.withSession(timeToLive: .seconds(10)) { session in
+        let id = try await source.ask(.memberList, MemberListRequest()).header?.clusterID
+        guard try await target.ask(.memberList, MemberListRequest()).header?.clusterID == id else { return false }
+        return try await target.withSession(timeToLive: .seconds(10)) { session in
             try await source.ask(.leaseTimeToLive, LeaseTimeToLiveRequest(id: session.lease.number)).ttl > 0
+        }
+    }
+
+    private func check(_ source: HoldfastClient, _ target: HoldfastClient, _ context: CommandContext) async throws {
+        let overlaps = newPrefix.bytes.starts(with: prefix.bytes) || prefix.bytes.starts(with: newPrefix.bytes)
+        if overlaps, try await isOneCluster(source, target) {
+            throw CommandError(
+                "the destination is the same cluster, so copies could replace the source's keys and be copied again: use a --dest-prefix that does not overlap --prefix"
+            )
+        }
+        if context.options.user != nil, try await target.unlessRejected(target.users.status)?.mustLogIn == false {
+            context.note(
+                "the destination has no authentication: everybody who reaches it can read the copied keys")
         }
     }
 
@@ -87,18 +103,9 @@ struct MakeMirrorCommand: TwoClusterCommand {
     private func copy(from source: HoldfastClient, to target: HoldfastClient, _ context: CommandContext) async throws
         -> ExitCode
     {
-        let overlaps = newPrefix.bytes.starts(with: prefix.bytes) || prefix.bytes.starts(with: newPrefix.bytes)
-        if overlaps, (try? await isOneCluster(source, target)) == true {
-            throw CommandError(
-                "the destination is the same cluster, so copies could replace the source's keys and be copied again: use a --dest-prefix that does not overlap --prefix"
-            )
-        }
-        if context.options.user != nil, (try? await target.users.status().mustLogIn) == false {
-            context.note(
-                "the destination has no authentication: everybody who reaches it can read the copied keys")
-        }
+        let destination = MakeMirrorDestination(target, since: start.destinationBookmark)
         let copy = MakeMirrorCopy(
-            source: source, target: target, prefix: prefix, newPrefix: newPrefix,
+            source: source, target: target, destination, prefix: prefix, newPrefix: newPrefix,
             operationsMax: operationsMax)
         return try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask {
@@ -107,8 +114,14 @@ struct MakeMirrorCommand: TwoClusterCommand {
                     try context.write(Lines("\(copy.count)"))
                 }
             }
-            group.addTask { try await copy.watchDestination() }
-            group.addTask { try await copy.run(from: start) { context.note($0) } }
+            group.addTask { try await destination.watch() }
+            group.addTask {
+                try await copy.run(from: start) {
+                    context.note($0)
+                } after: {
+                    try await check(source, target, context)
+                }
+            }
             defer { group.cancelAll() }
             // All tasks run until an error occurs, which this line throws.
             try await group.next()

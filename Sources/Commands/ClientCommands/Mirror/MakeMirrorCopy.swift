@@ -5,16 +5,18 @@ internal import Synchronization
 
 /// Copies keys from one cluster to another: first all existing ones, then every change.
 final class MakeMirrorCopy: Sendable {
-    /// The value of `--rev`: a revision, and after colons the ends of the history IDs of source and destination, and a bookmark of the source.
+    /// The value of `--rev`: a revision, and after colons the ends of the history IDs of source and destination, and their bookmarks.
     struct Start: Sendable, CustomStringConvertible {
         var revision: Int64
         /// 0 for a cluster that names no history: etcd, and Holdfast below feature level 5.
         var histories: [UInt32] = []
         var bookmark = ""
+        var destinationBookmark = ""
 
         var description: String {
-            (["\(revision)"] + histories.map { String($0, radix: 16) } + (bookmark.isEmpty ? [] : [bookmark]))
-                .joined(separator: ":")
+            var parts = ["\(revision)"] + histories.map { String($0, radix: 16) } + [bookmark, destinationBookmark]
+            while parts.last == "" { parts.removeLast() }
+            return parts.joined(separator: ":")
         }
     }
 
@@ -28,12 +30,14 @@ final class MakeMirrorCopy: Sendable {
     private let newPrefix: Key
     private let operationsMax: Int
     private let copied = Atomic(0)
-    /// The destination's revision at the last write.
-    private let written = Atomic<Int64>(0)
-    private let isTargetReplaced = Atomic(false)
-    private let targetHistory = Atomic<UInt64>(0)
+    private let fence = Mutex<MakeMirrorFence?>(nil)
+    private let destination: MakeMirrorDestination
 
-    init(source: HoldfastClient, target: HoldfastClient, prefix: Key, newPrefix: Key, operationsMax: Int) {
+    init(
+        source: HoldfastClient, target: HoldfastClient, _ destination: MakeMirrorDestination, prefix: Key,
+        newPrefix: Key, operationsMax: Int
+    ) {
+        self.destination = destination
         (self.source, self.target) = (source, target)
         (self.prefix, self.newPrefix, self.operationsMax) = (prefix, newPrefix, operationsMax)
     }
@@ -46,18 +50,44 @@ final class MakeMirrorCopy: Sendable {
     /// - Parameters:
     ///   - start: the first revision to copy; below 2 it copies all keys first.
     ///   - note: receives a message with the revision from which to continue after a failure.
-    func run(from start: Start, note: (String) -> Void) async throws {
-        try await HoldfastClient.$waitsForRate.withValue(true) { try await copy(from: start, note: note) }
+    ///   - check: rejects the clusters before anything is written.
+    func run(from start: Start, note: (String) -> Void, after check: () async throws -> Void) async throws {
+        do {
+            try await HoldfastClient.$waitsForRate.withValue(true) {
+                try await copy(from: start, note: note, after: check)
+            }
+        } catch {
+            if let fence = fence.withLock({ $0 }), (error as? HoldfastError)?.isPassing != true {
+                await withoutCancellation { await fence.release() }
+            }
+            throw error
+        }
     }
 
-    private func copy(from first: Start, note: (String) -> Void) async throws {
+    private func claimFence(_ time: TimeResponse, note: (String) -> Void) async throws {
+        let id =
+            time.dataID != 0 ? time.dataID : try await source.ask(.memberList, MemberListRequest()).header?.clusterID
+        let own = MakeMirrorFence(in: target, source: id ?? 0, prefix: prefix, newPrefix: newPrefix)
+        if try await own.claim() { return fence.withLock { $0 = own } }
+        note(
+            "warning: without permission for the prefix \(Key(MirrorFenceKey.prefix)) in the destination, an earlier run can overwrite newer values"
+        )
+    }
+
+    private func copy(from first: Start, note: (String) -> Void, after checkClusters: () async throws -> Void)
+        async throws
+    {
         var done = first.revision > 1 ? Revision(first.revision - 1) : nil
+        // Copied, but a later run could not tell whether the destination still has it.
+        var unconfirmed: Revision?
         var next = first
         do {
+            try await checkClusters()
             let bookmark = TimeRequest.bookmark(first.bookmark, of: UInt64(first.histories.first ?? 0))
             let time = try await source.timeAndHistory(since: bookmark) ?? TimeResponse()
             guard !time.setBack else { throw Self.replaced("the source") }
-            var known = (source: time.history, target: try await target.history() ?? 0)
+            try await destination.confirmWrites()
+            var known = (source: time.history, target: destination.history)
             next.bookmark = time.bookmark
             next.histories = [known.source, known.target].map { UInt32(truncatingIfNeeded: $0) }
             let isMoved =
@@ -67,9 +97,12 @@ final class MakeMirrorCopy: Sendable {
                 guard index > 0 || !isMoved else { continue }
                 throw Self.replaced(index == 0 ? "the source" : "the destination")
             }
-            targetHistory.store(known.target, ordering: .relaxed)
+            // A run that is rejected must not end another one.
+            if let done { _ = try await checkSource(continues: known.source, through: done, &next) }
+            try await claimFence(time, note: note)
             let start = if let done { done } else { try await copyAll() }
             known.source = try await checkSource(continues: known.source, through: start, &next)
+            try await destination.confirmWrites()
             done = start
             // etcd may omit deletions from a watch that begins at the compacted revision. This read then fails.
             if known.source == 0 {
@@ -107,13 +140,23 @@ final class MakeMirrorCopy: Sendable {
                         var keys = Set<Key>()
                         try await write(
                             group.reversed().filter { keys.insert($0.key).inserted }.reversed().map(Operation.init))
-                        done = first.revision
+                        unconfirmed = first.revision
                     }
+                    if unconfirmed != nil { try await destination.confirmWrites() }
+                    unconfirmed = nil
                     done = max(done ?? batch.revision, batch.revision)
                 }
             }
         } catch let error as HoldfastError {
-            guard !isTargetReplaced.load(ordering: .relaxed) else { throw error }
+            // In a task of its own, because this one may be cancelled.
+            if let unconfirmed, !error.isPassing,
+                case .success = await Task(operation: destination.confirmWrites).result
+            {
+                done = unconfirmed
+            }
+            guard !destination.isReplaced else { throw error }
+            next.destinationBookmark = destination.bookmark
+            if next.histories.last == 0 { next.histories[1] = UInt32(truncatingIfNeeded: destination.history) }
             if let done, error.code == .compacted {
                 note(
                     "The changes after revision \(done) are lost. Delete the copied keys in the destination, and start again without --rev."
@@ -214,7 +257,9 @@ final class MakeMirrorCopy: Sendable {
     /// The destination's limits are not known here.
     private func writeInParts(_ part: ArraySlice<Operation>) async throws {
         do {
+            let fence = fence.withLock { $0 }
             let outcome = try await target.transaction {
+                if let fence { $0.when(fence.isHeld) }
                 $0.then {
                     for operation in part where !isPosition(operation) {
                         switch operation {
@@ -229,48 +274,42 @@ final class MakeMirrorCopy: Sendable {
                 }
             }
             if case .succeeded(let revision, _) = outcome {
-                guard revision.number >= written.exchange(revision.number, ordering: .relaxed) else {
-                    throw Self.replaced("the destination")
-                }
+                try destination.wrote(revision)
+            } else if let fence {
+                try await destination.check()
+                throw await fence.loss()
             }
             copied.wrappingAdd(part.count, ordering: .relaxed)
         } catch let error as HoldfastError {
-            guard part.count > 1, error.message.contains("too large") || error.message.contains("larger than") else {
+            guard error.message.contains("too large") || error.message.contains("larger than") else {
+                throw error
+            }
+            guard part.count > 1 else {
+                var error = error
+                if case .put(let key, _) = part.first {
+                    error.message += "; to copy \(UsageError.quoted("\(key)")), raise --max-request-bytes"
+                }
                 throw error
             }
             for half in [part.prefix(part.count / 2), part.dropFirst(part.count / 2)] { try await writeInParts(half) }
         }
     }
 
-    /// Throws once the destination has another history, also while nothing is copied.
-    func watchDestination() async throws {
-        var bookmark = ""
-        while true {
-            try await target.clock.sleep(for: .seconds(1))
-            guard let now = try? await target.timeAndHistory(since: bookmark), now.history != 0 else { continue }
-            bookmark = now.bookmark
-            guard !now.setBack, [0, now.history].contains(targetHistory.exchange(now.history, ordering: .relaxed))
-            else {
-                isTargetReplaced.store(true, ordering: .relaxed)
-                throw Self.replaced("the destination")
-            }
-        }
-    }
-
-    private static func replaced(_ cluster: String) -> CommandError {
+    static func replaced(_ cluster: String) -> CommandError {
         CommandError(
             "\(cluster) was restored or rebuilt, so the copy may lack changes: delete the copied keys, and start again without --rev"
         )
     }
 
     /// The position of a feed counts the revisions of its own cluster, and that of a relay counts messages, which are not copied.
+    /// A fence belongs to its cluster too.
     private func isPosition(_ operation: Operation) -> Bool {
         let (key, value): (Key, Value?) =
             switch operation {
             case .put(let key, let value): (renamed(key), value)
             case .delete(let key): (renamed(key), nil)
             }
-        return key.bytes.starts(with: FeedPosition.prefix)
+        return key.bytes.starts(with: FeedPosition.prefix) || key.bytes.starts(with: MirrorFenceKey.prefix)
             || (key.bytes.starts(with: TopicRelay.keyPrefix.utf8) && value.map(TopicRelay.isPositionOfFunction) != true)
     }
 

@@ -3,6 +3,7 @@ public import Coordination
 public import Determinism
 internal import EtcdAPI
 internal import GRPC
+internal import HoldfastAPI
 internal import MVCC
 internal import Protobuf
 internal import Raft
@@ -54,8 +55,14 @@ extension ServiceHost {
         try propose(command, as: head, encoded, call, completion)
     }
 
-    /// A relay adds its position to a message that may be as large as a request.
+    /// A relay adds its position to a message that may be as large as a request, and `make-mirror` its fence to such a put.
     private func isLargestCopy(_ command: Command, bytes: Int) -> Bool {
+        if case .transaction(let copy) = command, case .put(let put) = copy.success.first,
+            copy.comparisons.first?.range.key.starts(with: MirrorFenceKey.prefix) == true
+        {
+            let size = put.key.count + put.value.count
+            return size <= settings.requestBytesMax && bytes - size <= Self.positionBytesMax
+        }
         guard case .registry(.topic(.publish(_, let payloads)), .some) = command, payloads.count == 1 else {
             return false
         }
