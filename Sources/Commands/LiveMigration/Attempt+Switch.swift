@@ -16,7 +16,7 @@ extension Attempt {
         migrator.report(.stoppingWrites)
         var counts: MigrationSummary.Counts?
         do {
-            try await source.setAlarm(stop.alarm, isRaised: true)
+            try await raiseAlarm()
             try await follow(feed, through: try await source.position().revision)
             let keys = try await compare()
             let tables = MigrationTables(leases: try await source.leases(), auth: try await readAuth(isStopped: true))
@@ -35,6 +35,18 @@ extension Attempt {
             }
             guard isOpen else { throw error }
         }
+    }
+
+    /// etcd has no condition for alarms, so a request that is still on its way could close it after the alarm was cleared.
+    private func raiseAlarm() async throws {
+        let began = HoldfastClock().now
+        let failure = await withoutCancellation { [migrator, stop] () -> (any Error)? in
+            do { try await migrator.source.setAlarm(stop.alarm, isRaised: true) } catch { return error }
+            return nil
+        }
+        // The client sends the request again if a member is silent.
+        if HoldfastClock().now - began > .milliseconds(500) { migrator.report(.alarmWasSlow) }
+        if let failure { throw failure }
     }
 
     /// Compares all keys, and returns their number.

@@ -19,6 +19,8 @@ public enum MigrationEvent: Hashable, Sendable {
     case finished(MigrationSummary)
     /// The source accepts writes again.
     case sourceReopened
+    /// A request that closes the source may still arrive.
+    case alarmWasSlow
     /// The switch has failed, and the source could not be opened again.
     case sourceLeftClosed
     /// The target may be open, so the source stays closed.

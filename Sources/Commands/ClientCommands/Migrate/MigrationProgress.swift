@@ -8,6 +8,7 @@ final class MigrationProgress: Sendable {
         var lastLine = ""
         var lastPrinted: ContinuousClock.Instant?
         var stoppedAt: ContinuousClock.Instant?
+        var mayCloseAgain = false
         var situation =
             "This run has not stopped the writes of etcd. If an earlier one has finished, the new cluster has etcd's users, and etcd must stay closed."
     }
@@ -51,9 +52,14 @@ final class MigrationProgress: Sendable {
                 state.stoppedAt = .now
                 note("stopping the writes of etcd")
             case .comparing(let keys): note("comparing: \(keys) keys are equal", isFrequent: true)
+            case .alarmWasSlow: state.mayCloseAgain = true
             case .sourceReopened:
                 state.stoppedAt = nil
                 state.situation = "etcd accepts writes again. \(Self.again)"
+                if state.mayCloseAgain {
+                    state.situation =
+                        "etcd accepts writes again, but a delayed request may still close it: --abort then opens it. \(Self.again)"
+                }
                 note("cleared the alarm that stopped the writes of etcd")
             case .sourceLeftClosed:
                 state.situation =
