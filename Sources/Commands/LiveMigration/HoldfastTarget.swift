@@ -25,6 +25,11 @@ package struct HoldfastTarget: MigrationTarget {
     }
 
     package func apply(_ command: MigrationCommand) async throws -> MigrationStatus {
+        if case .claim(let source) = command {
+            do throws(HoldfastError) { return MigrationStatus(try await client.claimMigration(from: source)) } catch {
+                throw ClusterFailure.target(error)
+            }
+        }
         var request = MigrationApplyRequest()
         request.command = Command.migration(command).encode()
         return MigrationStatus(try await ask(.migrationApply, request))

@@ -129,7 +129,7 @@ final class MirrorCopy {
             throw MirrorError.outdatedUsers(because: MirrorError.lacksRoot)
         }
         let claimedAt = clock.now
-        claimed = try await target.apply(.claim(source: status.mirror ? status.source : sourceID))
+        claimed = try await target.claimMigration(from: status.mirror ? status.source : sourceID)
         (attempt, complete) = (claimed.attempt, MVCC.Revision(claimed.revision))
         if complete > .zero { try await expectHistory(of: claimed) }
         if claimed.header?.clusterID == sourceID { try await checkSitesDiffer() }

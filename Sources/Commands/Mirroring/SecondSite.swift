@@ -63,7 +63,7 @@ package struct SecondSite: Sendable {
 
     /// Deletes the copy.
     package func drop() async throws {
-        let attempt = try await client.apply(.claim(source: try await status().source)).attempt
+        let attempt = try await client.claimMigration(from: status().source).attempt
         _ = try await client.apply(.step(attempt: attempt, number: 1, .abort))
     }
 

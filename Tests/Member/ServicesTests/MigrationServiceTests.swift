@@ -24,6 +24,18 @@ import Testing
         return try MigrationResponse(decoding: #require(call(.migrationApply, request).responses.first))
     }
 
+    @Test("a claim that arrives late ends no later attempt, and closes no cluster after an abort")
+    func lateClaim() throws {
+        var late = MigrationApplyRequest()
+        late.command = Command.migration(.claim(source: 7)).encode()
+        late.afterAttempt = try apply(.claim(source: 7)).attempt + 1
+        let attempt = try MigrationResponse(decoding: #require(call(.migrationApply, late).responses.first)).attempt
+        #expect(try call(.migrationApply, late).responses.isEmpty)
+        try apply(.step(attempt: attempt, number: 1, .abort))
+        #expect(try call(.migrationApply, late).responses.isEmpty)
+        #expect(try call(.kvPut, PutRequest(key: [1], value: [])).responses.count == 1)
+    }
+
     @Test("clients are rejected during a migration, and a watcher from before it gets the migrated keys")
     func closedUntilFinished() throws {
         let watch = try member.stream(.watch, [WatchRequest(request: .create(WatchCreateRequest(key: [1])))])

@@ -28,6 +28,8 @@ public struct MigrationApplyRequest: DescribedMessage {
     public var copyKeys: UInt64 = 0
     /// For a mirror's report: the latest bookmark of the source, as in ``TimeResponse``.
     public var sourceBookmark = ""
+    /// For a claim: 1 more than the attempt in the status that its sender has read. With another attempt it is rejected. 0 for any.
+    public var afterAttempt: UInt64 = 0
 
     public init() {}
 
@@ -37,7 +39,7 @@ public struct MigrationApplyRequest: DescribedMessage {
         .uint64(3, "source_history", \.sourceHistory),
         .uint64(4, "complete_unix_milliseconds", \.completeUnixMilliseconds),
         .uint64(5, "copy_bytes", \.copyBytes), .uint64(6, "copy_keys", \.copyKeys),
-        .string(7, "source_bookmark", \.sourceBookmark),
+        .string(7, "source_bookmark", \.sourceBookmark), .uint64(8, "after_attempt", \.afterAttempt),
     ]
 }
 

@@ -21,7 +21,16 @@ final class MigrationService: Service {
 
     var routes: [Route] {
         [
-            Route(.migrationApply, apply),
+            Route(.migrationApply) { [self] request, call throws(RequestError) in
+                guard request.afterAttempt != 0 else { return try apply(request, call) }
+                member.read(call) { [unowned self] () throws(RequestError) in
+                    guard request.afterAttempt - 1 == attempt else {
+                        throw RequestError(
+                            RegistryError(.staleToken, "the claim is outdated: the migration has another attempt"))
+                    }
+                    try apply(request, call)
+                }
+            },
             Route(.migrationDigest) { [self] request, call throws(RequestError) in
                 member.list(call) { [unowned self] () throws(RequestError) in try digest(from: request.key, call) }
             },
@@ -33,6 +42,10 @@ final class MigrationService: Service {
                 if request.serializable { read() } else { member.read(call, read) }
             },
         ]
+    }
+
+    private var attempt: UInt64 {
+        if case .copying(_, let attempt, _) = member.node.state.migration?.status { attempt } else { 0 }
     }
 
     private var copy: StoreView? {
