@@ -186,7 +186,7 @@ def test_readers_of_a_cluster_that_was_set_back_end(lab: Lab) -> None:
     sh.fails(f"holdfast mirror start --from {first.endpoint} --to {second.member.endpoint}", "it has lost data")
     start = readers[1].output().split("--rev ")[1].split(".")[0]
     sh.fails(f"holdfast make-mirror {third.endpoint} --rev {start}", "was restored or rebuilt")
-    sh.fails(f"holdfast relay t --to {third.endpoint}", "was restored")
+    sh.fails(f"holdfast relay t --to {third.endpoint}", "was set back")
     sh.fails(f"holdfast relay t --to {third.endpoint} --reset continue", "was set back")
 
 
@@ -235,7 +235,7 @@ def test_source_is_set_back_after_the_reset_of_a_relay(lab: Lab) -> None:
     shutil.copytree("copy", first.directory)
     first.start()
     sh("for n in $(seq 9); do holdfast topic publish t other; done")
-    sh.fails(f"holdfast relay t --to {second.endpoint}", "was restored")
+    sh.fails(f"holdfast relay t --to {second.endpoint}", "was set back")
 
 
 def test_source_uses_offsets_again_and_is_restored(lab: Lab) -> None:
@@ -264,7 +264,7 @@ def test_source_uses_offsets_again_and_is_restored(lab: Lab) -> None:
         sh(f"for n in $(seq {count}); do holdfast topic publish t other; done; holdfast snapshot save move.db")
         restore(first, *(flags or []))
         sh.wait_for_history()
-        sh.fails(line, "was restored")
+        sh.fails(line, "was restored" if flags is None else "was set back")
         sh.fails(f"{line} --reset continue", "uses offsets again")
 
 

@@ -40,7 +40,7 @@ extension TopicRelay {
     }
 
     /// How often an idle relay looks for a restore of either cluster, and a busy one tells the source its position.
-    private static let checkInterval = Duration.seconds(2)
+    static let checkInterval = Duration.seconds(2)
     /// A function reads keys for each message, which must not change before the commit.
     private static let appliedMax = 32
 
@@ -191,7 +191,8 @@ extension TopicRelay {
             )
         }
         position = try await followingMove(position, to: history)
-        if source.setBack || position.differs(from: history) || position.next > status.nextOffset {
+        if source.setBack { throw setBackError }
+        if position.differs(from: history) || position.next > status.nextOffset {
             throw restoredError(position)
         }
         let start = position.next
@@ -282,9 +283,9 @@ extension TopicRelay {
         isolation: isolated (any Actor)? = #isolation, _ apply: Apply
     ) async throws -> Int64 {
         try await destination.transaction { scope in
-            guard var position = try parse(try await scope.get(key)), position.next >= known,
-                !position.differs(from: source.history)
-            else { throw Self.restart("a cluster was restored, or the relay was reset") }
+            guard var position = try parse(try await scope.get(key)), position.next >= known
+            else { throw Self.restart("the destination was restored, or the relay was reset") }
+            guard !position.differs(from: source.history) else { throw Self.restart("the source has another history") }
             let before = position
             for message in messages {
                 #if Mutations

@@ -28,13 +28,23 @@ public struct TopicRelay: Sendable {
 
     /// Returns when the message with this offset has taken effect. It waits through outages, until the task is cancelled.
     ///
-    /// - Throws: ``HoldfastError/Code/offsetGone`` if the relay began or was reset after that offset, and so may have skipped it.
+    /// - Throws: ``HoldfastError/Code/offsetGone`` if the relay began or was reset after that offset, and so may have skipped it,
+    ///   or if the source has lost messages during the wait.
     public func wait(for offset: Int64) async throws {
+        // The history in which the offset has its meaning.
+        var history: StreamHistory?
         try await retrying {
             // Otherwise it would wait for ever for a topic that does not exist.
             _ = try await atSource { try await topic.status() }
+            if history == nil { history = try await atSource { try await StreamHistory(of: topic.client) } }
             while true {
                 let found = try await destination.get(key)
+                if let history, try await atSource({ try await history.isLost(in: topic.client) }) {
+                    throw HoldfastError(
+                        .offsetGone, .unknown,
+                        "the source of relay \(name) was rebuilt or set back, and may have another message at offset \(offset)"
+                    )
+                }
                 if let position = try parse(found.content?.value) {
                     if try await isSourceRestored(since: position) { throw restoredError(position) }
                     guard try await !lacksCopies(of: position) || offset >= position.next else {
@@ -49,7 +59,13 @@ public struct TopicRelay: Sendable {
                     }
                     if offset < position.next { return }
                 }
-                try await destination.waitForChange(of: .key(key), after: found.revision)
+                try await withThrowingTaskGroup(of: Void.self) { race in
+                    race.addTask { try await destination.waitForChange(of: .key(key), after: found.revision) }
+                    // A restore of the source changes nothing in the destination.
+                    race.addTask { try await destination.pause(for: Self.checkInterval) }
+                    defer { race.cancelAll() }
+                    try await race.next()
+                }
             }
         }
     }
@@ -180,7 +196,7 @@ public struct TopicRelay: Sendable {
         )
     }
 
-    private var setBackError: HoldfastError {
+    package var setBackError: HoldfastError {
         HoldfastError(
             .failedPrecondition, .notApplied,
             "the source of relay \(name) was set back to an earlier copy, and uses offsets again: compare the two sides, and reset it to the first offset that the destination lacks"

@@ -101,8 +101,10 @@ struct RelayCommand: TwoClusterCommand {
                 switch error.code {
                 case .offsetGone:
                     "To skip them, run this command once with --reset continue. A relay to another destination needs another --name."
+                case .failedPrecondition where error.message == relay.setBackError.message:
+                    "For that, run this command once with --reset and the offset."
                 case .failedPrecondition:
-                    "After a restore, run this command once with --reset continue; for a source that was rebuilt or set back, with --reset oldest. "
+                    "After a restore, run this command once with --reset continue; for a source that was rebuilt empty, with --reset oldest. "
                         + "A relay from another cluster needs another --name."
                 case .exists: "See --name and --into, and `holdfast topic reset --forget`."
                 case .invalidArgument where error.message.contains("the message at offset"):
