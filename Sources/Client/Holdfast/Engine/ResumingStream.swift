@@ -88,6 +88,8 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
     /// That of the responses that the stream has delivered.
     var history: StreamHistory? { state.withLock { $0.lostHistory ?? $0.history } }
 
+    private var uncheckedHistory: StreamHistory? { state.withLock { $0.hasMoved ? $0.history : nil } }
+
     /// The progress of the stream, from which it resumes.
     var course: Course { state.withLock { $0.course } }
 
@@ -109,6 +111,10 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
                     ?? HoldfastError(.cancelled, .notApplied, "the stream was closed, because its scope has ended")
             }
             do throws(HoldfastError) {
+                // A subscription has no first response, and may have resumed behind messages that it has not delivered.
+                if !Course.confirmsStart, let earlier = uncheckedHistory, await stream.inbox.isAcceptedAndQuiet() {
+                    _ = try await history(after: earlier)
+                }
                 let next = try await stream.inbox.next()
                 if next.mayResume { runtime.resume(stream.ticket) }
                 let header = runtime.saw(next.message)
@@ -130,7 +136,7 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
                 }
             } catch {
                 // A topic or an offset that no longer exists.
-                if error.code == .notFound, let earlier = state.withLock({ $0.hasMoved ? $0.history : nil }) {
+                if error.code == .notFound, let earlier = uncheckedHistory {
                     _ = try await history(after: earlier)
                 }
                 if !Course.confirmsStart, stream.inbox.wasAccepted {

@@ -26,7 +26,19 @@ final class StreamInbox: Sendable {
     /// The error that follows the messages, once it is known.
     var end: HoldfastError? { contents.withLock { $0.end } }
 
-    func accept() { contents.withLock { $0.wasAccepted = true } }
+    func accept() {
+        let reader = contents.withLock { contents in
+            contents.wasAccepted = true
+            return contents.reader.take()
+        }
+        reader?.resume()
+    }
+
+    /// Waits until a member has begun its response. Returns whether nothing has followed so far.
+    func isAcceptedAndQuiet() async -> Bool {
+        await change(orAcceptance: true)
+        return wasAccepted && !hasMessage && end == nil
+    }
 
     /// Adds a message. Returns whether the stream must pause.
     func put(_ message: [UInt8]) -> Bool {
@@ -54,20 +66,26 @@ final class StreamInbox: Sendable {
     func next() async throws(HoldfastError) -> (message: [UInt8], mayResume: Bool) {
         while true {
             if let next = try takeNext() { return next }
-            await withTaskCancellationHandler {
-                await change()
-            } onCancel: {
-                finish(HoldfastError(.cancelled, .notApplied, "the task was cancelled"))
-            }
+            await change()
         }
     }
 
     /// Waits until there is a message or the end.
-    private func change() async {
+    private func change(orAcceptance: Bool = false) async {
+        await withTaskCancellationHandler {
+            await suspend(untilAccepted: orAcceptance)
+        } onCancel: {
+            finish(HoldfastError(.cancelled, .notApplied, "the task was cancelled"))
+        }
+    }
+
+    private func suspend(untilAccepted: Bool) async {
         await withCheckedContinuation { continuation in
             let ready =
                 contents.withLock { contents in
-                    guard contents.head == contents.messages.count, contents.end == nil else { return continuation }
+                    guard contents.head == contents.messages.count, contents.end == nil,
+                        !(untilAccepted && contents.wasAccepted)
+                    else { return continuation }
                     // There should be only one reader. If there are two, the first one wakes up and checks again.
                     let other = contents.reader
                     contents.reader = continuation

@@ -15,6 +15,7 @@ from .errors import HistoryGone, HoldfastError, Unavailable
 _RAISED_REVISIONS_MIN = 1 << 50
 _CHECKS_WITHOUT_HISTORY_MAX = 30
 _READS_AHEAD_MAX = 128
+OTHER_HISTORY = "the cluster was rebuilt or set back"
 
 
 def _continues(now: JSON, earlier: JSON) -> bool:
@@ -162,7 +163,7 @@ class Stream:
                 self._checks_without_history += 1
                 raise Unavailable("the member does not name its history yet")
             if not _continues(now, self._history):
-                raise HistoryGone("the cluster was rebuilt or set back, and does not continue this stream: read again")
+                raise HistoryGone(f"{OTHER_HISTORY}, and does not continue this stream: read again")
         self._history, self._overtaken, self._checks_without_history = now, {}, 0
         if not now.get("bookmark"):
             self._asked_in_term = _wire.number(now.get("header", {}), "raft_term")

@@ -12,6 +12,7 @@ from ._holds import PASSING, Hold
 from ._keys import Reader
 from ._locks import Locks
 from ._runtime import Backoff
+from ._streams import OTHER_HISTORY
 from ._wire import JSON, Bytes
 from .errors import HistoryGone, LockLost
 
@@ -101,6 +102,8 @@ class Consumer(_Subscription):
             try:
                 message = await super().next(min(until, self._look_at) - self._runtime.now())
             except HistoryGone as error:
+                if OTHER_HISTORY in error.message:
+                    raise
                 token = self._token
                 if not await self._retry(self._follow_reset, until):
                     break
