@@ -70,7 +70,8 @@ public struct ChangeFeed: Sendable {
         var keys = try await client.pages(of: range)
         keys.hidden = hidden
         let history = try await StreamHistory(of: client, at: keys.revision)
-        delivered.history = history
+        // A position that was rejected stays so until the snapshot is committed.
+        delivered.history = before.position == nil ? nil : history
         return FeedSnapshot(keys: keys, before: before, history: history)
     }
 
@@ -82,6 +83,7 @@ public struct ChangeFeed: Sendable {
         _ snapshot: FeedSnapshot, with build: (inout Transaction.Operations) -> Void = { _ in }
     ) async throws(HoldfastError) {
         _ = try await move(to: snapshot.keys.revision, in: snapshot.history, from: snapshot.before, build)
+        delivered.history = snapshot.history
     }
 
     /// Deletes the position. No more history is kept for the feed.
@@ -120,6 +122,11 @@ public struct ChangeFeed: Sendable {
         }
         // A commit comes after the changes that it covers. That is all that shows about a position without a history.
         var isOwn = (position.history == 0 || position.history == history) && position.revision < found.modRevision
+        // After a planned move. Only a reader that was running can tell whether the backup has all that it has delivered.
+        if !isOwn, position.history != history, delivered.history != nil {
+            let time = try await client.timeAndHistory(since: TimeRequest.bookmark("", of: position.history))
+            isOwn = time?.continues(position.history, through: position.revision) == true
+        }
         #if Mutations
             if !isOwn, hasMutation(.feedAcceptsForeignPosition) { isOwn = true }
         #endif
