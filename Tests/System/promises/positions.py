@@ -168,3 +168,46 @@ def test_client_ids_do_not_repeat(lab: Lab) -> None:
         issued.add(member.call("/holdfast/v1/operations/open")["client"])
         set_back(member.cluster)
     expect("each is new", len(issued), 3)
+
+
+def test_quiet_subscription_ends(lab: Lab) -> None:
+    sh = start_cluster(lab)
+    sh("holdfast topic configure t")
+    copy_disks(sh.member.cluster)
+    reader = sh.start("reader", "holdfast topic subscribe t --from oldest")
+    sh("holdfast topic publish t first")
+    reader.wait_for_output("first")
+    reader.send_signal(signal.SIGSTOP)
+    set_back(sh.member.cluster)
+    sh("holdfast topic publish t other")
+    reader.send_signal(signal.SIGCONT)
+    expect("it ends, and says why", (reader.exit_code(), "set back" in reader.output()), (1, True))
+
+
+def test_wait_for_a_lost_message(lab: Lab) -> None:
+    sh, second = start_cluster(lab), lab.member().start()
+    sh("holdfast topic configure t")
+    copy_disks(sh.member.cluster)
+    line = f"holdfast relay t --to {second.endpoint}"
+    waiter = sh.start("waiter", f"{line} --wait-for {sh('holdfast topic publish t lost')}")
+    wait_until("it waits", lambda: second.metrics()["etcd_debugging_mvcc_watcher_total"])
+    set_back(sh.member.cluster)
+    sh("holdfast topic publish t other")
+    sh.start("relay", line)
+    expect("it fails, and says why", (waiter.exit_code(), "set back" in waiter.output()), (1, True))
+
+
+def test_item_that_ends_during_a_move(lab: Lab) -> None:
+    sh = start_cluster(lab)
+    program = "echo begun; until test -e go; do sleep 0.1; done; echo done"
+    worker = sh.start("worker", f"holdfast queue work q --ttl 3600 --attempts 1 -- sh -c '{program}'")
+    sh("holdfast queue put q item")
+    worker.wait_for_output("begun")
+    for alarm in ["NOSPACE", "CORRUPT"]:
+        sh.member.call("/v3/maintenance/alarm", action="ACTIVATE", alarm=alarm)
+    sh("touch go")
+    worker.wait_for_output("done")
+    sh("holdfast snapshot save move.db")
+    move(sh.member)
+    sh.until("holdfast queue status q | grep '0 waiting, 0 taken'")
+    expect("it is complete", "0 failed" in sh("holdfast queue status q"))

@@ -170,8 +170,19 @@ extension HoldfastClient {
         isolation: isolated (any Actor)? = #isolation, _ body: () async throws(HoldfastError) -> Void
     ) async throws(HoldfastError) {
         let error: HoldfastError? = await $recordsWork.withValue(!Task.isCancelled) {
-            do throws(HoldfastError) { try await body() } catch { return error }
-            return nil
+            var backoff = Backoff()
+            while true {
+                do throws(HoldfastError) {
+                    try await body()
+                    return nil
+                } catch {
+                    // A read before the write, or the alarm of a planned move. Callers handle a lack of room.
+                    guard error.isOutage, error.kind != .limit, error.outcome == .notApplied,
+                        FencingContext.current.remaining > .zero,
+                        (try? await backoff.pause(after: error)) != nil
+                    else { return error }
+                }
+            }
         }
         if let error { throw error }
     }
