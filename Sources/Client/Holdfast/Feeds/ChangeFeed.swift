@@ -64,14 +64,21 @@ public struct ChangeFeed: Sendable {
     /// The revision up to which the changes are processed; nil for a new feed, or one whose position is of another history.
     public func position() async throws(HoldfastError) -> Revision? { try await stored().position }
 
-    /// The current keys, to start from. The feed continues after them once the snapshot is committed.
+    /// The current keys, to start from. The feed continues after them once the snapshot is committed. It deletes a position of another history.
     public func snapshot() async throws(HoldfastError) -> FeedSnapshot {
-        let before = try await stored()
+        var before = try await stored()
+        // Another process might accept this position, and apply changes to half a rebuild.
+        if before.position == nil, before.written.number != 0 {
+            let outcome = try await client.withoutPrefix.transaction {
+                $0.when(.revision(key, equals: before.written))
+                $0.then { $0.delete(.key(key)) }
+            }
+            if case .succeeded = outcome { before.written = Revision(0) } else { before = try await stored() }
+        }
         var keys = try await client.pages(of: range)
         keys.hidden = hidden
         let history = try await StreamHistory(of: client, at: keys.revision)
-        // A position that was rejected stays so until the snapshot is committed.
-        delivered.history = before.position == nil ? nil : history
+        delivered.history = history
         return FeedSnapshot(keys: keys, before: before, history: history)
     }
 
@@ -83,7 +90,6 @@ public struct ChangeFeed: Sendable {
         _ snapshot: FeedSnapshot, with build: (inout Transaction.Operations) -> Void = { _ in }
     ) async throws(HoldfastError) {
         _ = try await move(to: snapshot.keys.revision, in: snapshot.history, from: snapshot.before, build)
-        delivered.history = snapshot.history
     }
 
     /// Deletes the position. No more history is kept for the feed.
