@@ -166,21 +166,23 @@ extension HoldfastClient {
     @TaskLocal private static var recordsWork = false
 
     /// Runs `body` with writes that wait for as long as the session is valid. If they gave up in a short outage, finished work would be done again.
+    ///
+    /// - Parameter body: may run again, so its write needs a condition that holds only once.
     static func recordingWork(
         isolation: isolated (any Actor)? = #isolation, _ body: () async throws(HoldfastError) -> Void
     ) async throws(HoldfastError) {
         let error: HoldfastError? = await $recordsWork.withValue(!Task.isCancelled) {
-            var backoff = Backoff()
+            var (backoff, undecided) = (Backoff(), HoldfastError?.none)
             while true {
                 do throws(HoldfastError) {
                     try await body()
                     return nil
                 } catch {
+                    if error.outcome == .unknown { undecided = error }
                     // A read before the write, or the alarm of a planned move. Callers handle a lack of room.
-                    guard error.isOutage, error.kind != .limit, error.outcome == .notApplied,
-                        FencingContext.current.remaining > .zero,
+                    guard error.isOutage, error.kind != .limit, FencingContext.current.remaining > .zero,
                         (try? await backoff.pause(after: error)) != nil
-                    else { return error }
+                    else { return undecided ?? error }
                 }
             }
         }
