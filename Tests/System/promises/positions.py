@@ -211,3 +211,37 @@ def test_item_that_ends_during_a_move(lab: Lab) -> None:
     move(sh.member)
     sh.until("holdfast queue status q | grep '0 waiting, 0 taken'")
     expect("it is complete", "0 failed" in sh("holdfast queue status q"))
+
+
+def test_rebuild_leaves_no_old_position(lab: Lab) -> None:
+    sh = start_cluster(lab)
+    feed = sh.start("feed", FOLLOW)
+    deliver(sh, "kept")
+    feed.stop()
+    sh("holdfast put d/lost x; holdfast snapshot save move.db")
+    move(sh.member)
+    sh.start("next", FOLLOW)
+    sh.until(f"grep {KEYS['lost']} seen")
+    expect("another process would begin again", sh("holdfast get holdfast/feeds/f; touch go"), "")
+
+
+def test_relay_after_changes_of_its_destination(lab: Lab) -> None:
+    sh, there = start_cluster(lab), start_cluster(lab)
+    sh("holdfast topic configure t; seq 3 | holdfast topic publish t --lines")
+    relay = sh.start("relay", line := f"holdfast relay t --to {there.member.endpoint}")
+    sh.until("holdfast topic info t | grep 'relay/t: next offset 4'")
+
+    def tags() -> list[str]:
+        topic = sh.member.call("/holdfast/v1/topics/describe", topic="t")["topics"][0]
+        return [consumer.get("token") for consumer in topic.get("consumers", [])]
+
+    before = tags()
+    there("holdfast snapshot save move.db")
+    move(there.member)
+    wait_until("the idle relay reports the new history", lambda: tags() not in [[], [None], before])
+    there.fails(f"holdfast relay t --to {sh.member.endpoint}", "copied without end")
+    relay.stop()
+    there.member.call("/holdfast/v1/topics/delete", topic="t")
+    sh.start("again", line)
+    sh(f"holdfast topic publish t new; {line} --wait-for 4")
+    sh.fails(f"{line} --wait-for 3", "may have skipped")

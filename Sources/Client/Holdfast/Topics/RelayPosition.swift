@@ -108,6 +108,9 @@ struct RelayPosition: Equatable, Sendable {
     /// The offsets before the position may be those of other messages.
     mutating func forgetApplied() { (since, earlier, lastHash, revision) = (next, nil, nil, nil) }
 
+    /// The destination lacks the copies so far. A wait for a later message must not fail because of them.
+    mutating func forgetCopies() { (since, earlier) = (next, nil) }
+
     /// Accepts the source as it is now, for a new position or a reset.
     mutating func accept(_ source: TimeResponse) {
         (dataID, bookmark, revision) = (source.dataID, source.bookmark, revision ?? source.header?.revision)

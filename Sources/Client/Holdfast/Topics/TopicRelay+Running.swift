@@ -69,6 +69,11 @@ extension TopicRelay {
             try await destination.topic(target).createIfMissing(keeping: status.retention)
             if let position = try await stored(), try await lacksCopies(of: position) {
                 destination.configuration.log(.warning, Self.missingCopies, ["relay": name, "topic": target])
+                try await destination.transaction { scope in
+                    guard var current = try parse(try await scope.get(key)), current == position else { return }
+                    current.forgetCopies()
+                    scope.put(key, current.value)
+                }
             }
             if let error = try await loopError(into: target, from: history) { throw error }
             try await relay(into: target, atMost: Topic.publishedMax) { $1.publish($0.value, to: target) }
@@ -305,7 +310,7 @@ extension TopicRelay {
 
     /// Returns when the relay has to start again; nil if the task is cancelled.
     private func supervise(_ progress: Progress, into target: String) async -> HoldfastError? {
-        var reported = Int64(0)
+        var reported = (next: Int64(0), history: UInt64(0))
         repeat {
             let known = progress.next.load(ordering: .relaxed)
             guard let found = try? await destination.get(key) else { continue }
@@ -321,7 +326,11 @@ extension TopicRelay {
                 return Self.restart("the source has another history")
             }
             if let error = try? await loopError(into: target, from: source.history) { return error }
-            if position.next != reported, await report(position.next, into: target) == nil { reported = position.next }
+            // The report's tag depends on the destination's history.
+            guard let history = try? await destination.history() ?? 0, (position.next, history) != reported else {
+                continue
+            }
+            if await report(position.next, into: target) == nil { reported = (position.next, history) }
         } while (try? await destination.pause(for: Self.checkInterval)) != nil
         return nil
     }

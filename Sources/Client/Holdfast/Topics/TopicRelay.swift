@@ -165,7 +165,7 @@ public struct TopicRelay: Sendable {
     }
 
     static let missingCopies =
-        "the topic with a relay's copies was deleted, or the position was copied without it; a reset to the oldest message copies them again"
+        "the topic with a relay's copies was deleted, or the position was copied without it; a reset to the oldest message copies all messages again"
 
     /// Whether the destination's topic has never had as many messages as the position counts.
     func lacksCopies(of position: RelayPosition) async throws(HoldfastError) -> Bool {
