@@ -90,6 +90,8 @@ public struct Migrator: Sendable {
         var (cluster, migration) = try await target.status()
         if !migration.isFinished {
             try WriteStop(target: cluster, attempt: 0).rejectOthers(among: try await source.alarms())
+            // A user without permission must not end a run that is following.
+            _ = try await source.authVersion()
             migration = try await target.apply(.claim(source: sourceID))
         }
         switch migration {
