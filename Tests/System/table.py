@@ -85,6 +85,7 @@ PARTS = [
       for area, needs in {"locks": [], "registries": ["curl"], "members": ["etcdctl"], "copies": [*ETCD, "strace"],
                           "users": ["openssl"], "topics": [], "moves": ETCD, "backups": [], "clients": [],
                           "positions": []}.items()),
+    Part("make-mirror", tests("promises/make_mirror.py"), GATE, after=RELEASE, needs=ETCD),
     Part("streams", tests("applications/streams/suite.py"), after=RELEASE, needs=GO),
     Part("kubernetes", tests("applications/kubernetes.py"), after=RELEASE, needs=["kubernetes", "etcdctl", "openssl"]),
     Part("neighbours", tests("applications/neighbours.py"), after=RELEASE, needs=["neighbours", "etcdctl", "curl"]),

@@ -213,7 +213,7 @@ def test_make_mirror_splits_a_large_transaction(lab: Lab) -> None:
     for number in range(8):
         sh.member.put(f"{number}", "x" * 50_000)
     sh.start("copy", f"holdfast make-mirror {second.endpoint}")
-    wait_until("all keys arrive", lambda: len(second.keys()) == 8)
+    wait_until("all keys arrive", lambda: all(second.get(f"{number}") for number in range(8)))
 
 
 def test_relay_of_the_largest_message(lab: Lab) -> None:

@@ -106,7 +106,8 @@ struct MakeMirrorCommand: TwoClusterCommand {
         let destination = MakeMirrorDestination(target, since: start.destinationBookmark)
         let copy = MakeMirrorCopy(
             source: source, target: target, destination, prefix: prefix, newPrefix: newPrefix,
-            operationsMax: operationsMax)
+            operationsMax: operationsMax
+        ) { context.note($0) }
         return try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask {
                 while true {
@@ -117,8 +118,6 @@ struct MakeMirrorCommand: TwoClusterCommand {
             group.addTask { try await destination.watch() }
             group.addTask {
                 try await copy.run(from: start) {
-                    context.note($0)
-                } after: {
                     try await check(source, target, context)
                 }
             }

@@ -30,14 +30,17 @@ final class MakeMirrorCopy: Sendable {
     private let newPrefix: Key
     private let operationsMax: Int
     private let copied = Atomic(0)
+    /// Receives warnings, and after a failure the revision from which to continue.
+    private let note: @Sendable (String) -> Void
+    private let hasClaimed = Atomic(false)
     private let fence = Mutex<MakeMirrorFence?>(nil)
     private let destination: MakeMirrorDestination
 
     init(
         source: HoldfastClient, target: HoldfastClient, _ destination: MakeMirrorDestination, prefix: Key,
-        newPrefix: Key, operationsMax: Int
+        newPrefix: Key, operationsMax: Int, note: @escaping @Sendable (String) -> Void
     ) {
-        self.destination = destination
+        (self.destination, self.note) = (destination, note)
         (self.source, self.target) = (source, target)
         (self.prefix, self.newPrefix, self.operationsMax) = (prefix, newPrefix, operationsMax)
     }
@@ -49,12 +52,11 @@ final class MakeMirrorCopy: Sendable {
     ///
     /// - Parameters:
     ///   - start: the first revision to copy; below 2 it copies all keys first.
-    ///   - note: receives a message with the revision from which to continue after a failure.
     ///   - check: rejects the clusters before anything is written.
-    func run(from start: Start, note: (String) -> Void, after check: () async throws -> Void) async throws {
+    func run(from start: Start, after check: () async throws -> Void) async throws {
         do {
             try await HoldfastClient.$waitsForRate.withValue(true) {
-                try await copy(from: start, note: note, after: check)
+                try await copy(from: start, after: check)
             }
         } catch {
             if let fence = fence.withLock({ $0 }), (error as? HoldfastError)?.isPassing != true {
@@ -64,17 +66,30 @@ final class MakeMirrorCopy: Sendable {
         }
     }
 
-    private func claimFence(_ time: TimeResponse, note: (String) -> Void) async throws {
-        let id =
-            time.dataID != 0 ? time.dataID : try await source.ask(.memberList, MemberListRequest()).header?.clusterID
-        let own = MakeMirrorFence(in: target, source: id ?? 0, prefix: prefix, newPrefix: newPrefix)
-        if try await own.claim() { return fence.withLock { $0 = own } }
-        note(
-            "warning: without permission for the prefix \(Key(MirrorFenceKey.prefix)) in the destination, an earlier run can overwrite newer values"
-        )
+    /// - Parameter replaces: whether it ends an earlier run. Otherwise it leaves that to the first write, so a run that is rejected ends none.
+    private func claimFence(replaces: Bool) async throws {
+        func ids(of cluster: HoldfastClient) async throws -> (history: UInt64, data: UInt64) {
+            let time = try await cluster.timeAndHistory() ?? TimeResponse()
+            let id = try await cluster.ask(.memberList, MemberListRequest()).header?.clusterID ?? 0
+            return (time.history != 0 ? time.history : id, time.dataID != 0 ? time.dataID : id)
+        }
+        let (from, to) = (try await ids(of: source), try await ids(of: target))
+        let route = MakeMirrorRoute(source: from.history, prefix: prefix.bytes, newPrefix: newPrefix.bytes)
+        let own = MakeMirrorFence(in: target, data: from.data, route)
+        try await MakeMirrorFence.rejectLoop(of: route, to: to.history, in: source)
+        if !replaces, try await own.exists() { return }
+        hasClaimed.store(true, ordering: .relaxed)
+        guard try await own.claim() else {
+            return note(
+                "warning: without permission for the prefix \(Key(MirrorFenceKey.prefix)) in the destination, an earlier run can overwrite newer values"
+            )
+        }
+        fence.withLock { $0 = own }
+        // Of two opposite runs that start together, at least one finds the other.
+        try await MakeMirrorFence.rejectLoop(of: route, to: to.history, in: source)
     }
 
-    private func copy(from first: Start, note: (String) -> Void, after checkClusters: () async throws -> Void)
+    private func copy(from first: Start, after checkClusters: () async throws -> Void)
         async throws
     {
         var done = first.revision > 1 ? Revision(first.revision - 1) : nil
@@ -97,9 +112,7 @@ final class MakeMirrorCopy: Sendable {
                 guard index > 0 || !isMoved else { continue }
                 throw Self.replaced(index == 0 ? "the source" : "the destination")
             }
-            // A run that is rejected must not end another one.
-            if let done { _ = try await checkSource(continues: known.source, through: done, &next) }
-            try await claimFence(time, note: note)
+            try await claimFence(replaces: false)
             let start = if let done { done } else { try await copyAll() }
             known.source = try await checkSource(continues: known.source, through: start, &next)
             try await destination.confirmWrites()
@@ -239,6 +252,12 @@ final class MakeMirrorCopy: Sendable {
         case put(Key, Value)
         case delete(Key)
 
+        var key: Key {
+            switch self {
+            case .put(let key, _), .delete(let key): key
+            }
+        }
+
         init(_ change: WatchEvent) {
             self =
                 switch change {
@@ -249,6 +268,15 @@ final class MakeMirrorCopy: Sendable {
     }
 
     private func write(_ operations: [Operation]) async throws {
+        if !hasClaimed.load(ordering: .relaxed),
+            let key = operations.lazy.filter({ !self.isPosition($0) }).map({ self.renamed($0.key) }).first(where: {
+                !$0.bytes.isEmpty
+            })
+        {
+            // The branch does not run, but needs the permission.
+            _ = try await target.transaction { $0.otherwise { $0.put(key, "") } }
+            try await claimFence(replaces: true)
+        }
         for first in stride(from: 0, to: operations.count, by: operationsMax) {
             try await writeInParts(operations[first...].prefix(operationsMax))
         }

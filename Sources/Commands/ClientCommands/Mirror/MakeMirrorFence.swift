@@ -9,14 +9,36 @@ struct MakeMirrorFence: Sendable {
 
     private let client: HoldfastClient
     private let key: Key
-    private let run = Value(String(SystemRandom.seed(), radix: 16))
+    /// A random number and the route.
+    private let run: Value
 
-    /// Runs with another source or other prefixes have another key.
-    init(in client: HoldfastClient, source: UInt64, prefix: Key, newPrefix: Key) {
+    /// Runs with other data or other prefixes have another key.
+    init(in client: HoldfastClient, data: UInt64, _ route: MakeMirrorRoute) {
         var hash = StableHash()
-        hash.add(Array("\(source) \(prefix.bytes.count) ".utf8) + prefix.bytes + newPrefix.bytes)
+        hash.add(Array("\(data) \(route.prefix.count) ".utf8) + route.prefix + route.newPrefix)
         self.client = client
         key = Key(MirrorFenceKey.prefix + String(hash.value, radix: 16).utf8)
+        run = Value(Array("\(SystemRandom.seed()) ".utf8) + route.encoded)
+    }
+
+    /// Fails if a run has a fence in the source, and copies the keys of this route back from the destination.
+    static func rejectLoop(of route: MakeMirrorRoute, to destination: UInt64, in source: HoldfastClient) async throws {
+        let fences = try await source.unlessRejected { () throws(HoldfastError) in
+            try await source.list(.prefix(Key(MirrorFenceKey.prefix))).content
+        }
+        for fence in fences ?? [] {
+            guard let other = MakeMirrorRoute(decoding: fence.value.bytes.drop { $0 != UInt8(ascii: " ") }.dropFirst()),
+                other.source == destination, other.feeds(route), route.feeds(other)
+            else { continue }
+            throw CommandError(
+                "another `holdfast make-mirror` copies these keys in the opposite direction, so old values would replace new ones. If it has ended, delete the key \(UsageError.quoted("\(fence.key)")) in the source"
+            )
+        }
+    }
+
+    /// Whether another run has it, or was killed.
+    func exists() async throws(HoldfastError) -> Bool {
+        try await client.unlessRejected { () throws(HoldfastError) in try await client.count(.key(key)).content } == 1
     }
 
     var isHeld: Transaction.Condition { .value(key, equals: run) }

@@ -1,0 +1,70 @@
+"""`make-mirror` beside other runs, and with a destination that has lost data."""
+
+import signal
+
+from moves import copy_disks, set_back
+from shell import Shell
+
+from harness import Lab, expect, programs, rejection, wait_until
+
+
+def test_into_a_cluster_that_was_set_back(lab: Lab) -> None:
+    sh, second = Shell(lab.member().start()), lab.member().start()
+    Shell(second).wait_for_history()
+    copy_disks(second.cluster)
+    copy = sh.start("copy", line := f"holdfast make-mirror {second.endpoint}")
+    for key in ["lost", "next"]:
+        sh.member.put(key)
+        Shell(second).until(f"holdfast get {key} | grep {key}")
+    copy.stop()
+    set_back(second.cluster)
+    for _ in range(5):
+        second.put("other")
+    sh.fails(f"{line} {copy.wait_for_output('--rev [^.]*')[0]}", "the destination was restored or rebuilt")
+
+
+def test_copies_the_largest_value(lab: Lab) -> None:
+    first, second = (lab.cluster(1, flags=["--max-request-bytes", "20000"]).start()[0] for _ in range(2))
+    size = next(size for size in range(20000, 0, -1) if rejection(first.put, "big", "x" * size) == "accepted")
+    copy = Shell(first).start("copy", f"holdfast make-mirror {second.endpoint}")
+    wait_until("it ends or copies", lambda: second.get("big") or not copy.is_running())
+    expect("the value arrives", len(second.get("big") or ""), size)
+
+
+def test_ends_if_it_cannot_tell_the_clusters_apart(lab: Lab) -> None:
+    sh = Shell(member := lab.member().start())
+    member.call("/v3/maintenance/alarm", action="ACTIVATE", alarm="NOSPACE")
+    sh.fails(f"holdfast make-mirror {member.endpoint}", "space")
+
+
+def test_ends_an_earlier_run(lab: Lab) -> None:
+    for number, second in enumerate([lab.member().start(), lab.cluster(1, server=programs.etcd_3_5()).start()[0]]):
+        sh, line = Shell(lab.member().start()), f"holdfast make-mirror {second.endpoint}"
+        sh.wait_for_history()
+        sh.member.put("key", "first")
+        earlier = sh.start(f"earlier{number}", line)
+        Shell(second).until("holdfast get key | grep first")
+        earlier.send_signal(signal.SIGSTOP)
+        sh("holdfast put key old; holdfast put key new")
+        sh.start(f"later{number}", line)
+        Shell(second).until("holdfast get key | grep new")
+        before = second.put("other")
+        earlier.send_signal(signal.SIGCONT)
+        expect("the earlier run ends", (earlier.exit_code(), "taken over" in earlier.output()), (1, True))
+        expect("and has written nothing", second.put("other"), before + 1)
+
+
+def test_rejected_runs_end_no_other(lab: Lab) -> None:
+    sh, there = Shell(lab.member().start()), Shell(lab.member().start())
+    sh.wait_for_history()
+    sh("holdfast put p/k 1; holdfast put p/k 2")
+    sh(f"holdfast compaction {sh.member.put('p/k', 'first')}")
+    sh.start("copy", line := f"holdfast make-mirror {there.member.endpoint} --prefix p/")
+    there.until("holdfast get p/k | grep first")
+    sh.fails(f"{line} --rev 2", "compacted")
+    there.fails(f"holdfast make-mirror {sh.member.endpoint}", "in the opposite direction")
+    there.start("back", f"holdfast make-mirror {sh.member.endpoint} --prefix q/")
+    there.member.put("q/k", "back")
+    sh.until("holdfast get q/k | grep back")
+    sh.member.put("p/k", "last")
+    there.until("holdfast get p/k | grep last")
