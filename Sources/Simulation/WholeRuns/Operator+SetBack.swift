@@ -99,12 +99,18 @@ extension Operator {
     private func checkClientIDs(_ first: HoldfastClient, _ configuration: HoldfastClient.Configuration) async throws {
         let restart = planRestart()
         try await first.put("tick", "")
-        _ = restart()
+        let isSetBack = restart()
         try await HoldfastClient.connected(with: configuration) { second in
             try await second.put("tick", "")
             let earlier = try await second.put("tick", "")
-            if try await first.put("tick", "") <= earlier {
-                run.violate(.watchContents, "a client gets the result of another one in a cluster that was set back")
+            do throws(HoldfastError) {
+                if try await first.put("tick", "") <= earlier {
+                    run.violate(
+                        .watchContents, "a client gets the result of another one in a cluster that was set back")
+                }
+            } catch {
+                // The cluster has lost the ID, and says so.
+                guard error.code == .requestForgotten, isSetBack else { throw error }
             }
         }
     }
