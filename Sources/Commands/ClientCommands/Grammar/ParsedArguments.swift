@@ -44,7 +44,7 @@ struct ParsedArguments: Sendable {
     /// All settings with their origins, for troubleshooting. Users and passwords are hidden.
     var settings: [String] {
         flags.sorted { $0.key < $1.key }.map { name, given in
-            let isSecret = [ClientOptions.user.name, ClientOptions.password.name].contains(name)
+            let isSecret = name.hasSuffix("user") || name.hasSuffix("password")
             return "\(given.origin)=\(isSecret ? "…" : given.text)"
         }
     }
