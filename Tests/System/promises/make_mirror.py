@@ -2,7 +2,7 @@
 
 import signal
 
-from moves import copy_disks, set_back
+from moves import copy_disks, move, set_back
 from shell import Shell
 
 from harness import Lab, expect, programs, rejection, wait_until
@@ -68,3 +68,29 @@ def test_rejected_runs_end_no_other(lab: Lab) -> None:
     sh.until("holdfast get q/k | grep back")
     sh.member.put("p/k", "last")
     there.until("holdfast get p/k | grep last")
+
+
+def test_loop_after_a_move(lab: Lab) -> None:
+    sh, there = Shell(lab.member().start()), Shell(lab.member().start())
+    sh.wait_for_history()
+    copy = sh.start("copy", f"holdfast make-mirror {there.member.endpoint}")
+    for key in ["first", "second"]:
+        sh.member.put(key)
+        there.until(f"holdfast get {key} | grep value")
+        sh("rm -f move.db; holdfast snapshot save move.db")
+        move(sh.member)
+        sh.wait_for_history()
+        there.fails(f"holdfast make-mirror {sh.member.endpoint}", "in the opposite direction")
+        sh.member.put("moved", key)
+        there.until(f"holdfast get moved | grep {key}")
+    copy.stop()
+    expect("no run leaves its key", [side("holdfast get holdfast/mirrors/ --prefix") for side in [sh, there]], ["", ""])
+
+
+def test_debug_hides_passwords(lab: Lab) -> None:
+    sh = Shell(member := lab.member().start())
+    for line in [f"mirror status --to {member.endpoint} --dest-user ann:SECRET",
+                 f"mirror status --to {member.endpoint} --dest-user ann --dest-password SECRET",
+                 "user add bob --new-user-password SECRET"]:
+        output = sh(f"holdfast {line} --debug 2>&1 || true")
+        expect(line, ("=…" in output, "SECRET" in output), (True, False))

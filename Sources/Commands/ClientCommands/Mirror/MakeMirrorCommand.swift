@@ -66,8 +66,7 @@ struct MakeMirrorCommand: TwoClusterCommand {
         var (source, target) = (context, context)
         target.options = try await destination.options(context)
         (source.options.clusterRole, target.options.clusterRole) = ("the source", "the destination")
-        return try await context.interruption.cancelling { [source, target] in try await copy(from: source, to: target)
-        }
+        return try await copy(from: source, to: target)
     }
 
     /// Two clusters can have the same ID, but only one has a new lease.
@@ -95,7 +94,10 @@ struct MakeMirrorCommand: TwoClusterCommand {
     private func copy(from context: CommandContext, to other: CommandContext) async throws -> ExitCode {
         try await context.withClient { source in
             try await other.withClient { target in
-                try await target.withoutTokens(of: source) { try await copy(from: source, to: target, context) }
+                // The clients outlive the cancellation, so that the run can delete its fence.
+                try await context.interruption.cancelling {
+                    try await target.withoutTokens(of: source) { try await copy(from: source, to: target, context) }
+                }
             }
         }
     }

@@ -32,7 +32,7 @@ final class MakeMirrorCopy: Sendable {
     private let copied = Atomic(0)
     /// Receives warnings, and after a failure the revision from which to continue.
     private let note: @Sendable (String) -> Void
-    private let hasClaimed = Atomic(false)
+    private let hasTakenOver = Atomic(false)
     private let fence = Mutex<MakeMirrorFence?>(nil)
     private let destination: MakeMirrorDestination
 
@@ -59,34 +59,24 @@ final class MakeMirrorCopy: Sendable {
                 try await copy(from: start, after: check)
             }
         } catch {
-            if let fence = fence.withLock({ $0 }), (error as? HoldfastError)?.isPassing != true {
+            if let fence = fence.withLock({ $0 }) {
                 await withoutCancellation { await fence.release() }
             }
             throw error
         }
     }
 
-    /// - Parameter replaces: whether it ends an earlier run. Otherwise it leaves that to the first write, so a run that is rejected ends none.
-    private func claimFence(replaces: Bool) async throws {
-        func ids(of cluster: HoldfastClient) async throws -> (history: UInt64, data: UInt64) {
-            let time = try await cluster.timeAndHistory() ?? TimeResponse()
-            let id = try await cluster.ask(.memberList, MemberListRequest()).header?.clusterID ?? 0
-            return (time.history != 0 ? time.history : id, time.dataID != 0 ? time.dataID : id)
-        }
-        let (from, to) = (try await ids(of: source), try await ids(of: target))
-        let route = MakeMirrorRoute(source: from.history, prefix: prefix.bytes, newPrefix: newPrefix.bytes)
-        let own = MakeMirrorFence(in: target, data: from.data, route)
-        try await MakeMirrorFence.rejectLoop(of: route, to: to.history, in: source)
-        if !replaces, try await own.exists() { return }
-        hasClaimed.store(true, ordering: .relaxed)
-        guard try await own.claim() else {
-            return note(
+    private func createFence() async throws {
+        let own = MakeMirrorFence(source: source, target: target, prefix: prefix, newPrefix: newPrefix)
+        // A write that fails may be applied.
+        fence.withLock { $0 = own }
+        if try await !own.create() {
+            fence.withLock { $0 = nil }
+            note(
                 "warning: without permission for the prefix \(Key(MirrorFenceKey.prefix)) in the destination, an earlier run can overwrite newer values"
             )
         }
-        fence.withLock { $0 = own }
-        // Of two opposite runs that start together, at least one finds the other.
-        try await MakeMirrorFence.rejectLoop(of: route, to: to.history, in: source)
+        try await own.rejectLoop()
     }
 
     private func copy(from first: Start, after checkClusters: () async throws -> Void)
@@ -112,7 +102,7 @@ final class MakeMirrorCopy: Sendable {
                 guard index > 0 || !isMoved else { continue }
                 throw Self.replaced(index == 0 ? "the source" : "the destination")
             }
-            try await claimFence(replaces: false)
+            try await createFence()
             let start = if let done { done } else { try await copyAll() }
             known.source = try await checkSource(continues: known.source, through: start, &next)
             try await destination.confirmWrites()
@@ -128,6 +118,8 @@ final class MakeMirrorCopy: Sendable {
                     guard let batch = try await changes.nextUnlessResumed() else {
                         latest = TimeResponse()
                         known.source = try await checkSource(continues: known.source, through: done ?? start, &next)
+                        // An idle run does not end at an outage of the destination.
+                        try? await fence.withLock { $0 }?.update()
                         continue
                     }
                     var checked = next
@@ -268,14 +260,15 @@ final class MakeMirrorCopy: Sendable {
     }
 
     private func write(_ operations: [Operation]) async throws {
-        if !hasClaimed.load(ordering: .relaxed),
+        if !hasTakenOver.load(ordering: .relaxed),
             let key = operations.lazy.filter({ !self.isPosition($0) }).map({ self.renamed($0.key) }).first(where: {
                 !$0.bytes.isEmpty
             })
         {
-            // The branch does not run, but needs the permission.
+            // A run that cannot copy must end no other. This branch does not run, but needs the permission.
             _ = try await target.transaction { $0.otherwise { $0.put(key, "") } }
-            try await claimFence(replaces: true)
+            try await fence.withLock { $0 }?.endEarlierRuns()
+            hasTakenOver.store(true, ordering: .relaxed)
         }
         for first in stride(from: 0, to: operations.count, by: operationsMax) {
             try await writeInParts(operations[first...].prefix(operationsMax))

@@ -1,84 +1,91 @@
-internal import Bytes
 internal import Holdfast
 internal import HoldfastAPI
 internal import LinuxSystem
 
-/// A key in the destination that names the latest run of `make-mirror`. Without it, a late write of an earlier run would replace a newer value.
+/// The key of one run of `make-mirror` in the destination, with its route. Each write needs the key, and a later run deletes it.
+/// Otherwise a late write would replace a newer value.
 struct MakeMirrorFence: Sendable {
-    private static let claimsMax = 3
+    let source: HoldfastClient
+    let target: HoldfastClient
+    let prefix: Key
+    let newPrefix: Key
+    let key = Key(MirrorFenceKey.prefix + String(SystemRandom.seed(), radix: 16).utf8)
 
-    private let client: HoldfastClient
-    private let key: Key
-    /// A random number and the route.
-    private let run: Value
+    var isHeld: Transaction.Condition { .exists(key) }
 
-    /// Runs with other data or other prefixes have another key.
-    init(in client: HoldfastClient, data: UInt64, _ route: MakeMirrorRoute) {
-        var hash = StableHash()
-        hash.add(Array("\(data) \(route.prefix.count) ".utf8) + route.prefix + route.newPrefix)
-        self.client = client
-        key = Key(MirrorFenceKey.prefix + String(hash.value, radix: 16).utf8)
-        run = Value(Array("\(SystemRandom.seed()) ".utf8) + route.encoded)
+    /// Returns false if the user has no permission for such keys.
+    func create() async throws(HoldfastError) -> Bool {
+        let route = try await route()
+        do throws(HoldfastError) {
+            _ = try await Self.runs(in: target)
+            try await target.put(key, Value(route.encoded))
+            return true
+        } catch {
+            guard error.code == .permissionDenied else { throw error }
+            return false
+        }
     }
 
-    /// Fails if a run has a fence in the source, and copies the keys of this route back from the destination.
-    static func rejectLoop(of route: MakeMirrorRoute, to destination: UInt64, in source: HoldfastClient) async throws {
-        let fences = try await source.unlessRejected { () throws(HoldfastError) in
-            try await source.list(.prefix(Key(MirrorFenceKey.prefix))).content
-        }
-        for fence in fences ?? [] {
-            guard let other = MakeMirrorRoute(decoding: fence.value.bytes.drop { $0 != UInt8(ascii: " ") }.dropFirst()),
-                other.source == destination, other.feeds(route), route.feeds(other)
-            else { continue }
+    /// A source that was moved has other IDs.
+    func update() async throws(HoldfastError) {
+        let value = Value(try await route().encoded)
+        guard try await target.get(key).content?.value != value else { return }
+        try await change { $0.put(key, value) }
+    }
+
+    /// Call this after ``create()``: of two opposite runs that start together, at least one then finds the other.
+    func rejectLoop() async throws {
+        let (own, destination) = (try await route(), try await MakeMirrorRoute.Cluster(of: target))
+        let others = try await source.unlessRejected { () throws(HoldfastError) in try await Self.runs(in: source) }
+        for (fence, other) in others ?? [] where destination.isSame(as: other.source) {
+            guard other.feeds(own), own.feeds(other) else { continue }
             throw CommandError(
                 "another `holdfast make-mirror` copies these keys in the opposite direction, so old values would replace new ones. If it has ended, delete the key \(UsageError.quoted("\(fence.key)")) in the source"
             )
         }
     }
 
-    /// Whether another run has it, or was killed.
-    func exists() async throws(HoldfastError) -> Bool {
-        try await client.unlessRejected { () throws(HoldfastError) in try await client.count(.key(key)).content } == 1
-    }
-
-    var isHeld: Transaction.Condition { .value(key, equals: run) }
-
-    /// Ends earlier runs. The write has a condition, because it may arrive late too.
-    ///
-    /// - Returns: false if the user has no permission for the key.
-    func claim() async throws(HoldfastError) -> Bool {
-        do throws(HoldfastError) {
-            for _ in 0..<Self.claimsMax {
-                let found = try await client.get(key).content
-                let outcome = try await client.transaction {
-                    $0.when(.revision(key, equals: found?.modified ?? Revision(0)))
-                    $0.then { $0.put(key, run) }
-                }
-                if case .succeeded = outcome { return true }
-            }
-        } catch {
-            guard error.code == .permissionDenied else { throw error }
-            return false
-        }
-        throw Self.takenOver
+    func endEarlierRuns() async throws(HoldfastError) {
+        let fences = try await fencesOfRoute()
+        guard let own = try await target.get(key).content else { return }
+        for fence in fences where fence.created < own.created { try await change { $0.delete(.key(fence.key)) } }
     }
 
     /// Why a write has found that the condition does not hold.
     func loss() async -> any Error {
-        guard (try? await client.get(key).content) == nil else { return Self.takenOver }
+        guard (try? await fencesOfRoute())?.isEmpty != false else {
+            return HoldfastError(
+                .conflict, .notApplied, "another `holdfast make-mirror` has taken over the copy of these keys")
+        }
         return CommandError(
             "the destination no longer has the key \(key) of this run. Unless another run has taken over, it was restored or rebuilt, or keys were deleted: delete the copied keys, and start again without --rev"
         )
     }
 
-    /// If this fails, the next run replaces the key.
-    func release() async {
-        _ = try? await client.transaction {
+    /// If this fails, the next run deletes the key.
+    func release() async { _ = try? await target.delete(.key(key)) }
+
+    private func change(_ build: (inout Transaction.Operations) -> Void) async throws(HoldfastError) {
+        _ = try await target.transaction {
             $0.when(isHeld)
-            $0.then { $0.delete(.key(key)) }
+            $0.then(build)
         }
     }
 
-    private static let takenOver = HoldfastError(
-        .conflict, .notApplied, "another `holdfast make-mirror` has taken over the copy of these keys")
+    private func route() async throws(HoldfastError) -> MakeMirrorRoute {
+        MakeMirrorRoute(source: try await .init(of: source), prefix: prefix.bytes, newPrefix: newPrefix.bytes)
+    }
+
+    private func fencesOfRoute() async throws(HoldfastError) -> [KeyValue] {
+        let own = try await route()
+        return try await Self.runs(in: target).filter { own.isSame(as: $0.route) }.map(\.fence)
+    }
+
+    private static func runs(in cluster: HoldfastClient) async throws(HoldfastError) -> [(
+        fence: KeyValue, route: MakeMirrorRoute
+    )] {
+        try await cluster.list(.prefix(Key(MirrorFenceKey.prefix))).content.compactMap { fence in
+            MakeMirrorRoute(decoding: fence.value.bytes).map { (fence, $0) }
+        }
+    }
 }
