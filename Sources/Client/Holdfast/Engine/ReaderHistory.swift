@@ -5,6 +5,8 @@ internal import Synchronization
 /// A cluster that is set back has an earlier position, but what was derived from its lost data remains. Only the reader knows of that.
 final class ReaderHistory: Sendable {
     private let state = Mutex<StreamHistory?>(nil)
+    /// For a feed: the revision of the position's key when this process last used it.
+    let positionWritten = Mutex<Revision?>(nil)
 
     var history: StreamHistory? {
         get { state.withLock { $0 } }

@@ -4,6 +4,7 @@
 
 internal import EtcdAPI
 internal import HoldfastAPI
+internal import Synchronization
 
 /// A named reader of a key range, whose position the cluster stores. Get it with ``HoldfastClient/changeFeed(_:of:)``.
 ///
@@ -42,6 +43,7 @@ public struct ChangeFeed: Sendable {
                     try await checkCluster(continues: delivered.history)
                 }
                 delivered.history = events.reader.stream.history
+                delivered.positionWritten.withLock { $0 = stored.written }
                 async let _ = events.keepRequestingProgress()
                 return try await body(FeedChanges(self, events, at: stored))
             }
@@ -128,8 +130,10 @@ public struct ChangeFeed: Sendable {
         }
         // A commit comes after the changes that it covers. That is all that shows about a position without a history.
         var isOwn = (position.history == 0 || position.history == history) && position.revision < found.modRevision
-        // After a planned move. Only a reader that was running can tell whether the backup has all that it has delivered.
-        if !isOwn, position.history != history, delivered.history != nil {
+        // After a planned move. Only the last reader can tell whether the backup has all that it has delivered.
+        if !isOwn, position.history != history, delivered.history != nil,
+            delivered.positionWritten.withLock({ $0?.number }) == found.modRevision
+        {
             let time = try await client.timeAndHistory(since: TimeRequest.bookmark("", of: position.history))
             isOwn = time?.continues(position.history, through: position.revision) == true
         }
@@ -165,6 +169,7 @@ public struct ChangeFeed: Sendable {
         guard case .succeeded(let revision, _) = outcome else {
             throw HoldfastError(.conflict, .notApplied, "another reader has moved or deleted feed \(name)")
         }
+        delivered.positionWritten.withLock { $0 = revision }
         return Stored(position: position, events: events, written: revision, history: before.history)
     }
 }
