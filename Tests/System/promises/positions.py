@@ -245,3 +245,24 @@ def test_relay_after_changes_of_its_destination(lab: Lab) -> None:
     sh.start("again", line)
     sh(f"holdfast topic publish t new; {line} --wait-for 4")
     sh.fails(f"{line} --wait-for 3", "may have skipped")
+
+
+def test_completed_item_comes_back(lab: Lab) -> None:
+    sh = start_cluster(lab)
+    program = "echo begun; until test -e go; do sleep 0.1; done"
+    worker = sh.start("worker", f"holdfast queue work q --ttl 3600 -- sh -c '{program}'")
+    sh("holdfast queue put q item")
+    worker.wait_for_output("begun")
+    copy_disks(sh.member.cluster)
+    sh("touch go")
+    sh.until(is_empty := "holdfast queue status q | grep '0 waiting, 0 taken'")
+
+    def checks() -> float:
+        return sum(count for name, count in sh.member.metrics().items()
+                   if name.startswith("grpc_server_started_total") and '"Time"' in name)
+
+    before = checks()
+    wait_until("the worker has a new bookmark", lambda: checks() >= before + 2)
+    set_back(sh.member.cluster)
+    sh.until(is_empty)
+    expect("the item has run again", worker.output().count("begun"), 2)

@@ -172,6 +172,7 @@ extension PartitionGroup {
         _ work: @escaping @Sendable (Partition, Session) async throws -> Void
     ) async throws {
         try await client.withRenewedSessions(timeToLive: timeToLive) { session in
+            async let _ = session.endAtSetBack()
             // A member that cannot read the table would only make the others move their partitions.
             _ = try await table()
             let number = try await session.joinOrSucceed(self, as: member)

@@ -49,6 +49,7 @@ extension WorkQueue {
         // Attempts in a row that ended with their session. Each costs an item one of its attempts.
         var (losses, hasItem) = (0, false)
         try await client.withRenewedSessions(timeToLive: timeToLive) { session in
+            async let _ = session.endAtSetBack()
             if hasItem { (losses, hasItem) = (losses + 1, false) }
             if losses > 0, goesOn() {
                 try await client.clock.sleep(for: min(timeToLive / 2, .seconds(1)) * (1 << min(losses - 1, 5)))

@@ -75,6 +75,7 @@ extension Topic {
         let use = GroupUse(topic: name, division: division, hasKey: key != nil)
         let delivered = ReaderHistory()
         try await client.withRenewedSessions(timeToLive: timeToLive) { session in
+            async let _ = session.endAtSetBack()
             try await checkCluster(continues: delivered)
             // The topic first, so that a wrong name leaves no group behind.
             let status = try await status()

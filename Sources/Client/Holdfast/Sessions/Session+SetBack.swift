@@ -1,0 +1,25 @@
+internal import HoldfastAPI
+
+extension Session {
+    private static let historyInterval = Duration.seconds(1)
+
+    /// Ends the session if the cluster is set back, until the task is cancelled.
+    ///
+    /// Items and partitions that the session has released since the copy belong to it again, and nobody would work on them.
+    func endAtSetBack() async {
+        var known: StreamHistory?
+        repeat {
+            do throws(HoldfastError) {
+                guard let now = try await StreamHistory(of: client, after: known) else { return }
+                // Below feature level 6 members cannot tell.
+                guard !now.time.bookmark.isEmpty else { continue }
+                if let known, !now.continues(known) {
+                    return clock.stop(HoldfastError(.sessionExpired, .notApplied, "the cluster was set back"))
+                }
+                known = now
+            } catch {
+                continue
+            }
+        } while (try? await client.pause(for: Self.historyInterval)) != nil
+    }
+}
