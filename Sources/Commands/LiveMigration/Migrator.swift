@@ -38,11 +38,15 @@ public struct Migrator: Sendable {
             while true {
                 try await HoldfastClock().sleep(for: interval)
                 // Without changes no step is sent, so nothing else would show this.
-                guard case .copying(_, attempt.stop.attempt, _) = try await target.status().migration else {
-                    throw MigrationError.takenOver
-                }
+                try await checkClaim(of: attempt)
                 try await attempt.catchUp(feed)
             }
+        }
+    }
+
+    private func checkClaim(of attempt: Attempt) async throws {
+        guard case .copying(_, attempt.stop.attempt, _) = try await target.status().migration else {
+            throw MigrationError.takenOver
         }
     }
 
@@ -79,7 +83,7 @@ public struct Migrator: Sendable {
                     try await body(attempt, feed)
                 }
             } catch MigrationError.historyLost where restarts < Self.restartsMax {
-                continue
+                try await checkClaim(of: attempt)
             }
         }
     }

@@ -30,6 +30,8 @@ final class MirrorCopy {
 
     private(set) var sourceID: UInt64 = 0
     private(set) var attempt: UInt64 = 0
+    /// The highest attempt that may be of this command; nil before its first claim. A retry must not undo a drop, or end a later command.
+    var ownAttempt: UInt64?
     private var steps: UInt64 = 0
     /// The second site, as it responded to the claim.
     private var claimed = MigrationResponse()
@@ -109,6 +111,9 @@ final class MirrorCopy {
         guard status.state != .finished else {
             throw MirrorError("the second site serves clients: it has taken over, or was migrated to")
         }
+        if let ownAttempt, status.state != .copying || status.attempt > ownAttempt {
+            throw HoldfastError(.staleToken, .notApplied, "the claim of the second site has ended")
+        }
         if status.state == .copying, status.mirror ? status.prefix != prefix : status.revision > 0 {
             throw MirrorError(
                 status.mirror
@@ -129,8 +134,11 @@ final class MirrorCopy {
             throw MirrorError.outdatedUsers(because: MirrorError.lacksRoot)
         }
         let claimedAt = clock.now
+        // The response may be lost.
+        if ownAttempt != nil { ownAttempt = .max }
         claimed = try await target.claimMigration(from: status.mirror ? status.source : sourceID)
         (attempt, complete) = (claimed.attempt, MVCC.Revision(claimed.revision))
+        ownAttempt = attempt
         if complete > .zero { try await expectHistory(of: claimed) }
         if claimed.header?.clusterID == sourceID { try await checkSitesDiffer() }
         caughtUpAt = claimedAt.advanced(by: .zero - .milliseconds(claimed.lagMilliseconds))

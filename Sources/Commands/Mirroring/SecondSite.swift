@@ -15,8 +15,11 @@ package struct SecondSite: Sendable {
     package func follow(_ source: HoldfastClient, _ options: MirrorOptions, _ observer: MirrorObserver) async throws {
         let rules = RulesReader(of: source, observer)
         var (lastProblem, lostAt) = ("", MVCC.Revision?.none)
+        var ownAttempt: UInt64?
         while true {
             let copy = MirrorCopy(from: source, to: client, options, rules, observer)
+            copy.ownAttempt = ownAttempt
+            defer { ownAttempt = copy.ownAttempt }
             do {
                 try await copy.run(after: lostAt)
             } catch let error as HoldfastError {
