@@ -264,7 +264,7 @@ def test_source_uses_offsets_again_and_is_restored(lab: Lab) -> None:
         sh(f"for n in $(seq {count}); do holdfast topic publish t other; done; holdfast snapshot save move.db")
         restore(first, *(flags or []))
         sh.wait_for_history()
-        sh.fails(line, "was restored" if flags is None else "was set back")
+        sh.fails(line, "was set back")
         sh.fails(f"{line} --reset continue", "uses offsets again")
 
 
@@ -399,3 +399,26 @@ def test_unread_responses_of_a_cluster_that_was_set_back(lab: Lab) -> None:
         reader.send_signal(signal.SIGCONT)
         wait_until("it ends or catches up", lambda one=reader, read=output: not one.is_running() or "new8" in read())
         expect("it skips nothing", "new8" not in output() or "new1" in output())
+
+
+def test_restore_after_an_outdated_move(lab: Lab) -> None:
+    sh, second = Shell(first := lab.member().start()), lab.member().start()
+    sh.wait_for_history()
+    sh("holdfast topic configure t; holdfast topic publish t kept; holdfast snapshot save move.db")
+    relay = sh.start("relay", line := f"holdfast relay t --to {second.endpoint}")
+    sh(f"seq 3 | holdfast topic publish t --lines; {line} --wait-for 4")
+    relay.stop()
+    move(first)
+    sh("holdfast topic publish t new; holdfast snapshot save move.db")
+    restore(first)
+    sh.fails(f"{line} --reset continue", "uses offsets again")
+
+
+def test_retrying_mirror_does_not_undo_a_drop(lab: Lab) -> None:
+    sh, second = Shell(first := lab.member().start()), lab.member().start()
+    mirror = sh.start("mirror", f"holdfast mirror start --from {first.endpoint} --to {second.endpoint}")
+    mirror.wait_for_output("and following")
+    first.call("/v3/maintenance/alarm", action="ACTIVATE", alarm="CORRUPT")
+    mirror.wait_for_output("trying again")
+    sh(f"holdfast mirror drop --to {second.endpoint}; holdfast alarm disarm")
+    expect("it ends", (mirror.exit_code(), "it was dropped" in mirror.output()), (1, True))

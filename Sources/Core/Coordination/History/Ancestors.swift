@@ -10,6 +10,8 @@ public struct Ancestors: Hashable, Sendable {
         let timelines: Timelines
         /// Whether all restores since have kept the revisions.
         var isMoved = true
+        /// Whether the next restore has kept them, and a later one has not.
+        var wasMoved = false
     }
 
     static let countMax = 8
@@ -21,9 +23,6 @@ public struct Ancestors: Hashable, Sendable {
 
     subscript(bookmark: HistoryBookmark) -> Ancestor? { all.last { bookmark.isOf(history: $0.id) } }
 
-    /// Whether another history was between that one and this one.
-    func hasSuccessor(of ancestor: Ancestor) -> Bool { all.last?.id != ancestor.id }
-
     /// The history of the bookmark, or else the last one, if only moves have led from it to this one.
     public func moved(since bookmark: HistoryBookmark?) -> Ancestor? {
         [bookmark.flatMap { self[$0] }, all.last].compactMap(\.self).first(where: \.isMoved)
@@ -32,13 +31,19 @@ public struct Ancestors: Hashable, Sendable {
     /// Those of a cluster that is restored from this history at `revision`.
     static func after(_ history: ClusterHistory, at revision: Revision) -> Ancestors {
         var all = history.ancestors.all
-        if history.id != 0 { all.append(Ancestor(id: history.id, revision: revision, timelines: history.timelines)) }
-        for index in all.indices where history.awaitsRevision { all[index].isMoved = false }
+        for index in all.indices where history.awaitsRevision && all[index].isMoved {
+            (all[index].isMoved, all[index].wasMoved) = (false, true)
+        }
+        if history.id != 0 {
+            all.append(
+                Ancestor(
+                    id: history.id, revision: revision, timelines: history.timelines, isMoved: !history.awaitsRevision))
+        }
         return Ancestors(all: all.suffix(countMax))
     }
 }
 
-/// Their number (varint), then for each: ID (8 bytes) · revision (varint) · timelines · 1 if it was moved.
+/// Their number (varint), then for each: ID (8 bytes) · revision (varint) · timelines · flags: 1 is moved, 2 was moved.
 extension Ancestors {
     func encode(to bytes: inout [UInt8]) {
         bytes.appendVarint(UInt64(all.count))
@@ -46,7 +51,7 @@ extension Ancestors {
             bytes.appendBigEndian(one.id)
             bytes.appendVarint(UInt64(bitPattern: one.revision.number))
             one.timelines.encode(to: &bytes)
-            bytes.append(one.isMoved ? 1 : 0)
+            bytes.append((one.isMoved ? 1 : 0) | (one.wasMoved ? 2 : 0))
         }
     }
 
@@ -54,10 +59,12 @@ extension Ancestors {
         let count = try reader.varint()
         guard count > 0, count <= Self.countMax else { throw CommandReader.Malformed() }
         for _ in 0..<count {
-            all.append(
-                Ancestor(
-                    id: try reader.bigEndian(UInt64.self), revision: try reader.revision(atLeast: .initial),
-                    timelines: try Timelines(&reader), isMoved: try reader.flags(1) == 1))
+            var one = Ancestor(
+                id: try reader.bigEndian(UInt64.self), revision: try reader.revision(atLeast: .initial),
+                timelines: try Timelines(&reader))
+            let flags = try reader.flags(3)
+            (one.isMoved, one.wasMoved) = (flags & 1 != 0, flags & 2 != 0)
+            all.append(one)
         }
     }
 }

@@ -47,9 +47,8 @@ extension CoordinationState {
         #if Mutations
             if hasMutation(.commitIgnoresSetBack) { return false }
         #endif
-        // A later restore raises the numbers, but keeps what was written after a move.
         if let origin = history.ancestors[bookmark], max(bookmark.revision, later.revision) > origin.revision,
-            origin.isMoved || history.ancestors.hasSuccessor(of: origin)
+            origin.isMoved
         {
             return true
         }
@@ -63,6 +62,8 @@ extension CoordinationState {
     /// - Parameter later: the last revision that the reader has seen since the bookmark, and the term of that response.
     public func lacks(_ bookmark: HistoryBookmark, orLater later: (revision: Revision, term: UInt64)) -> Bool {
         if let origin = history.ancestors[bookmark] {
+            // A later restore raises the numbers, but keeps what was written after a move.
+            if origin.wasMoved, max(bookmark.revision, later.revision) > origin.revision { return true }
             let isAfterBackup = bookmark.timeline > origin.timelines.current && bookmark.revision >= origin.revision
             return !isAfterBackup && origin.timelines.differ(from: bookmark, orLater: later, through: origin.revision)
         }
