@@ -111,7 +111,7 @@ def test_consumer_ends_after_its_session(lab: Lab) -> None:
     sh = start_cluster(lab)
     sh("holdfast topic configure t")
     copy_disks(sh.member.cluster)
-    consumers = [sh.start(name, f"holdfast topic consume t {name} {flags} --ttl 2 -- cat")
+    consumers = [sh.start(name, f"holdfast topic consume t {name} {flags} --ttl 2 --timeout 5s -- cat")
                  for name, flags in [("alone", ""), ("shared", "--group --partitions 2")]]
     sh("holdfast topic publish t first")
     for consumer in consumers:
