@@ -38,9 +38,10 @@ extension ServedCommands {
                     try await waitFor("b/last", "1\n")
                     #expect(await there.run("get", "b/new", "--print-value-only").output == "1\n")
                     #expect(await there.run("get", "b/0").output == "")
+                    #expect(await there.run("get", "holdfast/mirrors/", "--prefix", "--count-only").output == "1\n")
+                    #expect(await there.run("get", "", "--prefix", "--count-only").output == "603\n")
                     running.cancel()
                     _ = await running.value
-                    #expect(await there.run("get", "", "--prefix", "--count-only").output == "602\n")
                 }
             }
         }
