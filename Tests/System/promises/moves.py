@@ -422,3 +422,19 @@ def test_retrying_mirror_does_not_undo_a_drop(lab: Lab) -> None:
     mirror.wait_for_output("trying again")
     sh(f"holdfast mirror drop --to {second.endpoint}; holdfast alarm disarm")
     expect("it ends", (mirror.exit_code(), "it was dropped" in mirror.output()), (1, True))
+
+
+def test_restore_after_an_undone_move(lab: Lab) -> None:
+    sh, second = Shell(first := lab.member().start()), lab.member().start()
+    sh.wait_for_history()
+    sh("holdfast topic configure t; holdfast topic publish t kept; holdfast snapshot save move.db")
+    copy_disks(first.cluster)
+    move(first)
+    sh.wait_for_history()
+    relay = sh.start("relay", line := f"holdfast relay t --to {second.endpoint}")
+    sh(f"seq 3 | holdfast topic publish t --lines; {line} --wait-for 4")
+    relay.stop()
+    set_back(first.cluster)
+    sh("holdfast topic publish t new; holdfast snapshot save move.db")
+    restore(first)
+    sh.fails(f"{line} --reset continue", "compare the two sides")

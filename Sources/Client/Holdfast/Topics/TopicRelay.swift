@@ -150,8 +150,11 @@ public struct TopicRelay: Sendable {
         {
             throw setBackError
         }
-        guard let gap = old.gapStart,
-            try await atSource({ try await topic.countMessages(from: gap, before: old.since) }) > 0
+        var doubtful = old.gapStart.map { (from: $0, before: old.since) }
+        // A backup from another branch of the history may have other messages at any offset.
+        if source.unrelated, last.map(old.endsWith) != true { doubtful = (status.firstOffset, old.next) }
+        guard let (gap, end) = doubtful,
+            try await atSource({ try await topic.countMessages(from: gap, before: end) }) > 0
         else { return }
         throw HoldfastError(
             .failedPrecondition, .notApplied,
