@@ -283,7 +283,7 @@ def test_readers_from_before_the_upgrade_notice_a_set_back(lab: Lab) -> None:
     for server in [programs.holdfast(), Server(programs.released("dcc07189"))]:
         member.server = server
         set_back("level-5")
-        expect("the relay fails", "was restored" in attempt(*line).stderr)
+        expect("the relay fails", "was set back" in attempt(*line).stderr)
 
 
 def test_relay_continues_after_a_move_at_level_5(lab: Lab) -> None:
