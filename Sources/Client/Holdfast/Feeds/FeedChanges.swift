@@ -29,7 +29,7 @@ public final class FeedChanges: AsyncSequence, Sendable {
     /// Moves the position behind this batch, and makes the operations in the same transaction. Of several writes to one key the last one counts.
     ///
     /// - Throws: ``HoldfastError/Code/conflict`` if the batch is committed already, or another reader has moved the feed,
-    ///   and ``HoldfastError/Code/snapshotNeeded`` if the cluster has lost the batch. Nothing is written then.
+    ///   and ``HoldfastError/Code/snapshotNeeded`` if the cluster has lost the batch. The operations are not applied then.
     public func commit(
         _ batch: WatchEventBatch, with build: (inout Transaction.Operations) -> Void = { _ in }
     ) async throws(HoldfastError) {

@@ -5,7 +5,7 @@ extension Session {
 
     /// Ends the session if the cluster is set back, until the task is cancelled.
     ///
-    /// Items and partitions that the session has released since the copy belong to it again, and nobody would work on them.
+    /// The cluster has then lost the session's latest releases. Those queue items and partitions stay taken until its lease ends.
     func endAtSetBack() async {
         var known: StreamHistory?
         repeat {
