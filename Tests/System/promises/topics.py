@@ -72,11 +72,26 @@ def test_wait_for_copied_message_after_restore(lab: Lab) -> None:
     for member in cluster:
         shutil.rmtree(member.directory)
     cluster.restore("backup.db").start()
-    sh(f"{relay} --reset continue; holdfast topic publish t 5")
+    sh(f"{relay} --reset continue")
+    sh.fails(f"{relay} --wait-for 5", "has no message at offset 5")
+    sh("holdfast topic publish t 5")
     sh.start("relay", relay)
     sh.until("holdfast topic info u | grep -q '^5 messages'")
     sh(f"{relay} --wait-for 4")
     sh.fails(f"{relay} --wait-for 5", "may have skipped")
+
+
+def test_wait_after_the_copies_were_deleted(lab: Lab) -> None:
+    sh = start(lab)
+    relay = f"holdfast relay t --into u --to {sh.member.cluster.endpoints} --dest-user root:pw"
+    process = sh.start("relay", relay)
+    sh(f"{relay} --wait-for 4")
+    sh("holdfast topic delete u; holdfast topic configure u; holdfast topic publish t 5")
+    sh(f"{relay} --wait-for 5")
+    sh.fails(f"{relay} --wait-for 4", "may have skipped")
+    process.stop()
+    sh("holdfast topic delete u; holdfast topic configure u; seq 9 | holdfast topic publish u --lines")
+    sh.fails(f"{relay} --wait-for 5", "was deleted")
 
 
 def test_make_mirror_copies_no_positions(lab: Lab) -> None:

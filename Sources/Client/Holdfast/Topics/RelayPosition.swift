@@ -15,6 +15,8 @@ struct RelayPosition: Equatable, Sendable {
     private var topic: String
     /// The name of the topic into which it copies, escaped. Empty until a relay has run.
     private var target = ""
+    /// The initial offset of that topic, which changes if it is deleted and created again; nil if it is not known.
+    private var targetStart: Int64?
     /// The ID of the source's history; 0 if it has none.
     private var history: UInt64 = 0
     /// The source's data ID, which its restores keep; 0 if it has none.
@@ -34,13 +36,14 @@ struct RelayPosition: Equatable, Sendable {
     /// The first offset that was missing in the source. Any from there up to ``since`` may not have taken effect.
     private(set) var gapStart: Int64?
     /// The end of the source topic at the last reset. A gap before it is from a restore that was known then.
-    private var knownEnd: Int64
+    private(set) var knownEnd: Int64
     /// For a new relay, and after a reset to the oldest message, which the next publish may delete. The first message that takes effect ends it.
     var startsAtOldest = false
 
     init(at offset: Int64, of status: TopicStatus, history: UInt64, after old: RelayPosition? = nil) {
         (topic, target, self.history) = (Self.escaped(status.name), old?.target ?? "", history)
         (next, knownEnd, dataID) = (offset, status.nextOffset, old?.dataID ?? 0)
+        targetStart = old?.targetStart
         since = old.flatMap { $0.next == offset ? $0.since : nil } ?? offset
         lastHash = old?.next == offset ? old?.lastHash : nil
         revision = old?.next == offset ? old?.revision : nil
@@ -68,7 +71,7 @@ struct RelayPosition: Equatable, Sendable {
         if let start = offset("earlier-since"), let end = offset("earlier-next"), start < end { earlier = start..<end }
         dataID = field("data").flatMap { UInt64($0, radix: 16) } ?? 0
         bookmark = TimeRequest.bookmark(field("bookmark") ?? "", of: history)
-        revision = offset("revision")
+        (revision, targetStart) = (offset("revision"), offset("into-start"))
         lastHash = field("last").flatMap { UInt64($0, radix: 16) }
     }
 
@@ -76,7 +79,7 @@ struct RelayPosition: Equatable, Sendable {
         Value(
             "next=\(next) since=\(since) known-end=\(knownEnd) history=\(String(history, radix: 16)) topic=\(topic) into=\(target)"
                 + (gapStart.map { " gap=\($0)" } ?? "") + (dataID == 0 ? "" : " data=\(String(dataID, radix: 16))")
-                + (startsAtOldest ? " start=oldest" : "") + earlierWords + sourceWords
+                + (startsAtOldest ? " start=oldest" : "") + destinationWords + sourceWords
         )
     }
 
@@ -88,8 +91,9 @@ struct RelayPosition: Equatable, Sendable {
             + (revision.map { " revision=\($0)" } ?? "")
     }
 
-    private var earlierWords: String {
-        earlier.map { " earlier-since=\($0.lowerBound) earlier-next=\($0.upperBound)" } ?? ""
+    private var destinationWords: String {
+        (earlier.map { " earlier-since=\($0.lowerBound) earlier-next=\($0.upperBound)" } ?? "")
+            + (targetStart.map { " into-start=\($0)" } ?? "")
     }
 
     private var lastApplied: Range<Int64>? { since < next ? since..<next : earlier }
@@ -108,8 +112,18 @@ struct RelayPosition: Equatable, Sendable {
     /// The offsets before the position may be those of other messages.
     mutating func forgetApplied() { (since, earlier, lastHash, revision) = (next, nil, nil, nil) }
 
-    /// The destination lacks the copies so far. A wait for a later message must not fail because of them.
-    mutating func forgetCopies() { (since, earlier) = (next, nil) }
+    /// Whether the destination's topic was created after the copies so far, or has never had as many messages.
+    func lacksCopies(in copies: TopicDescription) -> Bool {
+        guard lastApplied != nil else { return false }
+        if let targetStart, copies.initial != 0, copies.initial != targetStart { return true }
+        return copies.next - max(copies.initial, 1) < next - since
+    }
+
+    /// Forgets the copies that the destination lacks, so that a wait for a later message does not fail because of them.
+    mutating func accept(target copies: TopicDescription) {
+        if lacksCopies(in: copies) { (since, earlier) = (next, nil) }
+        if copies.initial != 0 { targetStart = copies.initial }
+    }
 
     /// Accepts the source as it is now, for a new position or a reset.
     mutating func accept(_ source: TimeResponse) {

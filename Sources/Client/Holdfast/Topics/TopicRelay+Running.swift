@@ -69,11 +69,6 @@ extension TopicRelay {
             try await destination.topic(target).createIfMissing(keeping: status.retention)
             if let position = try await stored(), try await lacksCopies(of: position) {
                 destination.configuration.log(.warning, Self.missingCopies, ["relay": name, "topic": target])
-                try await destination.transaction { scope in
-                    guard var current = try parse(try await scope.get(key)), current == position else { return }
-                    current.forgetCopies()
-                    scope.put(key, current.value)
-                }
             }
             if let error = try await loopError(into: target, from: history) { throw error }
             try await relay(into: target, atMost: Topic.publishedMax) { $1.publish($0.value, to: target) }
@@ -292,6 +287,9 @@ extension TopicRelay {
             else { throw Self.restart("the destination was restored, or the relay was reset") }
             guard !position.differs(from: source.history) else { throw Self.restart("the source has another history") }
             let before = position
+            if let target = position.targetTopic {
+                position.accept(target: try await destination.topic(target).description())
+            }
             for message in messages {
                 #if Mutations
                     if message.offset < position.next, hasMutation(.relayRepeatsAppliedMessage) {

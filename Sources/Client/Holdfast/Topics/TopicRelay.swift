@@ -58,6 +58,11 @@ public struct TopicRelay: Sendable {
                         )
                     }
                     if offset < position.next { return }
+                    if offset < position.knownEnd, try await isLostByRestore(offset) {
+                        throw HoldfastError(
+                            .offsetGone, .unknown,
+                            "the source of relay \(name) was restored, and has no message at offset \(offset)")
+                    }
                 }
                 try await withThrowingTaskGroup(of: Void.self) { race in
                     race.addTask { try await destination.waitForChange(of: .key(key), after: found.revision) }
@@ -67,6 +72,14 @@ public struct TopicRelay: Sendable {
                     try await race.next()
                 }
             }
+        }
+    }
+
+    /// Whether the source lacks a message although it has older ones.
+    private func isLostByRestore(_ offset: Int64) async throws -> Bool {
+        try await atSource {
+            guard try await topic.countMessages(from: offset, before: offset + 1) == 0 else { return false }
+            return try await topic.status().firstOffset <= offset
         }
     }
 
@@ -170,12 +183,11 @@ public struct TopicRelay: Sendable {
     static let missingCopies =
         "the topic with a relay's copies was deleted, or the position was copied without it; a reset to the oldest message copies all messages again"
 
-    /// Whether the destination's topic has never had as many messages as the position counts.
+    /// Whether the destination's topic lacks copies that the position counts.
     func lacksCopies(of position: RelayPosition) async throws(HoldfastError) -> Bool {
-        guard let target = position.targetTopic, position.since < position.next else { return false }
+        guard let target = position.targetTopic else { return false }
         do throws(HoldfastError) {
-            let copies = try await destination.topic(target).description()
-            return copies.next - max(copies.initial, 1) < position.next - position.since
+            return position.lacksCopies(in: try await destination.topic(target).description())
         } catch {
             guard error.kind == .notFound || error.kind == .permissionDenied else { throw error }
             return error.kind == .notFound
