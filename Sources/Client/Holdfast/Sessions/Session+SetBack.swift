@@ -10,7 +10,7 @@ extension Session {
         var known: StreamHistory?
         repeat {
             do throws(HoldfastError) {
-                guard let now = try await StreamHistory(of: client, after: known) else { return }
+                guard let now = try await StreamHistory(of: client, after: known) else { continue }
                 // Below feature level 6 members cannot tell.
                 guard !now.time.bookmark.isEmpty else { continue }
                 if let known, !now.continues(known) {
