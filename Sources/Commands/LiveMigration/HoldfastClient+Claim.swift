@@ -8,11 +8,13 @@ extension HoldfastClient {
     package func claimMigration(from source: UInt64) async throws(HoldfastError) -> MigrationResponse {
         var request = MigrationApplyRequest()
         request.command = Command.migration(.claim(source: source)).encode()
+        var retries = 10
         while true {
             request.afterAttempt = try await ask(.migrationStatus, MigrationStatusRequest()).attempt &+ 1
             do throws(HoldfastError) { return try await ask(.migrationApply, request) } catch {
                 // Another claim was applied meanwhile, perhaps this one before a retry.
-                guard error.code == .staleToken else { throw error }
+                guard error.code == .staleToken, retries > 0 else { throw error }
+                retries -= 1
             }
         }
     }
