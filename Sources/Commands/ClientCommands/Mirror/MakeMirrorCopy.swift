@@ -153,9 +153,8 @@ final class MakeMirrorCopy: Sendable {
                 }
             }
         } catch let error as HoldfastError {
-            // In a task of its own, because this one may be cancelled.
             if let unconfirmed, !error.isPassing,
-                case .success = await Task(operation: destination.confirmWrites).result
+                await withoutCancellation({ [destination] in (try? await destination.confirmWrites()) != nil })
             {
                 done = unconfirmed
             }
