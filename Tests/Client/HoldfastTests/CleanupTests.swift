@@ -15,6 +15,17 @@ import TimeTestKit
         }
     }
 
+    @Test(arguments: [false, true]) func `a late renewal does not revive a session`(isStopped: Bool) {
+        let time = SessionTime()
+        let clock = SessionClock(time)
+        clock.begin(sentAt: time.now, timeToLive: .seconds(6_000))
+        #expect(clock.isAlive)
+        if isStopped { clock.stop() } else { time.advance(by: .seconds(6_000)) }
+        #expect(!clock.isAlive)
+        clock.renewed(sentAt: time.now, timeToLive: .seconds(6_000))
+        #expect(!clock.isAlive)
+    }
+
     /// For cleanups that go on in the background. In real time they would wait for a thread that other tests occupy.
     private func inSimulatedSession(
         usesIDs: Bool = true, _ body: @escaping @Sendable (Session, HoldfastClient) async throws -> Void

@@ -111,7 +111,7 @@ final class LeaseKeeper {
             session.clock.renewed(sentAt: response.sentAt, timeToLive: min(session.timeToLive, .seconds(renewed.ttl)))
             #if Mutations
                 if hasMutation(.countsSessionFromResponse) {
-                    session.clock.renewed(sentAt: engine.configuration.time.now, timeToLive: session.timeToLive)
+                    session.clock.begin(sentAt: engine.configuration.time.now, timeToLive: session.timeToLive)
                 }
             #endif
             if session.clock.isAlive { waitForNextRenewal() } else { loseForLackOfTime() }

@@ -147,7 +147,7 @@ struct SessionLease: Sendable {
         let (clock, isKept) = (HoldfastClock(), Switch())
         // Start the renewals before this task resumes, because it may wait for a thread for longer than the TTL.
         @Sendable func keep(_ response: CallResponse, granted: Int64?, _ engine: Engine) {
-            session.clock.renewed(sentAt: response.sentAt, timeToLive: min(timeToLive, .seconds(granted ?? 0)))
+            session.clock.begin(sentAt: response.sentAt, timeToLive: min(timeToLive, .seconds(granted ?? 0)))
             var isFresh = session.remaining > timeToLive / 2
             #if Mutations
                 if !isFresh, hasMutation(.handsOutSpentSession) { isFresh = true }

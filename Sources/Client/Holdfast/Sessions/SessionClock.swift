@@ -3,6 +3,8 @@ internal import Synchronization
 /// The time until which a session is certainly valid, whatever happens to the network or to this process.
 ///
 /// It uses a clock that continues while the machine is suspended. Only a response from the cluster extends the time.
+///
+/// A session that was seen as lost stays lost, because code has given up its releases then.
 final class SessionClock: Sendable {
     private struct Loss {
         var reason: HoldfastError?
@@ -12,13 +14,14 @@ final class SessionClock: Sendable {
     }
 
     private let time: SessionTime
+    /// 0 before the session has begun, and once it is lost or has ended.
     private let end = Atomic<UInt64>(0)
     private let loss = Mutex(Loss())
     private let lastWaiter = Atomic(0)
 
     init(_ time: SessionTime) { self.time = time }
 
-    var isAlive: Bool { time.now < end.load(ordering: .acquiring) }
+    var isAlive: Bool { remaining > .zero }
 
     /// Throws unless the session is valid. After a pause of the process, that is known before the loss is reported.
     func check() throws(HoldfastError) {
@@ -31,23 +34,38 @@ final class SessionClock: Sendable {
 
     /// How long the session stays valid if no further renewal succeeds.
     var remaining: Duration {
-        let (end, now) = (end.load(ordering: .acquiring), time.now)
-        return end > now ? .nanoseconds(Int64(clamping: end - now)) : .zero
+        while true {
+            let (known, now) = (end.load(ordering: .acquiring), time.now)
+            if known > now { return .nanoseconds(Int64(clamping: known - now)) }
+            if end.compareExchange(expected: known, desired: 0, ordering: .acquiringAndReleasing).exchanged {
+                return .zero
+            }
+        }
     }
 
     var rejection: String? { loss.withLock { $0.rejection } }
 
     func noteRejection(_ reason: String?) { loss.withLock { $0.rejection = reason } }
 
-    /// Records a successful renewal. The lease lasts at least for its TTL from the time at which the renewal was sent.
+    /// The lease lasts at least for its TTL from the time at which the request was sent.
     ///
     /// A twentieth is subtracted, because clocks differ in speed and stopping takes time.
-    func renewed(sentAt: UInt64, timeToLive: Duration) {
+    private static func end(sentAt: UInt64, _ timeToLive: Duration) -> UInt64 {
         let (seconds, attoseconds) = timeToLive.components
         let nanoseconds = UInt64(clamping: seconds) * 1_000_000_000 + UInt64(clamping: attoseconds / 1_000_000_000)
-        let new = sentAt + nanoseconds - nanoseconds / 20
+        return sentAt + nanoseconds - nanoseconds / 20
+    }
+
+    /// Records a grant or a renewal before any code has the session.
+    func begin(sentAt: UInt64, timeToLive: Duration) {
+        end.store(Self.end(sentAt: sentAt, timeToLive), ordering: .releasing)
+    }
+
+    /// Records a successful renewal.
+    func renewed(sentAt: UInt64, timeToLive: Duration) {
+        let new = Self.end(sentAt: sentAt, timeToLive)
         var known = end.load(ordering: .relaxed)
-        while new > known {
+        while known != 0, new > known {
             let (exchanged, original) = end.compareExchange(
                 expected: known, desired: new, ordering: .acquiringAndReleasing)
             if exchanged { return }
