@@ -24,6 +24,7 @@ extension ChangeFeed {
         #if Mutations
             if hasMutation(.followsFeedWithoutLock) { return try await followAlone(rebuild: rebuild, apply: apply) }
         #endif
+        try await checkRange()
         var wasAdmitted = false
         do {
             try await withFollowerLock(timeToLive: timeToLive, afterEntry: { wasAdmitted = true }) { _, _ in
@@ -40,6 +41,13 @@ extension ChangeFeed {
                 .warning, "following a change feed without its lock: only commits are fenced",
                 ["feed": name, "reason": error.message])
             try await followAlone(rebuild: rebuild, apply: apply)
+        }
+    }
+
+    /// Fails if the feed exists for other keys. A follower that waits for the lock would notice that only when it has to take over.
+    package func checkRange() async throws(HoldfastError) {
+        do throws(HoldfastError) { _ = try await position() } catch {
+            if error.code == .failedPrecondition { throw error }
         }
     }
 

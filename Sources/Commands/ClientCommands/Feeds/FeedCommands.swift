@@ -80,6 +80,7 @@ private struct FeedFollowCommand: SupervisingCommand {
     func run(in context: CommandContext) async throws -> ExitCode {
         try await program.serve(in: context) { runner, client in
             let feed = client.changeFeed(name, of: range)
+            try await feed.checkRange()
             try await feed.withFollowerLock(timeToLive: program.timeToLive) {
                 try await follow(feed, $0, $1, runner, context)
             }
