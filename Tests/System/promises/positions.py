@@ -266,3 +266,27 @@ def test_completed_item_comes_back(lab: Lab) -> None:
     set_back(sh.member.cluster)
     sh.until(is_empty)
     expect("the item has run again", worker.output().count("begun"), 2)
+
+
+def test_relay_after_deleted_messages(lab: Lab) -> None:
+    sh = start_cluster(lab)
+    line = f"holdfast relay t --to {lab.member().start().endpoint}"
+    fill = "for n in 1 2 3; do seq 20 | holdfast topic publish t --lines; done"
+    sh("holdfast topic configure t --messages 10; holdfast topic publish t a; holdfast snapshot save move.db")
+    relay = sh.start("relay", line)
+    sh(f"holdfast topic publish t b; {line} --wait-for 2")
+    relay.stop()
+    sh(fill)
+    sh.fails(f"{line} --wait-for 3", "has no message at offset 3")
+    move(sh.member)
+    sh.wait_for_history()
+    sh(fill)
+    for flag in ["--reset continue", "--wait-for 2"]:
+        sh.fails(f"{line} {flag}", "the source of relay t was")
+
+
+def test_waiting_follower_with_other_keys(lab: Lab) -> None:
+    sh = start_cluster(lab)
+    sh.start("feed", FOLLOW)
+    deliver(sh, "kept")
+    sh.fails("holdfast feed follow f d/ -- cat", "exists for other keys")

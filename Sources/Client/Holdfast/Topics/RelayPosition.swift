@@ -36,7 +36,7 @@ struct RelayPosition: Equatable, Sendable {
     /// The first offset that was missing in the source. Any from there up to ``since`` may not have taken effect.
     private(set) var gapStart: Int64?
     /// The end of the source topic at the last reset. A gap before it is from a restore that was known then.
-    private(set) var knownEnd: Int64
+    private var knownEnd: Int64
     /// For a new relay, and after a reset to the oldest message, which the next publish may delete. The first message that takes effect ends it.
     var startsAtOldest = false
 

@@ -29,7 +29,7 @@ public struct TopicRelay: Sendable {
     /// Returns when the message with this offset has taken effect. It waits through outages, until the task is cancelled.
     ///
     /// - Throws: ``HoldfastError/Code/offsetGone`` if the relay began or was reset after that offset, and so may have skipped it,
-    ///   or if the source has lost messages during the wait.
+    ///   if the source has lost messages during the wait, or if it has deleted this one and the relay does not advance.
     public func wait(for offset: Int64) async throws {
         // The history in which the offset has its meaning.
         var history: StreamHistory?
@@ -37,6 +37,7 @@ public struct TopicRelay: Sendable {
             // Otherwise it would wait for ever for a topic that does not exist.
             _ = try await atSource { try await topic.status() }
             if history == nil { history = try await atSource { try await StreamHistory(of: topic.client) } }
+            var (lastValue, idleChecks) = (Value?.none, 0)
             while true {
                 let found = try await destination.get(key)
                 if let history, try await atSource({ try await history.isLost(in: topic.client) }) {
@@ -58,11 +59,16 @@ public struct TopicRelay: Sendable {
                         )
                     }
                     if offset < position.next { return }
-                    if offset < position.knownEnd, try await isLostByRestore(offset) {
-                        throw HoldfastError(
-                            .offsetGone, .unknown,
-                            "the source of relay \(name) was restored, and has no message at offset \(offset)")
-                    }
+                }
+                // A running relay may have read the message before it was deleted.
+                let isIdle = found.content?.value == lastValue
+                if isIdle, try await sourceLacks(offset) { idleChecks += 1 } else { idleChecks = 0 }
+                lastValue = found.content?.value
+                guard idleChecks < 3 else {
+                    throw HoldfastError(
+                        .offsetGone, .unknown,
+                        "the source of relay \(name) has no message at offset \(offset): it was deleted or lost in a restore, and has not arrived"
+                    )
                 }
                 try await withThrowingTaskGroup(of: Void.self) { race in
                     race.addTask { try await destination.waitForChange(of: .key(key), after: found.revision) }
@@ -75,17 +81,18 @@ public struct TopicRelay: Sendable {
         }
     }
 
-    /// Whether the source lacks a message although it has older ones.
-    private func isLostByRestore(_ offset: Int64) async throws -> Bool {
+    /// Whether the source has passed an offset, and has no message there.
+    private func sourceLacks(_ offset: Int64) async throws -> Bool {
         try await atSource {
-            guard try await topic.countMessages(from: offset, before: offset + 1) == 0 else { return false }
-            return try await topic.status().firstOffset <= offset
+            guard try await offset < topic.status().nextOffset else { return false }
+            return try await topic.countMessages(from: offset, before: offset + 1) == 0
         }
     }
 
     /// Sets the position, and accepts the source as it is now. A relay that has stopped can then be run again.
     ///
     /// - Parameter start: with nil the relay continues with the first stored message that it has not applied.
+    ///   If the source was restored and has also deleted the next messages, it only accepts the restore, and warns. A second reset skips them.
     /// - Returns: the offset of the next message.
     @discardableResult
     public func reset(to start: Topic.Start? = nil) async throws -> Int64 {
@@ -97,38 +104,41 @@ public struct TopicRelay: Sendable {
                 var old = try parse(try await scope.get(key))
                 if let known = old { old = try await followingMove(known, to: history) }
                 let source = try await sourceTime(since: old?.bookmark ?? "")
-                guard start != nil || !source.setBack else { throw setBackError }
-                if start == nil, let old, old.differs(from: history) {
-                    try await checkContinues(old, status, source)
-                    // This reset accepts the restore. The relay then reports deleted messages, which need another one.
+                var keepsApplied = !source.setBack && old?.differs(from: history) != true
+                var beforeDeleted: Int64?
+                if start == nil, let old, !keepsApplied {
+                    keepsApplied = try await checkContinues(old, status, source)
                     if old.next < status.firstOffset, status.messages > 0, try await !isInGap(old.next, status) {
-                        var position = RelayPosition(at: old.next, of: status, history: history, after: old)
-                        position.accept(source)
-                        scope.put(key, position.value)
-                        return old.next
+                        beforeDeleted = old.next
                     }
                 }
                 let offset: Int64 =
                     switch start {
-                    case nil: max(old?.next ?? 0, status.firstOffset)
+                    case nil: beforeDeleted ?? max(old?.next ?? 0, status.firstOffset)
                     case .oldest: status.firstOffset
                     case .next: status.nextOffset
                     case .offset(let offset): offset
                     case .consumer(let name): status.position(of: name) ?? status.firstOffset
                     }
-                guard (status.firstOffset...status.nextOffset).contains(offset) else {
+                guard beforeDeleted != nil || (status.firstOffset...status.nextOffset).contains(offset) else {
                     throw HoldfastError(
                         .failedPrecondition, .notApplied,
                         "topic \(topic.name) has no offset \(offset): the oldest is \(status.firstOffset), and the next \(status.nextOffset)"
                     )
                 }
                 var position = RelayPosition(at: offset, of: status, history: history, after: old)
-                if start != nil, source.setBack || old?.differs(from: history) == true { position.forgetApplied() }
+                if !keepsApplied { position.forgetApplied() }
                 position.accept(source)
                 let skipsDeleted = start == .oldest || (start == nil && offset != old?.next)
                 position.startsAtOldest = skipsDeleted && status.mayDeleteOldest
                 scope.put(key, position.value)
                 return offset
+            }
+            if next < status.firstOffset {
+                destination.configuration.log(
+                    .warning,
+                    "the source was restored, and has also deleted the next messages: to skip them, reset the relay again",
+                    ["relay": name, "from": "\(next)", "before": "\(status.firstOffset)"])
             }
             await reportReset(to: next)
             return next
@@ -146,12 +156,18 @@ public struct TopicRelay: Sendable {
         _ = try? await topic.client.write(.topicsCommit, request)
     }
 
-    /// Fails if another history of the source has messages before the position that were not applied.
-    private func checkContinues(_ old: RelayPosition, _ status: TopicStatus, _ source: TimeResponse) async throws {
-        guard status.firstOffset < old.next else { return }
+    /// Fails if another history of the source may have had messages before the position that were not applied.
+    ///
+    /// - Returns: whether the applied offsets are known to name no other messages there.
+    private func checkContinues(_ old: RelayPosition, _ status: TopicStatus, _ source: TimeResponse) async throws
+        -> Bool
+    {
+        guard !source.setBack else { throw setBackError }
+        guard old.next > 1 else { return false }
         let last = try await message(at: old.next - 1)
+        let hasLast = last.map(old.endsWith) == true
         // Offsets jump after a restore, unless it keeps the revisions.
-        guard status.nextOffset >= 1 << 40 || last.map(old.endsWith) == true, source.mayHaveData(of: old.dataID) else {
+        guard status.nextOffset >= 1 << 40 || hasLast, source.mayHaveData(of: old.dataID) else {
             throw HoldfastError(
                 .failedPrecondition, .notApplied,
                 "the source of relay \(name) was rebuilt, was moved with an outdated backup, or is another cluster, so there is nothing to continue at offset \(old.next): reset it to an offset, or to the oldest message, which applies all stored messages"
@@ -163,21 +179,30 @@ public struct TopicRelay: Sendable {
         {
             throw setBackError
         }
-        var doubtful = old.gapStart.map { (from: $0, before: old.since) }
         // A backup from another branch of the history may have other messages at any offset.
-        if source.unrelated, last.map(old.endsWith) != true { doubtful = (status.firstOffset, old.next) }
-        guard let (gap, end) = doubtful,
-            try await atSource({ try await topic.countMessages(from: gap, before: end) }) > 0
-        else { return }
-        throw HoldfastError(
+        if source.unrelated, !hasLast { throw doubtError(from: status.firstOffset, old) }
+        if let gap = old.gapStart,
+            try await atSource({ try await topic.countMessages(from: gap, before: old.since) }) > 0
+        {
+            throw doubtError(from: max(gap, status.firstOffset), old)
+        }
+        // Below feature level 6 members cannot tell where a history comes from.
+        return hasLast || !old.hasOnlyHistory
+    }
+
+    private func doubtError(from offset: Int64, _ old: RelayPosition) -> HoldfastError {
+        HoldfastError(
             .failedPrecondition, .notApplied,
-            "the source of relay \(name) has messages from offset \(max(gap, status.firstOffset)) on that it may have lacked earlier: compare the two sides, and reset it to the first offset that the destination lacks; \(old.next) skips them"
+            "the source of relay \(name) may have messages from offset \(offset) on that it lacked earlier: compare the two sides, and reset it to the first offset that the destination lacks. Its position is \(old.next)"
         )
     }
 
     /// Fails if a relay with this name copies into another topic, or runs a function.
-    package func check(copiesInto target: String) async throws {
-        try await retrying { if var position = try await stored(), !position.claim(for: target) { throw takenError } }
+    package func check(copiesInto target: String, waitsThroughOutages: Bool) async throws {
+        @Sendable func check() async throws {
+            if var position = try await stored(), !position.claim(for: target) { throw takenError }
+        }
+        if waitsThroughOutages { try await retrying(check) } else { try await namingCluster(check) }
     }
 
     static let missingCopies =

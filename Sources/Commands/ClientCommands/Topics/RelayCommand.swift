@@ -73,7 +73,9 @@ struct RelayCommand: TwoClusterCommand {
         try await HoldfastClient.connected(with: try other.loggingConfiguration()) { destination in
             try await context.withClient(of: sourceEndpoints) { source in
                 let relay = source.topic(topic).relay(to: destination, named: name)
-                if namesTarget, goal != .copy { try await relay.check(copiesInto: target) }
+                if namesTarget, goal != .copy {
+                    try await relay.check(copiesInto: target, waitsThroughOutages: !changesData)
+                }
                 switch goal {
                 case .copy: try await context.interruption.cancelling { try await copy(relay, context) }
                 case .wait(let offset): try await relay.wait(for: offset)
