@@ -324,7 +324,8 @@ def test_outcome_of_printed_ids(lab: Lab) -> None:
     client = sh.member.call("/holdfast/v1/operations/open")["client"]
     header = f"Grpc-Metadata-Holdfast-Request-Id: c/{client}/1"
     sh(f"""curl -fsS -H '{header}' {sh.member.url}/v3/kv/put -d '{{"key":"YQ=="}}'""")
-    for printed, revision in [("u/pay-17", 2), (f"c/{client}/1", 3)]:
+    sh(f"holdfast put a 2 --request-id {'x' * 128}")
+    for printed, revision in [("u/pay-17", 2), (f"c/{client}/1", 3), (f"u/{'x' * 128}", 4)]:
         expect(printed, sh(f"holdfast outcome {printed}"), f"applied at revision {revision}")
 
 

@@ -36,7 +36,7 @@ def test_unknown_outcome_of_lines(lab: Lab) -> None:
         member.process.send_signal(SIGCONT)
     sh.until("holdfast topic publish t c --request-id c")
     text = publisher.output()
-    doubted = re.findall(r"messages 2 to 2.*\n.* is (c/\S+)\.", text)
+    doubted = re.findall(r"messages 2 to 2.*\n.*`holdfast outcome (c/\S+)`", text)
     expect("an unknown write has its lines and its ID", len(doubted), text.count("may have been"))
     says_applied = any(sh(f"holdfast outcome {one} || true").startswith("applied") for one in doubted)
     expect("the outcome is true", says_applied, "b" in sh("holdfast topic subscribe t --from 5 --no-follow").split())

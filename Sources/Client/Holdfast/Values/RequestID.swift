@@ -33,5 +33,5 @@ public struct RequestID: Hashable, Sendable, CustomStringConvertible {
 
     public var description: String { text }
 
-    var isNamed: Bool { text.hasPrefix("u/") }
+    package var isNamed: Bool { text.hasPrefix("u/") }
 }

@@ -8,15 +8,16 @@ struct OutcomeCommand: ClientCommand {
         details: """
             Prints "applied at revision N", "not applied" or "unknown"; the exit code is 0 only for the first. A write that was rejected, or changed nothing because
             a comparison failed, is "not applied", with the reason. After "not applied in the last 12 hours" the ID can no longer be used; the cluster may have forgotten
-            an older write. To make sure that a write happens, send it again with the same ID instead. An ID belongs to the user who sent it.
-            It may also have a form that errors and the audit log print: u/NAME or c/CLIENT/SEQUENCE.
+            an older write. To make sure that a write happens, send it again with the same --request-id instead. An ID belongs to the user who sent it.
+            This command also reads the forms that errors and the audit log print, u/NAME and c/CLIENT/SEQUENCE. For --request-id they would be new names.
             """,
         examples: [.init("outcome order-17", "after `put --request-id order-17` was interrupted")]
     ) { line throws(UsageError) in
-        guard let id = FlagValueType.requestID.read(line.words[0]) else {
-            throw line.problem("ID: use \(FlagValueType.requestID.allowed)")
-        }
-        return OutcomeCommand(id: id, printed: RequestID(description: line.words[0]))
+        let text = line.words[0]
+        let printed = text.firstRange(of: ";expires=").map { String(text[..<$0.lowerBound]) } ?? text
+        let ids = [FlagValueType.requestID.read(text), RequestID(description: printed)].compactMap { $0 }
+        guard let id = ids.first else { throw line.problem("ID: use \(FlagValueType.requestID.allowed)") }
+        return OutcomeCommand(id: id, printed: ids.dropFirst().first)
     }
 
     static let flag = Flag(
@@ -27,19 +28,26 @@ struct OutcomeCommand: ClientCommand {
     /// The same argument as an ID that an error or the audit log has printed, such as `c/7/1`.
     let printed: RequestID?
 
-    func run(in context: CommandContext) async throws -> ExitCode {
-        let report = try await context.withClient { client in
-            let report = try await client.report(on: id)
-            guard let printed, report.outcome == .notApplied, report.rejection == nil, report.failedAt == nil else {
-                return report
-            }
-            do throws(HoldfastError) {
-                return try await client.report(on: printed)
-            } catch {
-                guard error.kind == .invalid else { throw error }
-                return report
-            }
+    /// A name may look like a printed ID, and counts first if the cluster has a result for it.
+    private func report(from client: HoldfastClient) async throws(HoldfastError) -> RequestReport {
+        guard let printed else { return try await client.report(on: id) }
+        var named: RequestReport?
+        do throws(HoldfastError) { named = try await client.report(on: id) } catch {
+            guard error.kind == .invalid else { throw error }
         }
+        if let named,
+            ![.notApplied, .forgotten].contains(named.outcome) || named.rejection != nil || named.failedAt != nil
+        {
+            return named
+        }
+        do throws(HoldfastError) { return try await client.report(on: printed) } catch {
+            guard let named, error.kind == .invalid else { throw error }
+            return named
+        }
+    }
+
+    func run(in context: CommandContext) async throws -> ExitCode {
+        let report = try await context.withClient { try await self.report(from: $0) }
         let (state, revision): (String, Revision?) =
             switch report.outcome {
             case .applied(let revision): ("applied", revision)

@@ -29,6 +29,9 @@ extension HoldfastError {
     /// A further line that says how to resolve an unknown outcome; empty if the write had no request ID.
     var requestHint: String {
         guard outcome == .unknown, let request else { return "" }
-        return "\nIts request ID for `holdfast outcome` is \(request)."
+        // As the value of --request-id, the printed form would name another write.
+        return request.isNamed
+            ? "\nTo retry, run the same command again: its --request-id prevents a second write."
+            : "\nBefore you retry, run `holdfast outcome \(request)`."
     }
 }
