@@ -12,6 +12,7 @@ package final class CommittedHistory {
         package let compacted: (users: Int64, registries: Int64)
         /// Cluster time in nanoseconds.
         package let time: UInt64
+        package let featureLevel: UInt32
         package let hasNoSpace: Bool
         /// The command that has led to it, without its user and conditions.
         package let command: Command?
@@ -98,7 +99,7 @@ package final class CommittedHistory {
             Moment(
                 revision: view.revision.number,
                 compacted: (view.compacted.number, view.changesFloor(ofKeysLike: SystemKeyspace.prefix).number),
-                time: state.time,
+                time: state.time, featureLevel: state.featureLevel,
                 hasNoSpace: state.alarms.isRaised(.noSpace), command: parts?.command,
                 conditions: parts?.conditions ?? Conditions(), outcome: outcome))
     }
