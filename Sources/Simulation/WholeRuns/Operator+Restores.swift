@@ -89,24 +89,30 @@ extension Operator {
                 moment.map { .time(Int64((epoch + $0) / .milliseconds(1))) }
                 ?? .revision(Int64(1 + run.choose(below: Int(revision))))
             // A folder may begin later, or have a gap.
-            let found = world.memberNames.compactMap {
-                try? StoredBackup("/\($0)/backups", at: target, identities: identities)
+            let found = world.memberNames.map { "/\($0)/backups" }.compactMap { path in
+                (try? StoredBackup(path, at: target, identities: identities)).map { (path: path, stored: $0) }
             }
-            if case let revisions = Set(found.map(\.contents.revision.number)), revisions.count > 1 {
-                run.violate(.oneState, "the folders of the members give revisions \(revisions.sorted()) for \(target)")
-            }
-            guard let stored = found.first else { continue }
-            var copy = copy(of: stored, history: 0, world.history)
-            if case .revision(let wanted) = target, copy.revision.number != wanted {
-                run.violate(.oneState, "a restore to revision \(wanted) has revision \(copy.revision)")
-            }
-            (copy.keepsBefore, copy.lacksAfter) = (
-                moment.map { $0 - Self.timeTolerance }, moment.map { $0 + Self.timeTolerance }
-            )
+            guard let latest = found.map(\.stored.contents.revision.number).max() else { continue }
             world.log("rebuilt \(target) from \(found.count) folders")
-            workloads.check(copy)
-            // The workloads need what they have prepared.
-            if copy.keys.keys.contains(where: { $0.bytes.starts(with: "journal/".utf8) }) { chosen = (stored, copy) }
+            for (path, stored) in found.reversed() {
+                var copy = copy(of: stored, history: 0, world.history)
+                if case .revision(let wanted) = target, copy.revision.number != wanted {
+                    run.violate(.oneState, "a restore to revision \(wanted) has revision \(copy.revision)")
+                }
+                // A log that ends there lacks the entries that were appended before the time, and committed after it.
+                let ends = try RestorableRange.all(at: path, identities: identities).filter { !$0.reachesNext }
+                if copy.revision.number != latest, !ends.contains(where: { $0.lastRevision == copy.revision.number }) {
+                    run.violate(.oneState, "\(path) gives revision \(copy.revision) for \(target), another \(latest)")
+                }
+                (copy.keepsBefore, copy.lacksAfter) = (
+                    moment.map { $0 - Self.timeTolerance }, moment.map { $0 + Self.timeTolerance }
+                )
+                workloads.check(copy)
+                // The workloads need what they have prepared.
+                if copy.keys.keys.contains(where: { $0.bytes.starts(with: "journal/".utf8) }) {
+                    chosen = (stored, copy)
+                }
+            }
         }
         if let chosen {
             try await restore(
