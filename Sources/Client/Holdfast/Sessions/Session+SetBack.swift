@@ -10,7 +10,11 @@ extension Session {
         var known: StreamHistory?
         repeat {
             do throws(HoldfastError) {
-                guard let now = try await StreamHistory(of: client, after: known) else { continue }
+                guard let now = try await StreamHistory(of: client, after: known) else {
+                    // etcd does not have the call. Any other rejection may pass.
+                    if try await client.timeAndHistory() == nil { return }
+                    continue
+                }
                 // Below feature level 6 members cannot tell.
                 guard !now.time.bookmark.isEmpty else { continue }
                 if let known, !now.continues(known) {
