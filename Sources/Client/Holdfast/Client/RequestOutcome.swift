@@ -27,6 +27,9 @@ package struct RequestReport: Sendable {
     package var failedAt: Revision?
     /// The encoded response.
     var result: [UInt8] = []
+
+    /// Whether the cluster has executed or rejected a write with this ID.
+    package var hasResult: Bool { ![.notApplied, .forgotten].contains(outcome) || rejection != nil || failedAt != nil }
 }
 
 extension RequestReport {

@@ -35,12 +35,12 @@ struct OutcomeCommand: ClientCommand {
         do throws(HoldfastError) { named = try await client.report(on: id) } catch {
             guard error.kind == .invalid else { throw error }
         }
-        if let named,
-            ![.notApplied, .forgotten].contains(named.outcome) || named.rejection != nil || named.failedAt != nil
-        {
-            return named
-        }
-        do throws(HoldfastError) { return try await client.report(on: printed) } catch {
+        if let named, named.hasResult { return named }
+        do throws(HoldfastError) {
+            let report = try await client.report(on: printed)
+            if let named, named.outcome == .forgotten, !report.hasResult { return named }
+            return report
+        } catch {
             guard let named, error.kind == .invalid else { throw error }
             return named
         }
