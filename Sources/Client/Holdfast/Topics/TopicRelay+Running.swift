@@ -68,11 +68,15 @@ extension TopicRelay {
             if var position = try await stored(), !position.claim(for: target) { throw takenError }
             try await destination.topic(target).createIfMissing(keeping: status.retention)
             if let position = try await stored(), try await lacksCopies(of: position) {
-                destination.configuration.log(.warning, Self.missingCopies, ["relay": name, "topic": target])
+                warnOfMissingCopies(in: target)
             }
             if let error = try await loopError(into: target, from: history) { throw error }
             try await relay(into: target, atMost: Topic.publishedMax) { $1.publish($0.value, to: target) }
         }
+    }
+
+    private func warnOfMissingCopies(in target: String) {
+        destination.configuration.log(.warning, Self.missingCopies, ["relay": name, "topic": target])
     }
 
     /// Identifies a topic of a cluster. A relay stores that of its target as the token of its consumer in the source.
@@ -288,7 +292,9 @@ extension TopicRelay {
             guard !position.differs(from: source.history) else { throw Self.restart("the source has another history") }
             let before = position
             if let target = position.targetTopic {
-                position.accept(target: try await destination.topic(target).description())
+                let copies = try await destination.topic(target).description()
+                if position.lacksCopies(in: copies) { warnOfMissingCopies(in: target) }
+                position.accept(target: copies)
             }
             for message in messages {
                 #if Mutations
