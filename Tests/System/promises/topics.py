@@ -21,6 +21,30 @@ def start(lab: Lab) -> Shell:
     return sh
 
 
+def relay_line(sh: Shell) -> str:
+    return f"holdfast relay t --into u --to {sh.member.cluster.endpoints} --dest-user root:pw"
+
+
+def save_and_restore(sh: Shell) -> None:
+    cluster = sh.member.cluster
+    sh("holdfast snapshot save backup.db")
+    cluster.kill()
+    for member in cluster:
+        shutil.rmtree(member.directory)
+    cluster.restore("backup.db").start()
+
+
+def test_outcome_of_printed_ids_after_restore(lab: Lab) -> None:
+    sh = start(lab)
+    save_and_restore(sh)
+    sh("holdfast put a b --request-id pay")
+    for printed in ["u/pay", "u/pay;expires=1"]:
+        expect(printed, sh(f"holdfast outcome '{printed}'").split()[0], "applied")
+    sh.member.log_in("root", "pw")
+    client = sh.member.call("/holdfast/v1/operations/open")["client"]
+    expect("it may be a name from before the restore", sh(f"! holdfast outcome c/{client}/1"), "unknown")
+
+
 def test_unknown_outcome_of_lines(lab: Lab) -> None:
     sh = start(lab)
     script = "(echo a; until [ -e go ]; do sleep 0.01; done; echo b) | holdfast topic publish t --lines --timeout 5s"
@@ -62,16 +86,11 @@ def test_repeats_are_announced(lab: Lab) -> None:
 
 def test_wait_for_copied_message_after_restore(lab: Lab) -> None:
     sh = start(lab)
-    cluster = sh.member.cluster
-    relay = f"holdfast relay t --into u --to {cluster.endpoints} --dest-user root:pw"
+    relay = relay_line(sh)
     process = sh.start("relay", relay)
     sh(f"{relay} --wait-for 4")
     process.stop()
-    sh("holdfast snapshot save backup.db")
-    cluster.kill()
-    for member in cluster:
-        shutil.rmtree(member.directory)
-    cluster.restore("backup.db").start()
+    save_and_restore(sh)
     sh(f"{relay} --reset continue")
     sh.fails(f"{relay} --wait-for 5", "has no message at offset 5")
     sh("holdfast topic publish t 5")
@@ -83,15 +102,30 @@ def test_wait_for_copied_message_after_restore(lab: Lab) -> None:
 
 def test_wait_after_the_copies_were_deleted(lab: Lab) -> None:
     sh = start(lab)
-    relay = f"holdfast relay t --into u --to {sh.member.cluster.endpoints} --dest-user root:pw"
+    relay = relay_line(sh)
     process = sh.start("relay", relay)
     sh(f"{relay} --wait-for 4")
     sh("holdfast topic delete u; holdfast topic configure u; holdfast topic publish t 5")
     sh(f"{relay} --wait-for 5")
     sh.fails(f"{relay} --wait-for 4", "may have skipped")
+    process.wait_for_output("copies was deleted")
     process.stop()
     sh("holdfast topic delete u; holdfast topic configure u; seq 9 | holdfast topic publish u --lines")
     sh.fails(f"{relay} --wait-for 5", "was deleted")
+
+
+def test_reset_after_restore_and_retention(lab: Lab) -> None:
+    sh = start(lab)
+    relay = relay_line(sh)
+    process = sh.start("relay", relay)
+    sh(f"{relay} --wait-for 4")
+    process.stop()
+    sh("holdfast topic configure t --messages 10; for _ in 1 2 3; do seq 20 | holdfast topic publish t --lines; done")
+    save_and_restore(sh)
+    expect("only the first reset warns",
+           ["reset the relay again" in sh(f"{relay} --reset continue 2>&1") for _ in range(2)], [True, False])
+    sh.member.cluster.kill()
+    sh.fails(f"{relay} --reset continue --timeout 1s", "destination cluster")
 
 
 def test_make_mirror_copies_no_positions(lab: Lab) -> None:
