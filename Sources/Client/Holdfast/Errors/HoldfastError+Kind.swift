@@ -62,6 +62,9 @@ extension HoldfastError {
 
     package var lacksFeatureLevel: Bool { code == .failedPrecondition && message.contains("needs feature level") }
 
+    /// Whether the request is beyond the member's limit, or that of gRPC.
+    package var isTooLarge: Bool { message.contains("too large") || message.contains("larger than") }
+
     var isWriteRate: Bool { isQuota && message.contains(" writes per second") }
 
     /// Whether the cluster is unavailable, overloaded, out of space or stopped by a CORRUPT alarm, as in a planned move.

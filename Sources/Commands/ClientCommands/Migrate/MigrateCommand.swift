@@ -108,9 +108,7 @@ extension ClusterFailure {
         case .source(let error): return "etcd: \(ErrorText(error, changesData: false))"
         case .target(let error):
             if error.code == .unsupported { return "--to is etcd, or an older release of Holdfast" }
-            let isTooLarge =
-                error.message == EtcdError.requestTooLarge.message || error.message.contains("larger than max")
-            let remedy = isTooLarge ? "\nGive it the --max-request-bytes that etcd has." : ""
+            let remedy = error.isTooLarge ? "\nGive it the --max-request-bytes that etcd has." : ""
             return "the new cluster: \(ErrorText(error, changesData: false))\(remedy)"
         }
     }

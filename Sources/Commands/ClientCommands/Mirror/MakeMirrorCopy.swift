@@ -301,9 +301,7 @@ final class MakeMirrorCopy: Sendable {
             }
             copied.wrappingAdd(part.count, ordering: .relaxed)
         } catch let error as HoldfastError {
-            guard error.message.contains("too large") || error.message.contains("larger than") else {
-                throw error
-            }
+            guard error.isTooLarge else { throw error }
             guard part.count > 1 else {
                 var error = error
                 if case .put(let key, _) = part.first {

@@ -92,6 +92,12 @@ struct TopicPublishCommand: ClientCommand {
                 let offset = try await client.topic(topic).publish(batch, id: requestID)
                 done = Published(first: done.first ?? offset, count: done.count + batch.count)
             } catch {
+                if error.isTooLarge, error.outcome == .notApplied, batch.count > 1, requestID == nil {
+                    for half in [batch[..<(batch.count / 2)], batch[(batch.count / 2)...]] {
+                        try await publish(Array(half), &done, client)
+                    }
+                    continue
+                }
                 guard done.count > 0 else {
                     guard error.code == .notFound else { throw error }
                     throw CommandError(
