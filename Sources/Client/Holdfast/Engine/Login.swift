@@ -117,5 +117,5 @@ struct Login {
 }
 
 extension HoldfastError {
-    var isWrongPassword: Bool { message == EtcdError.authenticationFailed.message }
+    package var isWrongPassword: Bool { message.hasSuffix(EtcdError.authenticationFailed.message) }
 }

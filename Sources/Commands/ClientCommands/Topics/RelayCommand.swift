@@ -1,3 +1,4 @@
+internal import EtcdAPI
 internal import Holdfast
 internal import JSON
 internal import LinuxSystem
@@ -114,6 +115,9 @@ struct RelayCommand: TwoClusterCommand {
                 case .permissionDenied:
                     "A relay needs `role grant-permission ROLE readwrite --consume \(ShellWord.quoted(topic))` in the source. In the destination it needs readwrite "
                         + "for the key \(ShellWord.quoted("holdfast/relays/\(name)")) and for --topic \(ShellWord.quoted(target))."
+                case .invalidArgument
+                where error.isWrongPassword || error.message.hasSuffix(EtcdError.userEmpty.message):
+                    "Log in to the source with --user, and to the destination with --dest-user."
                 case .invalidArgument: "See --name and --into."
                 default: "The messages up to its position are copied; the next run continues there."
                 }
