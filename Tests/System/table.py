@@ -83,7 +83,7 @@ PARTS = [
     Part("roles", tests("applications/roles.py"), GATE, after=RELEASE),
     *(Part(f"promises-{area}", tests(f"promises/{area}.py"), GATE, after=RELEASE, needs=needs)
       for area, needs in {"locks": [], "registries": ["curl"], "members": ["etcdctl"], "copies": [*ETCD, "strace"],
-                          "users": ["openssl"], "topics": [], "moves": ETCD, "backups": [], "clients": [],
+                          "users": ["openssl"], "topics": ["curl"], "moves": ETCD, "backups": [], "clients": [],
                           "positions": []}.items()),
     Part("make-mirror", tests("promises/make_mirror.py"), GATE, after=RELEASE, needs=ETCD),
     Part("streams", tests("applications/streams/suite.py"), after=RELEASE, needs=GO),

@@ -11,7 +11,7 @@ extension CallCheck {
     private static let recoveryTime = Duration.seconds(15)
     /// A write gets these only from its entry.
     private static let codesOfEntries = [
-        "TAKEN", "EXPIRED", "NOT_OWNER", "QUARANTINED", "OPID_MISMATCH", "OPID_ABANDONED", "OPID_FORGOTTEN",
+        "TAKEN", "EXPIRED", "NOT_OWNER", "QUARANTINED", "OPID_ABANDONED", "OPID_FORGOTTEN",
     ]
 
     func checkError(_ code: String, _ message: String, mayBeApplied: Bool) throws {
@@ -38,6 +38,7 @@ extension CallCheck {
         case "denied": return (try? isDenialJustified(history)) == true
         case "STALE_TOKEN", "NOT_FOUND", "OFFSET_GONE":
             return isInLog || (try? isMissingJustified(code, history)) == true
+        case "OPID_MISMATCH": return isInLog || requestID.map(history.requests.hasOtherExpiry(of:)) == true
         // Invalid responses, and errors inside a member. etcd has no better code for those of its locks and of MoveLeader.
         case "failed": return call.method == .moveLeader || (try? isEtcdLockErrorJustified(message, history)) == true
         default: return isInLog || !Self.codesOfEntries.contains(code)

@@ -192,6 +192,8 @@
                 Row(
                     "a member that was restarted votes at once, although a leader's lease relies on it",
                     seeds: 5_000)
+            case .removedRequestIDHasOneExpiry:
+                Row("a request ID that an operator has removed counts as new with another expiry", seeds: 1_000)
             case .forgetsRemovedRequestIDs: Row("a request ID that an operator has removed counts as new", seeds: 1_000)
             case .executesForRemovedClient: Row("requests of a client ID that was removed are executed", seeds: 100)
             case .electionTimeoutsNotRandom: Row("election timeouts are not random", seeds: 100)

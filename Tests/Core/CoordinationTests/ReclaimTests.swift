@@ -101,6 +101,19 @@ import Testing
         #expect(log.state.memory.requestIDs == 0)
     }
 
+    @Test("a removed ID is rejected with any expiry until its own, and only for its user")
+    func removedNamesOfAnyExpiry() {
+        let hour: UInt64 = 3_600_000_000_000
+        var removed = RemovedNames()
+        removed.add([([1], UserName("ann"), 12 * hour), ([2], UserName(""), 18 * hour)], ofAnyExpiry: true)
+        func rejected(_ name: UInt8, at time: UInt64) -> [String] {
+            ["ann", "bob", ""].filter { removed.contains([name], of: UserName($0), expires: 24 * hour, at: time) }
+        }
+        #expect(rejected(1, at: 0) == ["ann", ""] && rejected(1, at: 12 * hour - 1) == ["ann", ""])
+        #expect(rejected(1, at: 12 * hour).isEmpty && rejected(3, at: 0).isEmpty)
+        #expect(rejected(2, at: 12 * hour) == ["ann", "bob", ""] && rejected(2, at: 18 * hour).isEmpty)
+    }
+
     private func audited(level: UInt32) throws -> Log {
         var (log, settings) = (try log(level: level), AuditSettings(prefix: [], milliseconds: 100_000, bytes: 5_000))
         settings.keepsValues = true

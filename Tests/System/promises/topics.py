@@ -1,5 +1,6 @@
 """Topics and the relay, on three members with authentication."""
 
+import json
 import re
 import shutil
 from signal import SIGCONT, SIGSTOP
@@ -11,9 +12,9 @@ from harness import Lab, expect
 GROUP = "holdfast topic consume t g --group --partitions 2 -- cat"
 
 
-def start(lab: Lab) -> Shell:
+def start(lab: Lab, *flags: str) -> Shell:
     """The topic `t` has the messages 1 to 4."""
-    cluster = lab.cluster(3, flags=["--bcrypt-cost", "4"]).start()
+    cluster = lab.cluster(3, flags=["--bcrypt-cost", "4", *flags]).start()
     sh = Shell(cluster[0])
     sh.log_in_as_root()
     sh.variables["HOLDFAST_ENDPOINTS"] = cluster.endpoints
@@ -43,6 +44,35 @@ def test_outcome_of_printed_ids_after_restore(lab: Lab) -> None:
     sh.member.log_in("root", "pw")
     client = sh.member.call("/holdfast/v1/operations/open")["client"]
     expect("it may be a name from before the restore", sh(f"! holdfast outcome c/{client}/1"), "unknown")
+
+
+def test_retry_with_another_expiry(lab: Lab) -> None:
+    """The command takes another expiry every six hours."""
+    sh = start(lab, "--quota-backend-bytes", "2000000")
+    sh.wait_for_history()
+    retry = (f"curl -sS -H 'Authorization: {sh.member.token}' {sh.member.url}/v3/kv/put -d @large.json "
+             "-H 'Grpc-Metadata-Holdfast-Request-Id: u/pay;expires=86400000'")
+    (lab.folder / "large.json").write_text(json.dumps({"key": "YQ==", "value": "A" * 600_000}))
+    sh("holdfast put a paid --request-id pay; for n in 1 2 3; do holdfast put $n <large.json; done")
+    sh.member.get("a")
+    expect("a full store names the mismatch", "OPID_MISMATCH" in sh(retry))
+    sh("holdfast del 1 4; holdfast quota clear request-ids")
+    (lab.folder / "large.json").write_text(json.dumps({"key": "YQ=="}))
+    expect("the outcome of a removed ID", sh("! holdfast outcome pay"), "unknown")
+    sh.member.get("a")
+    expect("it is not executed again", ("OPID_FORGOTTEN" in sh(retry), sh.member.get("a")), (True, "paid"))
+
+
+def test_lines_with_a_low_request_limit(lab: Lab) -> None:
+    sh = start(lab, "--max-request-bytes", "100000")
+    sh("seq -f %0500g 2000 >lines; holdfast topic publish t --lines <lines")
+    expect("each line once", sh("holdfast topic subscribe t --from 5 --no-follow") == sh("cat lines"))
+
+
+def test_relay_without_login(lab: Lab) -> None:
+    sh = start(lab)
+    for login in ["", "--dest-user root:wrong"]:
+        sh.fails(relay_line(sh).replace("--dest-user root:pw", login), "to the destination with --dest-user")
 
 
 def test_unknown_outcome_of_lines(lab: Lab) -> None:

@@ -78,19 +78,22 @@ extension HoldfastClient {
 
     /// The same with the details.
     package func report(on request: RequestID) async throws(HoldfastError) -> RequestReport {
-        guard request.isNamed else { return try await report(onText: request.text) }
+        guard request.isNamed else { return RequestReport(try await outcome(ofText: request.text)) }
         guard !request.isTooOld else { return RequestReport(outcome: .forgotten) }
         return try await withEachExpiry(of: request, orElse: RequestReport(outcome: .forgotten)) {
             text throws(HoldfastError) in
-            let report = try await report(onText: text)
-            return report.outcome == .forgotten ? nil : report
+            let response = try await outcome(ofText: text)
+            // Below feature level 6, a removed ID would count as new with another expiry.
+            let isFinal =
+                response.state != .unknown || response.message.contains("\(HoldfastError.Code.requestForgotten)")
+            return isFinal ? RequestReport(response) : nil
         }
     }
 
-    private func report(onText text: String) async throws(HoldfastError) -> RequestReport {
+    private func outcome(ofText text: String) async throws(HoldfastError) -> OutcomeResponse {
         var query = OutcomeRequest()
         query.id = text
-        return RequestReport(try await read(.operationsOutcome, query))
+        return try await read(.operationsOutcome, query)
     }
 
     /// Sends a write with an ID of the application.

@@ -26,9 +26,9 @@ struct ErrorText: CustomStringConvertible {
 }
 
 extension HoldfastError {
-    /// A further line that says how to resolve an unknown outcome; empty if the write had no request ID.
+    /// A further line that says how to resolve an unknown outcome; empty if the write had no request ID, or that is forgotten.
     var requestHint: String {
-        guard outcome == .unknown, let request else { return "" }
+        guard outcome == .unknown, code != .requestForgotten, let request else { return "" }
         // As the value of --request-id, the printed form would name another write.
         return request.isNamed
             ? "\nTo retry, run the same command again: its --request-id prevents a second write."

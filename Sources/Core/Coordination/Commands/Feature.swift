@@ -92,6 +92,8 @@ public enum Feature: CaseIterable, Sendable {
     case timelines
     /// A migration records that fenced locks must wait for the locks that it has brought from etcd.
     case inheritedLocks
+    /// A request ID that an operator has removed is rejected with any expiry, and only for its user.
+    case removedNamesOfAnyExpiry
 
     /// The feature level that introduced it. It never changes after a release.
     @inlinable
@@ -107,7 +109,7 @@ public enum Feature: CaseIterable, Sendable {
             .revisionForCompaction, .raisedAuthRevision, .reclaimKeys, .checkpointsOfCopies, .dataBelowLocks,
             .leasesOfOwners, .promptRetention, .hashWithoutRegistries, .transactionsOfCommitsRunOnce, .semaphoresWait,
             .dataID, .predecessors, .healthReports, .auditRules, .shortQueueIDs, .outcomesAfterTakeover,
-            .offsetsAfterEtcd, .randomClientIDs, .timelines, .inheritedLocks:
+            .offsetsAfterEtcd, .randomClientIDs, .timelines, .inheritedLocks, .removedNamesOfAnyExpiry:
             6
         }
     }

@@ -80,7 +80,8 @@ extension CoordinationState {
         case .clientIDs(let kept): operations.evictClients(toBytes: Int(clamping: kept))
         case .expiredRequestIDs: operations.forget(dueBy: time(at: place), atMost: ClientRequestLimits.evictedMax)
         case .clear(.clientIDs, let user): operations.removeClients(of: user)
-        case .clear(.requestIDs, let user): return operations.removeNames(of: user, at: time(at: place))
+        case .clear(.requestIDs, let user):
+            return operations.removeNames(of: user, at: time(at: place), ofAnyExpiry: allows(.removedNamesOfAnyExpiry))
         case .clear(.tokens, nil): auth.tokens.removeAll()
         case .clear(.tokens, let user?): auth.tokens.removeAll(of: user)
         case .clear(.audit, _):

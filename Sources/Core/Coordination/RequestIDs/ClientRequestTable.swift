@@ -73,6 +73,12 @@ public struct ClientRequestTable: Sendable {
         if case .executed = recall(id, of: user, at: time) { true } else { false }
     }
 
+    /// The error for an ID whose name is stored with another expiry.
+    public func mismatch(_ id: ClientRequestID, of user: UserName, at time: UInt64) -> RegistryError? {
+        guard case .rejected(let error) = recall(id, of: user, at: time) else { return nil }
+        return error.code == .operationMismatch ? error : nil
+    }
+
     public var clientCount: Int { clients.count }
     public var nameCount: Int { names.count }
 
@@ -106,7 +112,7 @@ public struct ClientRequestTable: Sendable {
             }
             let known = names[OperationName(text: text)]?.first { $0.user.mayBe(user) && $0.expires > time }
             guard let known else {
-                guard removedNames.contains(text, expires: expires) else { return .unknown }
+                guard removedNames.contains(text, of: user, expires: expires, at: time) else { return .unknown }
                 return .rejected(
                     RegistryError(
                         .operationForgotten,
@@ -244,26 +250,27 @@ public struct ClientRequestTable: Sendable {
     }
 
     /// A hash of each ID stays until they have expired, so that none is executed a second time.
-    mutating func removeNames(of user: UserName?, at time: UInt64) -> RegistryError? {
-        guard removedNames.count + (user.map { usage(of: $0) } ?? total).names <= RemovedNames.countMax else {
+    mutating func removeNames(of user: UserName?, at time: UInt64, ofAnyExpiry: Bool) -> RegistryError? {
+        guard removedNames.hasRoom(for: (user.map { usage(of: $0) } ?? total).names, ofAnyExpiry: ofAnyExpiry) else {
             return RegistryError(
                 .limit, "too many request IDs were removed within a day; retry when they have expired",
                 current: Int64(RemovedNames.countMax))
         }
-        var removed: [(text: [UInt8], expires: UInt64)] = []
+        var removed: [(text: [UInt8], user: UserName, expires: UInt64)] = []
         for shard in names.shards {
             for (name, operations) in shard {
                 for (place, operation) in operations.enumerated().reversed() where user == nil || operation.user == user
                 {
-                    if operation.expires > time { removed.append((name.text, operation.expires)) }
+                    if operation.expires > time { removed.append((name.text, operation.user, operation.expires)) }
                     removeName(name, at: place)
                 }
             }
         }
         #if Mutations
             if !removed.isEmpty, hasMutation(.forgetsRemovedRequestIDs) { removed = [] }
+            let ofAnyExpiry = ofAnyExpiry && !hasMutation(.removedRequestIDHasOneExpiry)
         #endif
-        removedNames.add(removed)
+        removedNames.add(removed, ofAnyExpiry: ofAnyExpiry)
         // Stale elements would make this member differ from one that began with a snapshot.
         expiring = DeadlineHeap()
         for shard in names.shards {

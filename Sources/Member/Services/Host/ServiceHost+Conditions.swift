@@ -33,9 +33,13 @@ extension ServiceHost {
     }
 
     /// Whether a call is a retry that gets its stored result. What has changed since the first attempt is then no reason to reject it.
-    func isRetry(_ call: Call?) -> Bool {
+    ///
+    /// - Throws: the mismatch if the first attempt had another expiry. Only that error makes the client try the right one.
+    func isRetry(_ call: Call?) throws(RequestError) -> Bool {
         guard let call, case .valid(let id, _) = call.requestIDField else { return false }
-        return node.state.operations.hasResult(id, of: (try? user(of: call)) ?? UserName(""), at: node.state.time)
+        let (user, time) = ((try? user(of: call)) ?? UserName(""), node.clusterTime(at: loop.now))
+        if let mismatch = node.state.operations.mismatch(id, of: user, at: time) { throw RequestError(mismatch) }
+        return node.state.operations.hasResult(id, of: user, at: node.state.time)
     }
 
     /// The fencing tokens of a call. Rejects it if its conditions are malformed.

@@ -24,7 +24,7 @@ extension ServiceHost {
     func checkRoom(for bytes: Int, of call: Call? = nil, usesReserve: Bool = false) throws(RequestError) {
         let view = node.state.view
         if quota.isTight(view) { reclaimForQuota(view) }
-        guard !quota.hasRoom(for: bytes, in: view), !isRetry(call) else { return }
+        guard !quota.hasRoom(for: bytes, in: view), try !isRetry(call) else { return }
         // No client can compact this history, and it is about to go.
         if quota.isWorthCompacting(view.registryHistoryBytes), isCompacting || !view.isSwept,
             quota.hasRoom(for: bytes - view.registryHistoryBytes, in: view)

@@ -50,8 +50,8 @@ extension ServiceHost {
         case .later:
             if memory.writesInFlight == 0 { compactForMemory(writeWaits: true) }
             throw RequestError(EtcdError.tooManyRequests)
-        case .noSpace where isRetry(call): return 0
         case .noSpace:
+            if try isRetry(call) { return 0 }
             if mayRaiseNoSpace(call, isNearlyFull: isOutOfMemory) { raiseNoSpaceForMemory() }
             guard memory.hasReserve(for: growth), freesSpace(command) else { throw RequestError(EtcdError.noSpace) }
             return growth

@@ -128,7 +128,7 @@ final class UniqueService: Service {
         let view = member.node.state.view
         switch try ClaimPlan(request.changes, in: view, hasNameRules: member.node.state.allows(.nameRules)) {
         case .steps(let steps):
-            if !member.node.state.allows(.nameRules), !member.isRetry(call),
+            if !member.node.state.allows(.nameRules), try !member.isRetry(call),
                 let loss = steps.lazy.compactMap({ [time = member.node.state.time] in
                     $0.lossUnderOldRules(in: view, at: time)
                 }).first
@@ -158,9 +158,9 @@ final class UniqueService: Service {
             // Clients without permission to claim the values must not learn what is defined for them.
             try member.requireWritable(request.changes.map { $0.subject(in: view) }, call)
             #if Mutations
-                if member.isRetry(call), hasMutation(.retryMeetsNewRules) { throw RequestError(rejection) }
+                if try member.isRetry(call), hasMutation(.retryMeetsNewRules) { throw RequestError(rejection) }
             #endif
-            guard member.isRetry(call) else { throw RequestError(rejection) }
+            guard try member.isRetry(call) else { throw RequestError(rejection) }
             // The first attempt has met other rules. Its result is returned in place of this command's, which would change nothing.
             try member.write(.registry(.unique(.change([])), nil), requested: request, call)
         }

@@ -19,6 +19,8 @@ package struct RequestIDModel {
     /// Client IDs that a full table or an operator may have removed.
     private var mayBeRemoved: Set<UInt64> = []
     private var wereNamesCleared = false
+    /// Those that were executed since the table was last cleared.
+    private var names: [(text: [UInt8], user: UserName, expires: UInt64)] = []
     /// Whether the state had no IDs at the start.
     private let knowsAll: Bool
     /// How many further client IDs the table has room for, at least.
@@ -30,6 +32,12 @@ package struct RequestIDModel {
 
     package subscript(id: String, of user: String) -> Execution? {
         executions[id]?.first { $0.user.isEmpty || user.isEmpty || $0.user == UserName(user) }
+    }
+
+    /// Whether the name of an ID may be stored with another expiry.
+    package func hasOtherExpiry(of id: String) -> Bool {
+        guard let end = id.lastIndex(of: "=") else { return false }
+        return !knowsAll || abandoned.union(executions.keys).contains { $0 != id && $0.hasPrefix(id[...end]) }
     }
 
     /// Returns what is wrong.
@@ -63,6 +71,18 @@ package struct RequestIDModel {
         if outcome.hasEffect || !outcome.isProvisional {
             executions[text, default: []].append(
                 Execution(moment: moment, outcome: outcome, user: parts.user, digest: parts.conditions.digest))
+            if case .named(let name, let expires) = id { names.append((name, parts.user, expires)) }
+        }
+        return nil
+    }
+
+    /// A retry of the library has another expiry after some hours. No run lasts so long, so this asks the table.
+    mutating func checkRemoved(by parts: CommandParts, _ state: CoordinationState) -> String? {
+        guard case .policy(.reclaim(.clear(.requestIDs, _))) = parts.command else { return nil }
+        defer { names = [] }
+        for (text, user, expires) in names where expires > state.time && state.allows(.removedNamesOfAnyExpiry) {
+            let retry = ClientRequestID.named(text, expires: state.time + ClientRequestLimits.lifetimeNanoseconds)
+            if state.operations.isNew(retry, of: user, at: state.time) { return "lets request \(retry) count as new" }
         }
         return nil
     }
