@@ -208,7 +208,7 @@ public final class QueueItem: Sendable {
         #endif
         guard attempt <= Self.attemptsTakenBackMax else { return }
         for step in 0..<attempt {
-            let isDone = try? await Self.change(keys, mark, client, isFinal: true) {
+            let isDone = try? await Self.change(keys, mark, client, if: step == 0 ? nil : isUnchanged, isFinal: true) {
                 if step == 0 { $0.delete(.key(keys.attempts)) } else { $0.put(keys.attempts, "") }
             }
             guard isDone == true else { return }
