@@ -64,7 +64,7 @@ private struct QueueClearCommand: ClientCommand {
                         if count.isMultiple(of: 100) { context.showProgress("\(count) items") }
                     }
                 }
-            } catch let error as HoldfastError where done > 0 {
+            } catch let error as HoldfastError where done > 0 || error.outcome == .unknown {
                 let change = "\(done) items were \(retries ? "put back" : "deleted")"
                 throw CommandError(error, after: change, "Run the command again for the others.")
             }

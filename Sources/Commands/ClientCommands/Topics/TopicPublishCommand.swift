@@ -1,5 +1,7 @@
+internal import ChildPrograms
 internal import Holdfast
 internal import JSON
+internal import Synchronization
 
 /// `topic publish`: appends messages to a topic.
 struct TopicPublishCommand: ClientCommand {
@@ -38,19 +40,15 @@ struct TopicPublishCommand: ClientCommand {
     }
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        var done = Published()
+        let done = Progress()
         try await context.withClient { client in
             try await HoldfastClient.$waitsForRate.withValue(isLines) {
                 guard isLines else {
                     let value = if let message { message } else { Value(try context.console.readInput()) }
-                    if message != nil || !value.bytes.isEmpty { try await publish([value], &done, client) }
+                    if message != nil || !value.bytes.isEmpty { try await publish([value], done, client) }
                     return
                 }
-                // A request ID stands for one request.
-                var input = InputLines(context.console, waitsForEnd: requestID != nil)
-                while let lines = try input.next(after: done.count) {
-                    try await publish(decoded(lines, after: done.count, context), &done, client)
-                }
+                try await publishLines(done, client, context)
             }
         }
         guard let first = done.first else { throw CommandError("standard input is empty\nNothing was changed.") }
@@ -59,6 +57,22 @@ struct TopicPublishCommand: ClientCommand {
             json: .members(["topic": .text(topic), "offset": .number(first), "messages": .number(done.count)]),
             table: TextTable(["topic", "offset", "messages"], [[topic, "\(first)", "\(done.count)"]]))
         return .done
+    }
+
+    private func publishLines(_ done: Progress, _ client: HoldfastClient, _ context: CommandContext) async throws {
+        // A read of standard input cannot be cancelled, so the signal still ends the program.
+        let listener: SignalHandler.Listener = { signal, _ in
+            guard LifeCycle.stopSignals.contains(signal) else { return true }
+            context.note("holdfast topic publish: \(done.stop())")
+            return false
+        }
+        try await context.interruption.passingSignals(to: listener) {
+            // A request ID stands for one request.
+            var input = InputLines(context.console, waitsForEnd: requestID != nil)
+            while let lines = try input.next(after: done.count) {
+                try await publish(decoded(lines, after: done.count, context), done, client)
+            }
+        }
     }
 
     private func decoded(_ lines: [Value], after count: Int, _ context: CommandContext) throws -> [Value] {
@@ -74,13 +88,35 @@ struct TopicPublishCommand: ClientCommand {
         }
     }
 
-    private struct Published {
+    private final class Progress: Sendable {
+        private let state = Mutex((first: Int64?.none, count: 0, sending: 0, isStopped: false))
+
         /// The offset of the first message.
-        var first: Int64?
-        var count = 0
+        var first: Int64? { state.withLock { $0.first } }
+        var count: Int { state.withLock { $0.count } }
+
+        /// Returns false after ``stop()``, so that its text stays true.
+        func beginSending(_ count: Int) -> Bool {
+            state.withLock {
+                $0.sending = count
+                return !$0.isStopped
+            }
+        }
+
+        func published(at offset: Int64) {
+            state.withLock { ($0.first, $0.count, $0.sending) = ($0.first ?? offset, $0.count + $0.sending, 0) }
+        }
+
+        func stop() -> String {
+            state.withLock {
+                $0.isStopped = true
+                let unknown = $0.sending == 0 ? "" : ", and the next \($0.sending) may have been"
+                return "interrupted: the first \($0.count) lines were published\(unknown)"
+            }
+        }
     }
 
-    private func publish(_ messages: [Value], _ done: inout Published, _ client: HoldfastClient) async throws {
+    private func publish(_ messages: [Value], _ done: Progress, _ client: HoldfastClient) async throws {
         let batches = Self.batches(messages)
         guard requestID == nil || batches.count <= 1 else {
             throw CommandError(
@@ -88,17 +124,17 @@ struct TopicPublishCommand: ClientCommand {
             )
         }
         for batch in batches {
+            guard done.beginSending(batch.count) else { throw CancellationError() }
             do {
-                let offset = try await client.topic(topic).publish(batch, id: requestID)
-                done = Published(first: done.first ?? offset, count: done.count + batch.count)
+                done.published(at: try await client.topic(topic).publish(batch, id: requestID))
             } catch {
                 if error.isTooLarge, error.outcome == .notApplied, batch.count > 1, requestID == nil {
                     for half in [batch[..<(batch.count / 2)], batch[(batch.count / 2)...]] {
-                        try await publish(Array(half), &done, client)
+                        try await publish(Array(half), done, client)
                     }
                     continue
                 }
-                guard done.count > 0 else {
+                guard done.count > 0 || (isLines && requestID == nil && error.outcome == .unknown) else {
                     guard error.code == .notFound else { throw error }
                     throw CommandError(
                         "topic \(topic) does not exist. Create it with: holdfast topic configure \(topic)\nNothing was changed."
@@ -107,7 +143,7 @@ struct TopicPublishCommand: ClientCommand {
                 let advice =
                     error.outcome == .notApplied
                     ? "Publish only the others again."
-                    : "It has the messages \(done.count + 1) to \(done.count + batch.count): check that before you publish them again."
+                    : "It has the messages \(done.count + 1) to \(done.count + batch.count): check that before you publish them again. No later one was sent."
                 throw CommandError(error, after: "the first \(done.count) messages were published", advice)
             }
         }

@@ -39,7 +39,7 @@ struct TopicResetCommand: ClientCommand {
                 return try await HoldfastClient.$waitsForRate.withValue(true) {
                     try await client.topic(topic).reset(consumer, to: start, forgets: forgets) { done = $0 }
                 }
-            } catch let error as HoldfastError where done > 0 {
+            } catch let error as HoldfastError where done > 0 || error.outcome == .unknown {
                 throw CommandError(error, after: "\(done) positions were set", "Run the command again for the others.")
             }
         }
