@@ -69,6 +69,49 @@ def test_lines_with_a_low_request_limit(lab: Lab) -> None:
     expect("each line once", sh("holdfast topic subscribe t --from 5 --no-follow") == sh("cat lines"))
 
 
+def test_interrupted_lines(lab: Lab) -> None:
+    sh = start(lab)
+    publisher = sh.start("publisher", "holdfast topic publish t --lines < <(seq 100000000)")
+    sh.until("! holdfast topic info t | grep -q '^4 messages'")
+    publisher.stop()
+    numbers = [int(text) for text in re.findall(r"the (?:first|next) (\d+)", publisher.output())]
+    expect("it says how far it came", int(sh("holdfast topic info t").split()[0]) - 4 in [numbers[0], sum(numbers)])
+
+
+def test_consumers_in_a_full_store(lab: Lab) -> None:
+    sh = start(lab, "--quota-backend-bytes", "2000000")
+    sh.wait_for_history()
+    group = sh.start("group", GROUP)
+    group.wait_for_output("4")
+    group.stop()
+    sh.fails("for _ in $(seq 300); do seq -f %01000g 10 | holdfast topic publish t --lines; done", "space exceeded")
+    sh.until("holdfast alarm list | grep NOSPACE")
+    sh.start("group", GROUP.replace("-- cat", "--batch 10 -- wc"))
+    sh.start("new", "holdfast topic consume t new --batch 10 -- wc")
+    sh.until("test $(holdfast topic info t | grep -c ' 0 behind') = 3")
+    sh.fails("holdfast topic publish t more", "space exceeded")
+
+
+def test_busy_consumer_of_a_deleted_topic(lab: Lab) -> None:
+    sh = start(lab)
+    sh.wait_for_history()
+    line = "holdfast topic consume t c -- sh -c 'echo got $(cat); until test -e go; do sleep 0.1; done'"
+    consumer = sh.start("old", line)
+    consumer.wait_for_output("got 1")
+    sh("holdfast topic delete t; holdfast topic configure t; holdfast topic publish t new; touch go")
+    expect("it ends at its next commit", (consumer.exit_code(), "got 2" in consumer.output()), (1, False))
+    sh.start("new", line).wait_for_output("got new")
+
+
+def test_attempts_of_a_replaced_item(lab: Lab) -> None:
+    sh = start(lab)
+    sh("holdfast put q/1 old; holdfast queue work q --limit 1 -- false || true")
+    worker = sh.start("worker", "holdfast queue work q -- sh -c 'holdfast put q/1 new; exec sleep 600'")
+    worker.wait_for_output("OK")
+    worker.stop()
+    expect("the new item", sh("holdfast queue work q --limit 1 -- sh -c 'cat; echo $HOLDFAST_ATTEMPT'"), "new1")
+
+
 def test_relay_without_login(lab: Lab) -> None:
     sh = start(lab)
     for login in ["", "--dest-user root:wrong"]:

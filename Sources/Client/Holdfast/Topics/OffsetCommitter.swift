@@ -35,6 +35,7 @@ package final class OffsetCommitter: Sendable {
     private let topic: Topic
     private let consumer: String
     private let state = Mutex(State())
+    private let hasWarned = Atomic(false)
     /// Has an element while a commit is due.
     private let due = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
     /// Has an element when a backlog has begun.
@@ -64,7 +65,16 @@ package final class OffsetCommitter: Sendable {
     private func send(_ offset: Int64, isFinal: Bool = false) async throws(HoldfastError) {
         let floor = state.withLock { $0.endsAtReset ? $0.committed : nil }
         let seen = state.withLock { $0.reader }?.stream.history?.seen
-        try await topic.commit(offset, of: consumer, token: token, isFinal: isFinal, floor: floor, seen: seen)
+        do throws(HoldfastError) {
+            try await topic.commit(offset, of: consumer, token: token, isFinal: isFinal, floor: floor, seen: seen)
+        } catch {
+            if error.kind == .limit, error.isOutage, !hasWarned.exchange(true, ordering: .relaxed) {
+                topic.client.configuration.log(
+                    .warning, "a consumer cannot commit for now", ["consumer": consumer, "reason": error.message])
+            }
+            throw error
+        }
+        hasWarned.store(false, ordering: .relaxed)
         state.withLock { $0.committed = max($0.committed, offset) }
     }
 

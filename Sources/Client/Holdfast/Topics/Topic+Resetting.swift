@@ -22,7 +22,9 @@ extension Topic {
                 || (!isSingle && Self.division(of: $0.consumer, in: consumer) != nil)
         }
         guard !found.isEmpty else {
-            throw HoldfastError(.notFound, .notApplied, "topic \(name) has no consumer or group \(consumer)")
+            throw HoldfastError(
+                .notFound, .notApplied,
+                "topic \(name) has no consumer or group \(consumer); a new one gets its position at its first run")
         }
         if consumer.hasPrefix("relay/"), !forgets {
             client.configuration.log(

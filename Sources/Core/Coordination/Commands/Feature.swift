@@ -94,6 +94,10 @@ public enum Feature: CaseIterable, Sendable {
     case inheritedLocks
     /// A request ID that an operator has removed is rejected with any expiry, and only for its user.
     case removedNamesOfAnyExpiry
+    /// Consumers of topics can start and commit in a full store.
+    case consumersInFullStore
+    /// A commit of an offset from a deleted topic of the same name is rejected.
+    case commitsOfDeletedTopics
 
     /// The feature level that introduced it. It never changes after a release.
     @inlinable
@@ -109,7 +113,8 @@ public enum Feature: CaseIterable, Sendable {
             .revisionForCompaction, .raisedAuthRevision, .reclaimKeys, .checkpointsOfCopies, .dataBelowLocks,
             .leasesOfOwners, .promptRetention, .hashWithoutRegistries, .transactionsOfCommitsRunOnce, .semaphoresWait,
             .dataID, .predecessors, .healthReports, .auditRules, .shortQueueIDs, .outcomesAfterTakeover,
-            .offsetsAfterEtcd, .randomClientIDs, .timelines, .inheritedLocks, .removedNamesOfAnyExpiry:
+            .offsetsAfterEtcd, .randomClientIDs, .timelines, .inheritedLocks, .removedNamesOfAnyExpiry,
+            .consumersInFullStore, .commitsOfDeletedTopics:
             6
         }
     }

@@ -88,7 +88,7 @@ extension CoordinationState {
         return allows(.queueDraining)
     }
 
-    /// Whether the command empties a queue or limits a topic, so that it is executed although the store is full. An operator's alarm stops it nevertheless.
+    /// Whether the command empties a queue, or consumes or limits a topic, so that it is executed although the store is full. An operator's alarm stops it nevertheless.
     ///
     /// - Parameter hasID: whether it has a request ID. Without one a grant fails, as etcd's clients expect.
     public func passesNoSpace(_ command: Command, hasID: Bool) -> Bool {
@@ -100,6 +100,8 @@ extension CoordinationState {
         case .registry(.topic(.configure(let topic, let retention)), let transaction):
             allows(.promptRetention) && retention.isBounded && transaction?.putCount ?? 0 == 0
                 && view.get(topic.recordKey) != nil
+        case .registry(let command, let transaction):
+            allows(.consumersInFullStore) && transaction?.putCount ?? 0 == 0 && command.isOfConsumer(in: view)
         case .conditional(let conditions, let inner): passesNoSpace(inner, hasID: conditions.operation != nil)
         case .authorised(_, let inner), .attributed(_, let inner): passesNoSpace(inner, hasID: hasID)
         default: false

@@ -33,6 +33,15 @@ extension TopicCommit {
             return .done(changes, .topic(.committed(known?.offset ?? 0)))
         }
         guard (0...status.next).contains(offset) else { return .rejected(topic.future(offset, next: status.next)) }
+        if change == .advance, offset > known?.offset ?? 0, offset < status.initial,
+            registry.featureLevel >= Feature.commitsOfDeletedTopics.level
+        {
+            return .rejected(
+                RegistryError(
+                    .notFound,
+                    "topic \(topic.text) was created after offset \(offset), which belongs to a deleted topic",
+                    current: status.next))
+        }
         if known == nil, registry.count(topic.consumers) >= TopicLimits.consumersMax {
             return .rejected(
                 RegistryError(

@@ -21,7 +21,9 @@ extension ServiceHost {
     }
 
     /// Rejects a write for which the store has no room, and raises the alarm.
-    func checkRoom(for bytes: Int, of call: Call? = nil, usesReserve: Bool = false) throws(RequestError) {
+    func checkRoom(for bytes: Int, of call: Call? = nil, usesReserve: @autoclosure () -> Bool = false)
+        throws(RequestError)
+    {
         let view = node.state.view
         if quota.isTight(view) { reclaimForQuota(view) }
         guard !quota.hasRoom(for: bytes, in: view), try !isRetry(call) else { return }
@@ -31,7 +33,7 @@ extension ServiceHost {
         {
             throw RequestError(EtcdError.tooManyRequests)
         }
-        if usesReserve, quota.hasRoom(for: bytes - quota.reserveBytes - settings.requestBytesMax, in: view) { return }
+        if usesReserve(), quota.hasRoom(for: bytes - quota.reserveBytes - settings.requestBytesMax, in: view) { return }
         if mayRaiseNoSpace(call, isNearlyFull: quota.level(view) > .tight), raiseNoSpace() {
             log.error(
                 "NOSPACE alarm: store quota reached; writes fail, reads still work. Delete what fills the store, or raise --quota-backend-bytes.",
@@ -48,7 +50,7 @@ extension ServiceHost {
 
     func hasRoom(for bytes: Int) -> Bool { quota.hasRoom(for: bytes, in: node.state.view) }
 
-    /// Whether the command empties a queue or limits a topic.
+    /// Whether the command empties a queue, or consumes or limits a topic.
     func freesSpace(_ command: Command, hasID: Bool = false) -> Bool {
         node.state.passesNoSpace(command, hasID: hasID)
     }

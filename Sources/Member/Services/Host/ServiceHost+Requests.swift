@@ -96,8 +96,7 @@ extension ServiceHost {
             throw RequestError(.invalidArgument, "holdfast: a field of the request is too long")
         }
         guard command.needsRoom else { return }
-        let usesReserve = if case .registry(.topic(.configure), _) = command { freesSpace(command) } else { false }
-        try checkRoom(for: StoreQuota.putOverheadBytes + encoded.count, of: call, usesReserve: usesReserve)
+        try checkRoom(for: StoreQuota.putOverheadBytes + encoded.count, of: call, usesReserve: freesSpace(command))
     }
 
     /// Runs `body` once the local state contains every write that was acknowledged before: a linearizable read.

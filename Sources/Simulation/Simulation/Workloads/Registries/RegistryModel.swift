@@ -30,6 +30,7 @@ struct RegistryModel {
         )
         (locks.delaysPerHolder, locks.epoch) = (state.allows(.delayPerHolder), state.history.epoch)
         partitions.replacesByLoad = state.allows(.replacementByLoad)
+        topics.rejectsDeletedOffsets = state.allows(.commitsOfDeletedTopics)
         leases = Dictionary(uniqueKeysWithValues: state.leases.byDeadline.map { ($0.id, $0.lease.generation) })
         (grants, hasNestedLockNames, time) = (state.leases.grants, state.allows(.nestedLockNames), state.time)
     }
@@ -101,6 +102,7 @@ struct RegistryModel {
             claims.level = max(claims.level, level)
             if level >= Feature.delayPerHolder.level { locks.delaysPerHolder = true }
             if level >= Feature.replacementByLoad.level { partitions.replacesByLoad = true }
+            if level >= Feature.commitsOfDeletedTopics.level { topics.rejectsDeletedOffsets = true }
             if level >= Feature.nestedLockNames.level { hasNestedLockNames = true }
         case (.timeOfDay(let timeOfDay), _): locks.epoch = timeOfDay.epoch
         case (.grantLease(let lease, _), .success(.grantLease)):

@@ -10,6 +10,7 @@ struct TopicModel {
 
     private struct State {
         var retention: TopicRetention
+        let initial: Int64
         var next: Int64
         var messages: [(offset: Int64, bytes: UInt64, milliseconds: UInt64)]
         var consumers: [[UInt8]: Position] = [:]
@@ -19,6 +20,7 @@ struct TopicModel {
         init?(_ topic: Topic, in view: StoreView) {
             guard let status = TopicStatus(of: topic, in: view) else { return nil }
             (retention, next, tolerated) = (status.retention, status.next, Int(status.messages))
+            initial = status.initial
             messages = view.list(topic.messages).map { TopicMessage($0, of: topic) }.map {
                 ($0.offset, UInt64($0.payload.count), $0.milliseconds)
             }
@@ -34,6 +36,7 @@ struct TopicModel {
     private var topics: [Topic: State] = [:]
     /// No offset below this is used by a new topic.
     private var deletedEnd: Int64 = 1
+    var rejectsDeletedOffsets = false
 
     init() {}
 
@@ -99,6 +102,8 @@ struct TopicModel {
         guard let state else { return .notFound }
         guard case .commit(let commit) = command else { return nil }
         if commit.token < state.consumers[commit.consumer]?.token ?? .min { return .staleToken }
+        let advances = commit.change == .advance && commit.offset > state.consumers[commit.consumer]?.offset ?? 0
+        if rejectsDeletedOffsets, advances, commit.offset < state.initial { return .notFound }
         return commit.change == .forget || (0...state.next).contains(commit.offset) ? nil : .notFound
     }
 
