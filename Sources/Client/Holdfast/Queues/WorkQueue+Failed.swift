@@ -12,6 +12,8 @@ extension WorkQueue {
         var id: [UInt8]
         /// Whether the item was too large to be moved.
         var isInPlace: Bool
+        /// That of the failure, if the item was read. A newer item with the same ID may fail later.
+        var revision: Revision?
     }
 
     /// Returns the oldest of the items that have used all their attempts.
@@ -23,13 +25,13 @@ extension WorkQueue {
         return result
     }
 
-    /// Puts a failed item back, with all its attempts. Returns false if it is not among the failed items.
+    /// Puts a failed item back, with all its attempts. Returns false if it is not among the failed items, or has failed again since it was listed.
     @discardableResult
     public func retry(_ item: FailedItem) async throws(HoldfastError) -> Bool {
         try await remove(item.place, puttingBack: item.value)
     }
 
-    /// Deletes a failed item. Returns false if it is not among the failed items.
+    /// Deletes a failed item. Returns false if it is not among the failed items, or has failed again since it was listed.
     @discardableResult
     public func discard(_ item: FailedItem) async throws(HoldfastError) -> Bool {
         try await remove(item.place, puttingBack: nil)
@@ -44,8 +46,8 @@ extension WorkQueue {
             for place in places {
                 if !retrying {
                     _ = try await remove(place, puttingBack: nil)
-                } else if let item = try await failedItem(at: place) {
-                    try await retry(item)
+                } else {
+                    while let item = try await failedItem(at: place), try await !retry(item) {}
                 }
                 count += 1
                 progress(count)
@@ -86,10 +88,10 @@ extension WorkQueue {
     private func failedItem(at place: FailedPlace) async throws(HoldfastError) -> FailedItem? {
         let keys = ItemKeys(place.id, in: self)
         let found = try await get(place.isInPlace ? [keys.item, keys.failedInPlace] : [keys.failed, keys.attempts])
-        guard let item = found[0], found[1] != nil || !place.isInPlace else { return nil }
+        guard let item = found[0], let record = found[place.isInPlace ? 1 : 0] else { return nil }
         return FailedItem(
             id: ItemKeys.text(of: place.id), value: item.value, reason: found[1]?.value.description ?? "",
-            place: place)
+            place: FailedPlace(id: place.id, isInPlace: place.isInPlace, revision: record.modified))
     }
 
     private func remove(_ place: FailedPlace, puttingBack value: Value?) async throws(HoldfastError) -> Bool {
@@ -106,7 +108,7 @@ extension WorkQueue {
         // A producer that writes the keys itself may have used the ID again.
         for target in putsBack ? [keys.item, newKey()] : [keys.item] {
             let outcome = try await client.transaction {
-                $0.when(.exists(record))
+                $0.when(place.revision.map { .revision(record, equals: $0) } ?? .exists(record))
                 if let discarded { $0.when(.revision(keys.item, equals: discarded.modified)) }
                 if putsBack { $0.when(.missing(target)) }
                 $0.then {

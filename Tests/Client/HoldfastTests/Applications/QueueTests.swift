@@ -31,6 +31,22 @@ import TimeTestKit
         }
     }
 
+    @Test func `an outdated listing does not replace or delete a newer failed item`() async throws {
+        try await withTestServer { client in
+            let queue = client.queue("mail")
+            var listed: [FailedItem] = []
+            try await client.withSession { session in
+                for value in ["old", "new"] {
+                    try await client.put("mail/1", value)
+                    try await queue.workOnce(in: session, .init(attempts: 1)) { _ in throw Broken() }
+                    listed += try await queue.failedItems()
+                }
+            }
+            #expect(try await [queue.retry(listed[0]), queue.discard(listed[0])] == [false, false])
+            #expect(try await queue.failedItems().map(\.value) == ["new"])
+        }
+    }
+
     @Test func `an item comes back at once if its delay has passed before the failure is recorded`() async throws {
         try await TestServer.run { server in
             let line = try Line(to: server.endpoint)
