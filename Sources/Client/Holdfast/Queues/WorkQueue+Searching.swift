@@ -11,6 +11,7 @@ final class QueueHints: Sendable {
     let position = Mutex<[UInt8]?>(nil)
     /// Whether this user or server cannot use the ``WorkerLine``.
     let lacksLine = Atomic(false)
+    let hasWarnedOfLongID = Atomic(false)
 }
 
 /// Finds the oldest items that no worker has, without reading all taken ones: a range of IDs with as many marks as items has none.
@@ -18,6 +19,8 @@ extension WorkQueue {
     /// A transaction tries this many items, so that workers which come at the same time each get one.
     private static let candidatesMax = 8
     private static let searchPageKeys = 32
+    /// A request has the IDs of all candidates several times, and a program gets its ID in the environment.
+    private static let idBytesMax = 16_384
 
     /// A range of IDs.
     private struct IDs {
@@ -85,11 +88,23 @@ extension WorkQueue {
         ]
         let last = ends.compactMap { $0.map { Key($0) } }.min()
         let free = found.kvs.compactMap { Self.id(of: KeyValue($0), below: items) }.filter { id in
-            !busy.contains(id) && last.map { Key(id) <= $0 } ?? true
+            isUsable(id) && !busy.contains(id) && last.map { Key(id) <= $0 } ?? true
         }
-        let next = last.map { Self.successor(of: $0.bytes) }
+        let next = last.map { Self.successor(of: $0.bytes) }.map {
+            $0.count > Self.idBytesMax + 1 ? KeyRange.prefix(Key(Array($0[...Self.idBytesMax]))).end : $0
+        }
         return Read(
             (free, next.flatMap { range.contains($0) ? IDs(start: $0, end: range.end) : nil }), at: pages.revision)
+    }
+
+    private func isUsable(_ id: [UInt8]) -> Bool {
+        guard id.count > Self.idBytesMax else { return true }
+        if !hints.hasWarnedOfLongID.exchange(true, ordering: .relaxed) {
+            client.configuration.log(
+                .warning, "workers skip items whose IDs have more than \(Self.idBytesMax) bytes: delete those keys",
+                ["queue": "\(name)", "id_prefix": ItemKeys.text(of: Array(id.prefix(40)))])
+        }
+        return false
     }
 
     /// The ranges that may have free items, the last one first.
