@@ -112,6 +112,20 @@ def test_attempts_of_a_replaced_item(lab: Lab) -> None:
     expect("the new item", sh("holdfast queue work q --limit 1 -- sh -c 'cat; echo $HOLDFAST_ATTEMPT'"), "new1")
 
 
+def test_item_with_a_long_id(lab: Lab) -> None:
+    sh = start(lab)
+    sh.member.put("q/" + "a" * 400_000)
+    output = sh("holdfast queue put q good; holdfast queue work q --limit 1 -- cat 2>&1")
+    expect("the queue goes on", ("good" in output, "workers skip" in output), (True, True))
+
+
+def test_failing_partition_passes_other_messages(lab: Lab) -> None:
+    sh = start(lab)
+    sh.start("group", GROUP.replace("cat", "false"))
+    sh.until("holdfast topic info t | grep 'g/0-of-2: next offset 2'")
+    expect("no own message is passed", "g/1-of-2: next offset 2" in sh("holdfast topic info t"), False)
+
+
 def test_relay_without_login(lab: Lab) -> None:
     sh = start(lab)
     for login in ["", "--dest-user root:wrong"]:

@@ -121,10 +121,9 @@ package struct ConsumerShare: Sendable {
                     if !hasPosition { try await commits.commit(batch[0].offset) }
                     hasPosition = true
                     let (own, end) = (batch.filter(isOwn), batch[batch.count - 1].offset + 1)
-                    guard !own.isEmpty else {
-                        for message in batch { commits.skipped(message) }
-                        continue
-                    }
+                    // The topic may delete these while `process` fails.
+                    for message in batch.prefix(while: { $0.offset != own.first?.offset }) { commits.skipped(message) }
+                    guard !own.isEmpty else { continue }
                     #if Mutations
                         if hasMutation(.commitsBatchBeforeProgram) { try await commits.commit(end) }
                     #endif
