@@ -119,7 +119,10 @@ struct RelayCommand: TwoClusterCommand {
                 where error.isWrongPassword || error.message.hasSuffix(EtcdError.userEmpty.message):
                     "Log in to the source with --user, and to the destination with --dest-user."
                 case .invalidArgument: "See --name and --into."
-                default: "The messages up to its position are copied; the next run continues there."
+                case .notFound:
+                    "The source must have the topic. If that of the destination was deleted, --reset oldest copies all stored messages again."
+                case .notOwner: "Name another topic with --into."
+                default: "The relay keeps its position."
                 }
             throw CommandError("\(error.codeAndMessage)\n\(advice)")
         }
