@@ -98,11 +98,8 @@ extension HoldfastClient {
 
     /// Sends a write with an ID of the application.
     func perform(_ request: CallRequest, named id: RequestID) async throws(HoldfastError) -> CallResponse {
-        guard id.isNamed, (3...130).contains(id.text.utf8.count) else {
-            throw HoldfastError(
-                .invalidArgument, .notApplied,
-                "a write needs a RequestID with a name of 1 to 128 bytes; those that are not printable ASCII count three times"
-            )
+        guard id.hasValidName else {
+            throw HoldfastError(.invalidArgument, .notApplied, "a write needs a RequestID with \(RequestID.nameRule)")
         }
         var failure = HoldfastError(
             .requestForgotten, .unknown, "request ID \(id) is older than 12 hours: the cluster may have forgotten it")

@@ -15,7 +15,7 @@ public struct RequestID: Hashable, Sendable, CustomStringConvertible {
     /// An ID of the application. Use it for one write only, with the same contents each time.
     ///
     /// - Parameters:
-    ///   - name: 1 to 128 bytes. Bytes that are not printable ASCII count three times.
+    ///   - name: 1 to 128 bytes. Spaces, `%` and bytes that are not printable ASCII count three times.
     ///   - unixSeconds: a time before the ID was first sent, such as that of the order. With it, an ID that is older than ``lifetime`` is rejected.
     ///     Without it, such an ID counts as new.
     public init(_ name: String, createdAt unixSeconds: Int64? = nil) {
@@ -32,6 +32,11 @@ public struct RequestID: Hashable, Sendable, CustomStringConvertible {
     }
 
     public var description: String { text }
+
+    package static let nameRule =
+        "a name of 1 to 128 bytes; spaces, % and bytes that are not printable ASCII count three times"
+
+    package var hasValidName: Bool { isNamed && (3...130).contains(text.utf8.count) }
 
     package var isNamed: Bool { text.hasPrefix("u/") }
 }

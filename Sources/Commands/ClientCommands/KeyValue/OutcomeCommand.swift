@@ -78,7 +78,7 @@ struct OutcomeCommand: ClientCommand {
 }
 
 extension FlagValueType where Value == RequestID {
-    static let requestID = Self(placeholder: "ID", allowed: "a name of 1 to 128 bytes") { text in
-        (1...128).contains(text.utf8.count) ? RequestID(text) : nil
+    static let requestID = Self(placeholder: "ID", allowed: RequestID.nameRule) { text in
+        RequestID(text).hasValidName ? RequestID(text) : nil
     }
 }
