@@ -118,7 +118,7 @@ package final class CommittedHistory {
         defer { addMoment(state, after: parts, outcome) }
         guard !state.isMigrating else { return }
         report(.r1, checkPermission(nested, outcome, entry.index, state))
-        report(.k6, requests.record(parts, outcome, at: moments.count) ?? requests.checkRemoved(by: parts, state))
+        report(.k6, requests.record(parts, outcome, at: moments.count))
         registries.record(nested, index: entry.index, outcome, state.view) { [keys] in keys.list($0, at: keys.last) }
         if !outcome.changes.isEmpty { report(.k2, keys.record(outcome.changes)) }
         if state.revision.number != keys.last {

@@ -19,8 +19,6 @@ package struct RequestIDModel {
     /// Client IDs that a full table or an operator may have removed.
     private var mayBeRemoved: Set<UInt64> = []
     private var wereNamesCleared = false
-    /// Those that were executed since the table was last cleared.
-    private var names: [(text: [UInt8], user: UserName, expires: UInt64)] = []
     /// Whether the state had no IDs at the start.
     private let knowsAll: Bool
     /// How many further client IDs the table has room for, at least.
@@ -71,18 +69,6 @@ package struct RequestIDModel {
         if outcome.hasEffect || !outcome.isProvisional {
             executions[text, default: []].append(
                 Execution(moment: moment, outcome: outcome, user: parts.user, digest: parts.conditions.digest))
-            if case .named(let name, let expires) = id { names.append((name, parts.user, expires)) }
-        }
-        return nil
-    }
-
-    /// A retry of the library has another expiry after some hours. No run lasts so long, so this asks the table.
-    mutating func checkRemoved(by parts: CommandParts, _ state: CoordinationState) -> String? {
-        guard case .policy(.reclaim(.clear(.requestIDs, _))) = parts.command else { return nil }
-        defer { names = [] }
-        for (text, user, expires) in names where expires > state.time && state.allows(.removedNamesOfAnyExpiry) {
-            let retry = ClientRequestID.named(text, expires: state.time + ClientRequestLimits.lifetimeNanoseconds)
-            if state.operations.isNew(retry, of: user, at: state.time) { return "lets request \(retry) count as new" }
         }
         return nil
     }

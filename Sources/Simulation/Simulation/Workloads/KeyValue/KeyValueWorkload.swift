@@ -21,6 +21,8 @@ final class KeyValueWorkload: Workload {
     // Unchecked for speed: each request uses them many times. Accesses never overlap.
     @exclusivity(unchecked) private(set) var clients: [SimulatedClient]
     @exclusivity(unchecked) private(set) var operations: [ClientCall] = []
+    /// The named requests that `replay` has seen executed.
+    private var namesSinceClear: [(text: [UInt8], user: UserName)] = []
     @exclusivity(unchecked) private var random: SplitMix64
     private var retryRandom: SplitMix64
 
@@ -360,6 +362,23 @@ final class KeyValueWorkload: Workload {
             return false
         }
         return rejection.code == .operationForgotten
+    }
+
+    /// K6: a removed ID does not count as new with another expiry. The library takes one after some hours, and no run lasts so long.
+    func replay(_ entry: CommittedEntry, _ reference: ReferenceState) {
+        guard world.options.removesRequestIDs, let outcome = entry.outcome, let command = entry.decodeCommand() else {
+            return
+        }
+        let (parts, state) = (CommandParts(command), reference.state)
+        if outcome.hasEffect, case .named(let text, _) = parts.conditions.operation { namesSinceClear.append((text, parts.user)) }
+        guard case .policy(.reclaim(.clear(.requestIDs, _))) = parts.command else { return }
+        for (text, user) in namesSinceClear where state.allows(.removedNamesOfAnyExpiry) {
+            let retry = ClientRequestID.named(text, expires: state.time + ClientRequestLimits.lifetimeNanoseconds)
+            if state.operations.isNew(retry, of: user, at: state.time) {
+                return violate(.k6, "after entry \(entry.index) the executed request \(retry) counts as new")
+            }
+        }
+        namesSinceClear = []
     }
 
     /// K6: all results of an operation equal the first one.
