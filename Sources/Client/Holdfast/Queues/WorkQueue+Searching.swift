@@ -19,8 +19,8 @@ extension WorkQueue {
     /// A transaction tries this many items, so that workers which come at the same time each get one.
     private static let candidatesMax = 8
     private static let searchPageKeys = 32
-    /// A request has the IDs of all candidates several times, and a program gets its ID in the environment.
-    private static let idBytesMax = 16_384
+    /// The escaped key of an item is its fencing token, which must fit into the 16 KiB of a request's metadata.
+    private static let keyBytesMax = 14_000
 
     /// A range of IDs.
     private struct IDs {
@@ -91,17 +91,21 @@ extension WorkQueue {
             isUsable(id) && !busy.contains(id) && last.map { Key(id) <= $0 } ?? true
         }
         let next = last.map { Self.successor(of: $0.bytes) }.map {
-            $0.count > Self.idBytesMax + 1 ? KeyRange.prefix(Key(Array($0[...Self.idBytesMax]))).end : $0
+            $0.count > Self.keyBytesMax + 1 ? KeyRange.prefix(Key(Array($0[...Self.keyBytesMax]))).end : $0
         }
         return Read(
             (free, next.flatMap { range.contains($0) ? IDs(start: $0, end: range.end) : nil }), at: pages.revision)
     }
 
     private func isUsable(_ id: [UInt8]) -> Bool {
-        guard id.count > Self.idBytesMax else { return true }
+        let key = client.absolute(items).bytes + id
+        guard 3 * key.count > Self.keyBytesMax, FencingToken.escaped(key).utf8.count > Self.keyBytesMax else {
+            return true
+        }
         if !hints.hasWarnedOfLongID.exchange(true, ordering: .relaxed) {
             client.configuration.log(
-                .warning, "workers skip items whose IDs have more than \(Self.idBytesMax) bytes: delete those keys",
+                .warning,
+                "workers skip items whose escaped keys have more than \(Self.keyBytesMax) bytes: delete those keys",
                 ["queue": "\(name)", "id_prefix": ItemKeys.text(of: Array(id.prefix(40)))])
         }
         return false

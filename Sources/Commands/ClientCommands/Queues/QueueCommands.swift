@@ -41,6 +41,8 @@ enum QueueCommands {
 
     fileprivate static func name(_ line: ParsedArguments) throws(UsageError) -> Key {
         guard !line.words[0].isEmpty else { throw line.problem("QUEUE is empty") }
+        // The name is part of the fencing token, which each write of a worker's program sends as metadata.
+        guard line.words[0].utf8.count <= 4_096 else { throw line.problem("QUEUE has more than 4,096 bytes") }
         return Key(line.words[0])
     }
 }
@@ -154,8 +156,6 @@ private struct QueueWorkCommand: SupervisingCommand {
 
     init(_ line: ParsedArguments) throws(UsageError) {
         (queue, program) = (try QueueCommands.name(line), try SupervisedProgram(line, .repeated))
-        // The name is part of the fencing token, which each write of the program sends as metadata.
-        guard queue.bytes.count <= 4_096 else { throw line.problem("QUEUE has more than 4,096 bytes") }
         retries = WorkQueue.Retries(
             attempts: try line.value(of: Self.attempts) ?? 5, delay: try line.value(of: Self.delay) ?? .zero)
         limit = try line.value(of: Self.limit) ?? .max
