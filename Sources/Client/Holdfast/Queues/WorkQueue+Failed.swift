@@ -55,23 +55,7 @@ extension WorkQueue {
             last = end.id
         }
         if retrying { try await removeMarksWithoutLease() }
-    }
-
-    /// `make-mirror` copies no leases, so the items that were taken would never come back.
-    private func removeMarksWithoutLease() async throws(HoldfastError) {
-        var size = PageSize(keysMax: client.configuration.instruments.slice(1_000))
-        var rest: KeyRange? = .prefix(taken)
-        while let range = rest {
-            // At the current revision, which no compaction can remove.
-            let read = try await size.page(of: range, from: client)
-            rest = read.rest
-            for mark in read.page.content where mark.lease == nil && mark.value != ItemKeys.failedMark {
-                _ = try await client.transaction {
-                    $0.when(.revision(mark.key, equals: mark.modified))
-                    $0.then { $0.delete(.key(mark.key)) }
-                }
-            }
-        }
+        try await removeAttemptsWithoutItem()
     }
 
     private func failedPlaces(after id: [UInt8]? = nil, limit: Int) async throws(HoldfastError) -> [FailedPlace] {

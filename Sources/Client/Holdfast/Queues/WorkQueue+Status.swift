@@ -7,7 +7,7 @@ extension WorkQueue {
     public func status() async throws(HoldfastError) -> QueueStatus {
         try checkName()
         let prefixes = [items, taken, failed, failedInPlace]
-        var (counts, start, revision) = ([0, 0, 0, 0], [UInt8](), Int64(0))
+        var (status, start, revision) = (QueueStatus(waiting: 0, taken: 0, failed: 0), [UInt8](), Int64(0))
         while true {
             let page: Read<[RangeResponse]>
             do {
@@ -22,15 +22,19 @@ extension WorkQueue {
             let end = zip(prefixes, page.content).compactMap { prefix, range in
                 range.more ? range.kvs.last.map { Self.successor(of: $0.key.dropFirst(prefix.bytes.count)) } : nil
             }.min { $0.lexicographicallyPrecedes($1) }
-            for (index, range) in page.content.enumerated() {
-                let ids = range.kvs.compactMap { Self.id(of: KeyValue($0), below: prefixes[index]) }
-                counts[index] += ids.count { id in end.map(id.lexicographicallyPrecedes) ?? true }
+            let ids = zip(prefixes, page.content).map { prefix, range in
+                let ids = range.kvs.compactMap { Self.id(of: KeyValue($0), below: prefix) }
+                return ids.filter { id in end.map(id.lexicographicallyPrecedes) ?? true }
             }
-            guard let end else { break }
+            let (all, moved, inPlace) = (ids[0], ids[2], ids[3])
+            // The mark of a deleted item does not count.
+            let busy = Set(ids[1]).intersection(all)
+            status.waiting += all.count - busy.count
+            status.taken += busy.subtracting(inPlace).count
+            status.failed += moved.count + inPlace.count
+            guard let end else { return status }
             start = end
         }
-        let (all, busy, moved, inPlace) = (counts[0], counts[1], counts[2], counts[3])
-        return QueueStatus(waiting: max(0, all - busy), taken: max(0, busy - inPlace), failed: moved + inPlace)
     }
 
     private func request(for prefix: Key, from id: [UInt8], at revision: Int64) -> RangeRequest {

@@ -50,6 +50,7 @@ extension WorkQueue {
         var (losses, hasItem) = (0, false)
         try await client.withRenewedSessions(timeToLive: timeToLive) { session in
             async let _ = session.endAtSetBack()
+            async let _ = removeLeftovers()
             if hasItem { (losses, hasItem) = (losses + 1, false) }
             if losses > 0, goesOn() {
                 try await client.clock.sleep(for: min(timeToLive / 2, .seconds(1)) * (1 << min(losses - 1, 5)))
