@@ -67,6 +67,8 @@ extension UniqueNames {
 
     /// Returns the current definition of the namespace; nil if it does not exist.
     public func definition() async throws(HoldfastError) -> NamespaceDefinition? {
+        // That request would list all namespaces.
+        guard !namespace.isEmpty else { return nil }
         var request = NamespacesRequest()
         request.name = namespace
         let response: NamespacesResponse = try await client.read(.uniqueNamespaces, request)

@@ -49,6 +49,10 @@ extension Topic {
     public func status() async throws(HoldfastError) -> TopicStatus { TopicStatus(try await description()) }
 
     func description() async throws(HoldfastError) -> TopicDescription {
+        // That request would list all topics.
+        guard !name.isEmpty else {
+            throw HoldfastError(.invalidArgument, .notApplied, "the name of the topic is empty")
+        }
         var request = DescribeTopicsRequest()
         request.topic = name
         let response: DescribeTopicsResponse = try await client.read(.topicsDescribe, request)
