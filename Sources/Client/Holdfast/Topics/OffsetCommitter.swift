@@ -91,6 +91,9 @@ package final class OffsetCommitter: Sendable {
     /// Makes a commit fail if the cluster has lost messages that this subscription has delivered.
     package func follow(_ messages: Messages) { state.withLock { $0.reader = messages.reader } }
 
+    /// Gives a new consumer a position at the end, even if its first message fails.
+    package func began(_ message: Message) { state.withLock { $0.processed = message.offset } }
+
     package func processed(_ message: Message) {
         state.withLock { ($0.processed, $0.skipped) = (message.offset + 1, nil) }
         due.continuation.yield()

@@ -30,25 +30,30 @@ package final class SignalHandler: Sendable {
 
     /// The same with a stream of the signals that would end the program.
     func withSignals<Result>(
+        unless isBlocked: @escaping @Sendable () -> Bool = { false },
         isolation: isolated (any Actor)? = #isolation, _ body: (AsyncStream<Signal>) async throws -> Result
     ) async rethrows -> Result {
         let (signals, continuation) = AsyncStream.makeStream(of: Signal.self)
         defer { continuation.finish() }
         let listener: Listener = { signal, _ in
-            if LifeCycle.stopSignals.contains(signal) { continuation.yield(signal) }
-            return true
+            guard LifeCycle.stopSignals.contains(signal) else { return true }
+            continuation.yield(signal)
+            return !isBlocked()
         }
         return try await passingSignals(to: listener) { try await body(signals) }
     }
 
     /// Runs `body`, cancels it when a signal arrives, and waits until it has cleaned up. A second signal ends the program immediately.
+    ///
+    /// - Parameter isBlocked: whether `body` is in a system call that no cancellation ends. The first signal then ends the program.
     func cancelling<Success: Sendable>(
+        unless isBlocked: @escaping @Sendable () -> Bool = { false },
         _ body: @escaping @Sendable () async throws -> Success
     ) async throws -> Success {
         try await withThrowingTaskGroup(of: Outcome<Success>.self) { group in
             group.addTask { .ended(try await body()) }
             group.addTask {
-                await self.withSignals { signals in
+                await self.withSignals(unless: isBlocked) { signals in
                     for await signal in signals { return .interrupted(signal) }
                     return .left
                 }

@@ -49,6 +49,15 @@ struct TopicSubscribeCommand: ClientCommand {
         }
     }
 
+    /// Notices a reader that takes no more output. Commits have caught up by then.
+    private final class Output: Sendable {
+        let writingSince = Mutex<HoldfastClock.Instant?>(nil)
+
+        var isBlocked: Bool { writingSince.withLock { $0.map { $0 + .milliseconds(100) < .now } ?? false } }
+    }
+
+    private let output = Output()
+
     func run(in context: CommandContext) async throws -> ExitCode {
         try await context.withClient { client in
             let topic = client.topic(topic)
@@ -64,20 +73,26 @@ struct TopicSubscribeCommand: ClientCommand {
                 try await report(topic, until: end, context, commits: nil)
                 return .done
             }
-            try await topic.withCommits(of: name, token: topic.tokenToContinue(name)) { commits in
-                try await commits.endAtReset()
-                do {
-                    try await report(topic, until: end, context, commits: commits)
-                } catch is OutputClosed {
-                    // Not an error here: the offsets of the printed messages must still be committed.
-                } catch let error as HoldfastError {
-                    guard error.code == .offsetGone, !error.isOfOtherHistory else { throw error }
-                    throw CommandError(
-                        "\(ErrorText(error, changesData: false))\nTo continue with the oldest message, use `holdfast topic reset`."
-                    )
-                }
+            try await context.interruption.cancelling(unless: { output.isBlocked }) { [end] in
+                try await consume(topic, as: name, until: end, context)
             }
             return .done
+        }
+    }
+
+    private func consume(_ topic: Topic, as name: String, until end: Int64?, _ context: CommandContext) async throws {
+        try await topic.withCommits(of: name, token: topic.tokenToContinue(name)) { commits in
+            try await commits.endAtReset()
+            do {
+                try await report(topic, until: end, context, commits: commits)
+            } catch is OutputClosed {
+                // Not an error here: the offsets of the printed messages must still be committed.
+            } catch let error as HoldfastError {
+                guard error.code == .offsetGone, !error.isOfOtherHistory else { throw error }
+                throw CommandError(
+                    "\(ErrorText(error, changesData: false))\nTo continue with the oldest message, use `holdfast topic reset`."
+                )
+            }
         }
     }
 
@@ -139,6 +154,10 @@ struct TopicSubscribeCommand: ClientCommand {
                 #endif
                 // A publish may have deleted all messages since the end was read.
                 if end ?? .max < message.offset { end = try await topic.newestOffset() ?? message.offset }
+                try Task.checkCancellation()
+                commits?.began(message)
+                output.writingSince.withLock { $0 = .now }
+                defer { output.writingSince.withLock { $0 = nil } }
                 try show(message, context)
                 reported(message)
                 printed += 1
