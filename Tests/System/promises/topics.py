@@ -126,6 +126,38 @@ def test_failing_partition_passes_other_messages(lab: Lab) -> None:
     expect("no own message is passed", "g/1-of-2: next offset 2" in sh("holdfast topic info t"), False)
 
 
+def test_records_of_deleted_items(lab: Lab) -> None:
+    sh = start(lab)
+    sh("holdfast put q/1 x; holdfast queue work q --limit 1 --retry-delay 1h -- false")
+    sh("holdfast put q/2 x; holdfast queue work q --limit 1 -- false; holdfast del q/ --prefix; holdfast put q/3 x")
+    expect("the status", sh("holdfast queue status q"), "1 waiting, 0 taken, 0 failed")
+    sh("holdfast del q.taken/1; holdfast queue discard q")
+    expect("only the item is left", sh("holdfast get q --prefix --keys-only"), "q/3")
+
+
+def test_empty_names(lab: Lab) -> None:
+    sh = start(lab)
+    for line in ["info ''", "subscribe '' --from oldest --no-follow", "consume '' g --group -- cat"]:
+        sh.fails(f"holdfast topic {line}", "is empty")
+
+
+def test_reset_of_a_group_with_missing_positions(lab: Lab) -> None:
+    sh = start(lab)
+    sh("holdfast topic subscribe t --consumer g/0-of-2 --limit 1; holdfast topic reset t g --to next")
+    expect("both partitions", sh("holdfast topic info t").count("-of-2: next offset 5"), 2)
+
+
+def test_stopped_subscriber_commits(lab: Lab) -> None:
+    sh, line = start(lab), "holdfast topic subscribe t --consumer c"
+    sh(f"{line} --no-follow >/dev/full || true")
+    expect("a failed output leaves a position", "c: next offset 1," in sh("holdfast topic info t"))
+    sh("seq 5 200000 | holdfast topic publish t --lines")
+    subscriber = sh.start("subscriber", line)
+    subscriber.wait_for_output("\n100\n")
+    subscriber.stop()
+    expect("the position", f"c: next offset {int(subscriber.output().split()[-1]) + 1}," in sh("holdfast topic info t"))
+
+
 def test_relay_without_login(lab: Lab) -> None:
     sh = start(lab)
     for login in ["", "--dest-user root:wrong"]:

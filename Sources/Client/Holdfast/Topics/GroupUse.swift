@@ -3,6 +3,7 @@
 /// It is the note of a new group. Each member has it as its metadata too, because an operator may create the group or change its note.
 struct GroupUse {
     static let memberPrefix = "consumer-"
+    static let partitionsMax = 1_024
     private static let phrase = "consumer group of topic "
 
     var topic: String

@@ -166,7 +166,7 @@ extension Topic {
 extension PartitionGroup {
     /// Creates the group unless it exists. An existing one keeps its settings.
     fileprivate func require(partitions: Int, for use: GroupUse) async throws(HoldfastError) {
-        guard partitions <= 1_024 else {
+        guard partitions <= GroupUse.partitionsMax else {
             throw HoldfastError(
                 .invalidArgument, .notApplied, "a consumer group has at most 1,024 partitions, not \(partitions)")
         }

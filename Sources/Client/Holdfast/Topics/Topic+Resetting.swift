@@ -17,7 +17,7 @@ extension Topic {
         let topic = try await description()
         // Beside a consumer `a`, one called `a/1` is another consumer, or belongs to a group.
         let isSingle = topic.consumers.contains { $0.consumer.utf8.elementsEqual(consumer.utf8) }
-        let found = topic.consumers.filter {
+        var found = topic.consumers.filter {
             $0.consumer.utf8.elementsEqual(consumer.utf8)
                 || (!isSingle && Self.division(of: $0.consumer, in: consumer) != nil)
         }
@@ -26,6 +26,7 @@ extension Topic {
                 .notFound, .notApplied,
                 "topic \(name) has no consumer or group \(consumer); a new one gets its position at its first run")
         }
+        if !isSingle, start != nil { found += try await missingPositions(of: consumer, beside: found) }
         if consumer.hasPrefix("relay/"), !forgets {
             client.configuration.log(
                 .warning, "this moves no relay, whose position is in its destination: use `holdfast relay --reset`")
@@ -86,6 +87,29 @@ extension Topic {
             )
         }
         return changes
+    }
+
+    /// Those of the partitions that have not run yet, and would start with the oldest message.
+    private func missingPositions(of group: String, beside known: [ConsumerPosition]) async throws(HoldfastError)
+        -> [ConsumerPosition]
+    {
+        let division = Self.division(of: known[0].consumer, in: group) ?? ""
+        var count = Int(division.dropFirst("-of-".count).prefix(while: \.isNumber)) ?? 0
+        if division.isEmpty {
+            do throws(HoldfastError) {
+                let table = try await client.partitions(of: group).table()
+                let uses = [false, true].map { GroupUse(topic: name, division: "", hasKey: $0) }
+                if uses.contains(where: { $0.other(in: table) == nil }) { count = table.count }
+            } catch {
+                guard [.permissionDenied, .notFound, .invalid].contains(error.kind) else { throw error }
+            }
+        }
+        let names = Set(known.map(\.consumer))
+        return (0..<min(count, GroupUse.partitionsMax)).compactMap { number in
+            var position = ConsumerPosition()
+            position.consumer = "\(group)/\(number)\(division)"
+            return names.contains(position.consumer) ? nil : position
+        }
     }
 
     /// Another process may have taken over since the read, and stored its token.
