@@ -19,6 +19,13 @@ public struct TopicStatus: Hashable, Sendable {
     /// Tells names apart by their bytes, as the cluster does and a dictionary of strings does not. 0 stands for the oldest message.
     package func position(of consumer: String) -> Int64? { positions[Array(consumer.utf8)] }
 
+    /// ``consumers`` in the order of their names, with all those that differ only in their bytes.
+    package var listedConsumers: [(name: String, offset: Int64)] {
+        positions.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map {
+            (String(decoding: $0.key, as: UTF8.self), $0.value == 0 ? firstOffset : $0.value)
+        }
+    }
+
     /// Whether ``firstOffset`` may be gone after the next publish, and so cannot stand for the oldest message.
     var mayDeleteOldest: Bool { messages > 0 && retention != Topic.Retention() }
 

@@ -54,7 +54,7 @@ struct TopicInfoCommand: ClientCommand {
         var rows: [(String, Int64, Int)] = []
         let status = try await context.withClient { client in
             let status = try await client.topic(topic).status()
-            for (name, offset) in status.consumers.sorted(by: { $0.key < $1.key }) {
+            for (name, offset) in status.listedConsumers {
                 // Deleted messages do not count as unread, nor do the offsets that a restore has left out.
                 var behind = Int(max(status.nextOffset - max(offset, status.firstOffset), 0))
                 if behind > status.messages { behind = try await client.topic(topic).countMessages(from: offset) }

@@ -13,7 +13,7 @@ extension TopicStatus {
                 "age": retention.age.map { .text(DurationText.exact($0)) },
             ]),
             "consumers": consumers.isEmpty
-                ? nil : .object(consumers.sorted { $0.key < $1.key }.map { ($0.key, .number($0.value)) }),
+                ? nil : .object(listedConsumers.map { ($0.name, .number($0.offset)) }),
         ])
     }
 }

@@ -44,6 +44,9 @@ struct TopicSubscribeCommand: ClientCommand {
         start = try line.value(of: Self.start) ?? consumer.map { .consumer($0) } ?? .next
         limit = try line.value(of: Self.limit) ?? .max
         mustFollow = try !line.has(Self.isBrief)
+        if case .consumer(let name) = start, !(1...200).contains(name.utf8.count) {
+            throw line.problem("--consumer: use a name of 1 to 200 bytes")
+        }
         guard mustFollow || start != .next else {
             throw line.problem("--no-follow requires --from or --consumer")
         }
