@@ -1,7 +1,7 @@
 internal import JSON
 
 /// `bench put` and the other workloads: measures the throughput and latency of a cluster.
-struct BenchCommand: ClientCommand {
+struct BenchCommand: CheckingCommand {
     /// The group of `bench` commands.
     static let group = CommandEntry(
         group: "bench", "measure the throughput and latency of a cluster",

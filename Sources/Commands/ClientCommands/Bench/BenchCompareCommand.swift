@@ -1,7 +1,7 @@
 internal import JSON
 
 /// `bench compare`: measures two clusters alternately and compares them.
-struct BenchCompareCommand: ClientCommand {
+struct BenchCompareCommand: CheckingCommand {
     private static let other = Flag("with", .endpoints, "endpoints of the second cluster; required")
     private static let workloads = Workload.allCases.map(\.rawValue).joined(separator: "|")
 

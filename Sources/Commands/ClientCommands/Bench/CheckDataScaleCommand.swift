@@ -1,7 +1,7 @@
 internal import Holdfast
 
 /// `check datascale`: measures how much memory a member needs for many keys, in the same way as etcdctl.
-struct CheckDataScaleCommand: ClientCommand {
+struct CheckDataScaleCommand: CheckingCommand {
     /// The check ends after this many failures. One failure may be accidental, but if the store is full, all further writes fail as well.
     private static let failuresMax = 100
     /// The minimum timeout, because a single request deletes millions of keys.

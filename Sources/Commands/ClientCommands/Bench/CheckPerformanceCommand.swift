@@ -1,7 +1,7 @@
 internal import Holdfast
 
 /// `check perf`: checks for a minute whether a cluster handles a certain load, with the same criteria as etcdctl.
-struct CheckPerformanceCommand: ClientCommand {
+struct CheckPerformanceCommand: CheckingCommand {
     static let duration = Flag("time", .duration, "with perf: duration of the test (default: 60s)")
 
     /// etcdctl's limits for the slowest request and for the standard deviation.

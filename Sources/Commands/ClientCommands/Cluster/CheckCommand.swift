@@ -4,7 +4,7 @@ internal import HoldfastAPI
 internal import JSON
 
 /// `check`: reports the problems of a cluster.
-struct CheckCommand: ClientCommand {
+struct CheckCommand: CheckingCommand {
     static let entry = CommandEntry(
         "check", ["[perf|datascale]"], "find problems of a cluster, or test its performance",
         details: """

@@ -3,7 +3,7 @@ internal import Holdfast
 internal import JSON
 
 /// `endpoint hashkv`: prints a hash of each member's keys and their history, which must be equal on all members.
-struct EndpointHashCommand: ClientCommand {
+struct EndpointHashCommand: CheckingCommand {
     private static let revision = Flag(
         "rev", .number(in: 0...Int.max), "hash up to this revision (default: all revisions)")
 

@@ -3,7 +3,7 @@ internal import Holdfast
 internal import JSON
 
 /// `endpoint health`: checks whether each member can serve requests.
-struct EndpointHealthCommand: ClientCommand {
+struct EndpointHealthCommand: CheckingCommand {
     static let entry = CommandEntry(
         "health", [], "check whether each member serves requests, and how fast",
         details:

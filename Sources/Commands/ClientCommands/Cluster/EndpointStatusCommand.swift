@@ -3,7 +3,7 @@ internal import Holdfast
 internal import JSON
 
 /// `endpoint status`: prints the status of each member.
-struct EndpointStatusCommand: ClientCommand {
+struct EndpointStatusCommand: CheckingCommand {
     static let entry = CommandEntry(
         "status", [], "print the status of each member",
         details: """

@@ -6,7 +6,7 @@ internal import Holdfast
 internal import JSON
 
 /// `cas`: sets a key if it still has the expected value.
-struct CompareAndSetCommand: ClientCommand {
+struct CompareAndSetCommand: CheckingCommand {
     private static let expected = Flag("expect", .text("VALUE"), "expected value")
     private static let missing = Flag("missing", "expect that the key does not exist")
     private static let revision = Flag(

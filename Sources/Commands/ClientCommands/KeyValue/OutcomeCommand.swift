@@ -2,7 +2,7 @@ internal import Holdfast
 internal import JSON
 
 /// `outcome`: finds out what became of a write with a request ID.
-struct OutcomeCommand: ClientCommand {
+struct OutcomeCommand: CheckingCommand {
     static let entry = CommandEntry(
         "outcome", ["ID"], "show whether a write with --request-id was applied",
         details: """

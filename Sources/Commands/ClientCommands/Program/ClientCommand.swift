@@ -64,3 +64,6 @@ struct CommandError: Error, CustomStringConvertible {
         cause = error
     }
 }
+
+/// A command whose exit code is a result. It runs to its end even if nothing reads its output, which would otherwise count as a success.
+protocol CheckingCommand: ClientCommand {}

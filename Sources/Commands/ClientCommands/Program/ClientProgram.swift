@@ -3,6 +3,7 @@ package import ChildPrograms
 internal import EtcdAPI
 internal import Holdfast
 internal import LinuxSystem
+internal import Synchronization
 
 /// The client program: parses a command line, runs the command, and reports the result.
 public struct ClientProgram: Sendable {
@@ -102,6 +103,14 @@ public struct ClientProgram: Sendable {
         -> ExitCode
     {
         var context = context
+        context.ignoresClosedOutput = command is any CheckingCommand
+        defer {
+            if command.changesData, Console.outputError.withLock({ $0 != nil }) {
+                context.note(
+                    "The result could not be printed, but the write may have been applied. Check that before you retry."
+                )
+            }
+        }
         do {
             context = try await context.withDiscoveredMembers(for: line).withPassword(for: line)
             // If this process was started by `holdfast lock` or `elect`, its writes succeed only while the lock is held.

@@ -11,6 +11,7 @@ struct CommandContext: Sendable {
     /// The environment variables for child processes.
     let environment: [String: String]
     let interruption: SignalHandler
+    var ignoresClosedOutput = false
     let dialect: Dialect
     /// Nil for child processes.
     let launcher: (any ProgramLauncher)?
@@ -113,7 +114,8 @@ struct CommandContext: Sendable {
             var fields = ResponseFields()
             response.write(to: &fields)
             try write(fields.lines)
-        case .protobuf: guard console.write(response.encoded(), .output) else { throw OutputClosed() }
+        case .protobuf:
+            guard console.write(response.encoded(), .output) || ignoresClosedOutput else { throw OutputClosed() }
         }
     }
 
@@ -149,7 +151,7 @@ struct CommandContext: Sendable {
         let bytes =
             console.isTerminal(.output)
             ? VisibleText.harmless(lines.bytes) : printsNames ? VisibleText.withoutDirections(lines.bytes) : lines.bytes
-        guard console.write(bytes, .output) else { throw OutputClosed() }
+        guard console.write(bytes, .output) || ignoresClosedOutput else { throw OutputClosed() }
     }
 
     /// Replaces the line that shows progress, if standard error is a terminal. An empty text removes it.

@@ -2,7 +2,7 @@ internal import Holdfast
 internal import JSON
 
 /// `unique check`: prints what a name is compared as, and whether it can be claimed.
-struct UniqueCheckCommand: ClientCommand {
+struct UniqueCheckCommand: CheckingCommand {
     static let entry = CommandEntry(
         "check", ["NAMESPACE", "NAME"], "print what a name is compared as, and whether it can be claimed",
         details: """

@@ -92,7 +92,7 @@ enum UniqueCommands {
 }
 
 /// `unique get`: prints the owner of a value.
-struct UniqueGetCommand: ClientCommand {
+struct UniqueGetCommand: CheckingCommand {
     static let entry = CommandEntry(
         "get", ["NAMESPACE", "NAME"], "print the owner of a name",
         details: "If the name has no owner, the reason is printed to standard error, and the exit code is 1.",

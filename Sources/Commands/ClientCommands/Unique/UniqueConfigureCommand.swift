@@ -3,7 +3,7 @@ internal import Holdfast
 internal import JSON
 
 /// `unique configure`: creates a namespace or changes its policy.
-struct UniqueConfigureCommand: ClientCommand {
+struct UniqueConfigureCommand: CheckingCommand {
     private static let steps = Flag(
         "steps", .names("STEP,…"),
         "how names are normalized before they are compared: unicode, lookalike, trim, ascii-lowercase, email, email-without-tag, email-without-dots"

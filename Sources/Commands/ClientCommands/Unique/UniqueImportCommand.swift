@@ -3,7 +3,7 @@ internal import JSON
 internal import LinuxSystem
 
 /// `unique import`: claims the names of a CSV file.
-struct UniqueImportCommand: ClientCommand {
+struct UniqueImportCommand: CheckingCommand {
     private static let columns = Flag(
         "columns", .list("NAME,OWNER"), "titles of the two columns, or their numbers from 1")
     private static let encoding = Flag<CSVReader.Encoding>(

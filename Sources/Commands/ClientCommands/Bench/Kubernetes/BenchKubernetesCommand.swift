@@ -4,7 +4,7 @@ internal import LinuxSystem
 internal import Synchronization
 
 /// `bench kubernetes`: loads a cluster as the API servers of a Kubernetes cluster do.
-struct BenchKubernetesCommand: ClientCommand {
+struct BenchKubernetesCommand: CheckingCommand {
     private static let nodes = Flag("nodes", .number(in: 1...1_000_000), "number of nodes (default: 5000)")
     private static let servers = Flag("api-servers", .number(in: 1...20), "number of API servers (default: 3)")
     private static let time = Flag("time", .duration, "duration of the measurement (default: 30s)")
