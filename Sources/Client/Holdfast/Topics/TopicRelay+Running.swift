@@ -315,6 +315,7 @@ extension TopicRelay {
     /// Returns when the relay has to start again; nil if the task is cancelled.
     private func supervise(_ progress: Progress, into target: String) async -> HoldfastError? {
         var reported = (next: Int64(0), history: UInt64(0))
+        var hasWarned = false
         repeat {
             let known = progress.next.load(ordering: .relaxed)
             guard let found = try? await destination.get(key) else { continue }
@@ -334,7 +335,15 @@ extension TopicRelay {
             guard let history = try? await destination.history() ?? 0, (position.next, history) != reported else {
                 continue
             }
-            if await report(position.next, into: target) == nil { reported = (position.next, history) }
+            guard let error = await report(position.next, into: target) else {
+                (reported, hasWarned) = ((position.next, history), false)
+                continue
+            }
+            guard !hasWarned, [.limit, .permissionDenied].contains(error.kind) else { continue }
+            hasWarned = true
+            destination.configuration.log(
+                .warning, "the source does not store a relay's position, so its alerts do not show the lag",
+                ["relay": name, "reason": error.message])
         } while (try? await destination.pause(for: Self.checkInterval)) != nil
         return nil
     }
