@@ -158,6 +158,34 @@ def test_stopped_subscriber_commits(lab: Lab) -> None:
     expect("the position", f"c: next offset {int(subscriber.output().split()[-1]) + 1}," in sh("holdfast topic info t"))
 
 
+def test_partition_passes_deleted_messages_of_others(lab: Lab) -> None:
+    sh = start(lab)
+    for number in range(2):
+        sh(f"holdfast topic subscribe t --consumer g/{number}-of-2 --limit 1")
+    sh("holdfast topic configure t --messages 2")
+    group = sh.start("group", GROUP)
+    group.wait_for_output("partition 0 waits")
+    sh.until("holdfast topic info t | grep 'g/1-of-2: next offset 5'")
+
+
+def test_names_and_number_of_consumers(lab: Lab) -> None:
+    sh = start(lab)
+    for name in ["\u00e9", "e\u0301"]:
+        sh(f"holdfast topic subscribe t --consumer {name} --limit 1")
+    sh.fails(GROUP.replace(" 2 ", " 1024 "), "room for 1022")
+    expect("both are listed, and no other", sh("holdfast topic info t").count("consumer "), 2)
+    sh("holdfast topic subscribe t --consumer g/0-of-1022 --limit 1; holdfast topic reset t g --to next")
+    sh.start("relay", relay_line(sh)).wait_for_output("do not show the lag")
+
+
+def test_write_whose_output_fails(lab: Lab) -> None:
+    sh = start(lab)
+    sh.fails("holdfast topic publish t x >/dev/full", "may have been applied")
+    for line in ["cas a b --expect c -w json", "outcome unused"]:
+        expect(f"{line} keeps its exit code without a reader",
+               sh(f"exec 3> >(true); wait $!; holdfast {line} >&3 || echo $?"), "1")
+
+
 def test_relay_without_login(lab: Lab) -> None:
     sh = start(lab)
     for login in ["", "--dest-user root:wrong"]:

@@ -15,6 +15,8 @@ package struct ConsumerShare: Sendable {
     /// Nil without a group.
     package var partition: Int?
     var isOwn: @Sendable (Message) -> Bool = { _ in true }
+    /// The same for the offset of a deleted message, whose key is not known.
+    var mayBeOwn: @Sendable (Int64) -> Bool = { _ in true }
     var backlog = OffsetCommitter.Backlog()
 
     /// Runs `body`, and again after each `topic reset`. A new session would interrupt the other partitions of this process too.
@@ -61,7 +63,7 @@ package struct ConsumerShare: Sendable {
     ///
     /// - Returns: false if there is no position yet, which then has to be committed with the first message.
     private func claimPosition() async throws(HoldfastError) -> Bool {
-        try await topic.storePosition(of: consumer, storesToken: true)
+        try await topic.storePosition(of: consumer, storesToken: true, mayBeOwn: mayBeOwn)
     }
 
     private func withMessages(

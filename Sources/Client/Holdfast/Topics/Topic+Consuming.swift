@@ -89,6 +89,7 @@ extension Topic {
                 )
             }
             if status.position(of: group) != nil, !Self.hasGroup(group, in: status) { warnOfNamesake(group) }
+            try Self.checkRoom(for: partitions, of: group, division, in: status)
             try await members.require(partitions: partitions, for: use)
             try await session.withPartitions(
                 of: members, as: PartitionMember("\(GroupUse.memberPrefix)\(session.lease)", metadata: Value(use.text))
@@ -103,6 +104,7 @@ extension Topic {
                     if let key { hash.add(key(message).bytes) }
                     return (key == nil ? UInt64(message.offset) : hash.value) % UInt64(partitions) == partition.number
                 }
+                share.mayBeOwn = { key != nil || $0 % Int64(partitions) == partition.number }
                 try await share.runAfterEachReset(body)
             }
         }
@@ -110,19 +112,43 @@ extension Topic {
 
     /// Without a stored position a consumer has no lag, and skips messages that are deleted meanwhile.
     ///
-    /// - Parameter storesToken: whether an existing position gets the fencing token of this task.
+    /// - Parameters:
+    ///   - storesToken: whether an existing position gets the fencing token of this task.
+    ///   - mayBeOwn: whether an offset may be of this consumer's partition. The position then passes deleted messages of the others.
     /// - Returns: whether it has one now. In a topic with messages the subscription has to choose the oldest, which each publish may delete.
     @discardableResult
-    package func storePosition(of consumer: String, storesToken: Bool = false) async throws(HoldfastError) -> Bool {
+    package func storePosition(
+        of consumer: String, storesToken: Bool = false, mayBeOwn: (Int64) -> Bool = { _ in true }
+    ) async throws(HoldfastError) -> Bool {
         let status = try await status()
         if let position = status.position(of: consumer) {
+            let passes =
+                position > 0 && position < status.firstOffset
+                && !(position..<status.firstOffset).contains(where: mayBeOwn)
             // A commit of a lower offset does not move the position.
-            if storesToken { try await commit(0, of: consumer) }
+            if storesToken { try await commit(passes ? status.firstOffset : 0, of: consumer) }
             return position > 0
         }
         if Self.hasGroup(consumer, in: status) { warnOfNamesake(consumer) }
         if status.messages == 0 { try await commit(status.nextOffset, of: consumer) }
         return status.messages == 0
+    }
+
+    /// A group that fails halfway would leave positions that keep other consumers out.
+    private static func checkRoom(for partitions: Int, of group: String, _ suffix: String, in status: TopicStatus)
+        throws(HoldfastError)
+    {
+        let (last, limit) = ("\(group)/\(max(partitions, 1) - 1)\(suffix)", GroupUse.partitionsMax)
+        guard last.utf8.count <= 200 else {
+            throw HoldfastError(
+                .invalidArgument, .notApplied, "the name of position \(last) would have more than 200 bytes")
+        }
+        let others = status.listedConsumers.count { division(of: $0.name, in: group) == nil }
+        guard partitions > limit || others + partitions <= limit else {
+            throw HoldfastError(
+                .limit, .notApplied,
+                "topic \(status.name) has room for \(limit - others) more consumers, and each partition is one")
+        }
     }
 
     private static func hasGroup(_ group: String, in status: TopicStatus) -> Bool {
