@@ -370,7 +370,9 @@ final class KeyValueWorkload: Workload {
             return
         }
         let (parts, state) = (CommandParts(command), reference.state)
-        if outcome.hasEffect, case .named(let text, _) = parts.conditions.operation { namesSinceClear.append((text, parts.user)) }
+        if outcome.hasEffect, case .named(let text, _) = parts.conditions.operation {
+            namesSinceClear.append((text, parts.user))
+        }
         guard case .policy(.reclaim(.clear(.requestIDs, _))) = parts.command else { return }
         for (text, user) in namesSinceClear where state.allows(.removedNamesOfAnyExpiry) {
             let retry = ClientRequestID.named(text, expires: state.time + ClientRequestLimits.lifetimeNanoseconds)
