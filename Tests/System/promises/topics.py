@@ -186,6 +186,22 @@ def test_write_whose_output_fails(lab: Lab) -> None:
                sh(f"exec 3> >(true); wait $!; holdfast {line} >&3 || echo $?"), "1")
 
 
+def test_relay_that_is_turned_around(lab: Lab) -> None:
+    sh = start(lab)
+    sh.wait_for_history()
+    forth, back = relay_line(sh), relay_line(sh).replace("t --into u", "u --into t")
+    relay = sh.start("forth", forth)
+    sh(f"{forth} --wait-for 4; holdfast topic publish t 5; {forth} --wait-for 5")
+    relay.stop()
+    expect("a stopped relay has no false lag", "relay/u: next offset 6," in sh("holdfast topic info t"))
+    sh("holdfast topic reset t relay/u --forget; holdfast topic publish u 6")
+    sh.fails(back, "first offset that is not a copy")
+    sh(f"{back} --reset 6")
+    sh.start("back", back)
+    sh(f"{back} --wait-for 6")
+    expect("each message once", sh("holdfast topic subscribe t --from oldest --no-follow"), sh("seq 6"))
+
+
 def test_relay_without_login(lab: Lab) -> None:
     sh = start(lab)
     for login in ["", "--dest-user root:wrong"]:
@@ -259,6 +275,10 @@ def test_wait_after_the_copies_were_deleted(lab: Lab) -> None:
     process.stop()
     sh("holdfast topic delete u; holdfast topic configure u; seq 9 | holdfast topic publish u --lines")
     sh.fails(f"{relay} --wait-for 5", "was deleted")
+    sh(f"holdfast topic delete u; {relay} --reset oldest")
+    process = sh.start("again", relay)
+    sh(f"{relay} --wait-for 5")
+    expect("no warning after the reset", "was deleted" in process.output(), False)
 
 
 def test_reset_after_restore_and_retention(lab: Lab) -> None:

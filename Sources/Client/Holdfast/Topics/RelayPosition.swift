@@ -121,9 +121,11 @@ struct RelayPosition: Equatable, Sendable {
 
     /// Forgets the copies that the destination lacks, so that a wait for a later message does not fail because of them.
     mutating func accept(target copies: TopicDescription) {
-        if lacksCopies(in: copies) { (since, earlier) = (next, nil) }
+        if lacksCopies(in: copies) { forgetCopies() }
         if copies.initial != 0 { targetStart = copies.initial }
     }
+
+    mutating func forgetCopies() { (since, earlier, targetStart) = (next, nil, nil) }
 
     /// Accepts the source as it is now, for a new position or a reset.
     mutating func accept(_ source: TimeResponse) {
@@ -148,6 +150,10 @@ struct RelayPosition: Equatable, Sendable {
     }
 
     func isOf(topic name: String) -> Bool { topic == Self.escaped(name) }
+
+    func hasCopied(_ source: String, into name: String) -> Bool {
+        lastApplied != nil && isOf(topic: source) && target == Self.escaped(name)
+    }
 
     /// Two relays with different effects would each get a part of the messages. Returns false if it belongs to another one.
     mutating func claim(for name: String) -> Bool {

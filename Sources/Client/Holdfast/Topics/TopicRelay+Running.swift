@@ -71,8 +71,29 @@ extension TopicRelay {
                 warnOfMissingCopies(in: target)
             }
             if let error = try await loopError(into: target, from: history) { throw error }
+            if status.messages > 0, try await stored() == nil { try await checkFirstRun(into: target) }
             try await relay(into: target, atMost: Topic.publishedMax) { $1.publish($0.value, to: target) }
         }
+    }
+
+    /// A relay without a position starts with the oldest message, which the target may have already.
+    private func checkFirstRun(into target: String) async throws {
+        let source = topic.client
+        // The position of a relay back outlasts its consumer. A user with only a relay's permissions cannot list it.
+        let values = try await source.unlessRejected { () throws(HoldfastError) in
+            try await source.list(.prefix(Key(Self.keyPrefix))).content.map(\.value)
+        }
+        for back in (values ?? []).compactMap(RelayPosition.init) where back.hasCopied(target, into: topic.name) {
+            guard back.dataID != 0, try await destination.timeAndHistory()?.dataID == back.dataID else { continue }
+            throw HoldfastError(
+                .exists, .notApplied,
+                "topic \(topic.name) has copies from topic \(target) of the destination, which would get them again: reset this relay to the first offset that is not a copy"
+            )
+        }
+        guard try await destination.topic(target).status().messages > 0, try await stored() == nil else { return }
+        destination.configuration.log(
+            .warning, "a new relay adds all stored messages to a topic that has messages",
+            ["relay": name, "topic": target])
     }
 
     private func warnOfMissingCopies(in target: String) {
@@ -95,7 +116,7 @@ extension TopicRelay {
         let isSource = Self.tag(of: target, in: try await destination.history() ?? 0) == own
         guard isSource || reverse != nil else { return nil }
         let advice = reverse.map {
-            " If the relay back has ended, delete its consumer \($0.consumer) in the destination."
+            " If the relay back has ended, delete its consumer \($0.consumer) in the destination, and reset this relay to the first offset that is not a copy."
         }
         return HoldfastError(
             .exists, .notApplied,
@@ -110,10 +131,24 @@ extension TopicRelay {
             let first = try await begin(into: target)
             try await announce(first.next, into: target)
             let progress = Progress(first)
-            try await destination.run(
+            let result = await destination.run(
                 { try await follow(progress, PartSize(atMost: most), apply) },
                 until: { await supervise(progress, into: target) }
-            ).get()
+            )
+            if Task.isCancelled { await reportAtEnd(into: target) }
+            try result.get()
+        }
+    }
+
+    /// Without it the source would show a lag for as long as the relay is stopped.
+    private func reportAtEnd(into target: String) async {
+        await withoutCancellation {
+            await withTaskGroup(of: Void.self) { race in
+                race.addTask { if let next = try? await position() { _ = await report(next, into: target) } }
+                race.addTask { try? await destination.pause(for: Self.checkInterval) }
+                await race.next()
+                race.cancelAll()
+            }
         }
     }
 

@@ -128,6 +128,7 @@ public struct TopicRelay: Sendable {
                 }
                 var position = RelayPosition(at: offset, of: status, history: history, after: old)
                 if !keepsApplied { position.forgetApplied() }
+                if let old, try await lacksCopies(of: old) { position.forgetCopies() }
                 position.accept(source)
                 let skipsDeleted = start == .oldest || (start == nil && offset != old?.next)
                 position.startsAtOldest = skipsDeleted && status.mayDeleteOldest
@@ -206,7 +207,7 @@ public struct TopicRelay: Sendable {
     }
 
     static let missingCopies =
-        "the topic with a relay's copies was deleted, or the position was copied without it; a reset to the oldest message copies all messages again"
+        "the topic with a relay's copies was deleted, or the position was copied without it; to have each stored message there once, stop the relay, delete that topic, and reset the relay to the oldest message"
 
     /// Whether the destination's topic lacks copies that the position counts.
     func lacksCopies(of position: RelayPosition) async throws(HoldfastError) -> Bool {

@@ -109,7 +109,7 @@ struct RelayCommand: TwoClusterCommand {
                 case .failedPrecondition:
                     "After a restore, run this command once with --reset continue; for a source that was rebuilt empty, with --reset oldest. "
                         + "A relay from another cluster needs another --name."
-                case .exists: "See --name and --into, and `holdfast topic reset --forget`."
+                case .exists: "See --name, --into and --reset, and `holdfast topic reset --forget`."
                 case .invalidArgument where error.message.contains("the message at offset"):
                     "Raise --max-request-bytes in the destination, or skip the message: run this command once with --reset and the next offset."
                 case .permissionDenied:
@@ -120,7 +120,7 @@ struct RelayCommand: TwoClusterCommand {
                     "Log in to the source with --user, and to the destination with --dest-user."
                 case .invalidArgument: "See --name and --into."
                 case .notFound:
-                    "The source must have the topic. If that of the destination was deleted, --reset oldest copies all stored messages again."
+                    "The source must have the topic. If that of the destination was deleted, the next run creates it, and copies only the further messages."
                 case .notOwner: "Name another topic with --into."
                 default: "The relay keeps its position."
                 }
