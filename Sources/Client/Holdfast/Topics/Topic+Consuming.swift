@@ -122,11 +122,11 @@ extension Topic {
     ) async throws(HoldfastError) -> Bool {
         let status = try await status()
         if let position = status.position(of: consumer) {
-            let passes =
-                position > 0 && position < status.firstOffset
-                && !(position..<status.firstOffset).contains(where: mayBeOwn)
+            // Only the member knows whether the first own offset was deleted, or is in the gap of a restore.
+            var own = position
+            while own > 0, own < status.firstOffset, !mayBeOwn(own) { own += 1 }
             // A commit of a lower offset does not move the position.
-            if storesToken { try await commit(passes ? status.firstOffset : 0, of: consumer) }
+            if storesToken { try await commit(own > position ? own : 0, of: consumer) }
             return position > 0
         }
         if Self.hasGroup(consumer, in: status) { warnOfNamesake(consumer) }
