@@ -168,6 +168,15 @@ def test_partition_passes_deleted_messages_of_others(lab: Lab) -> None:
     sh.until("holdfast topic info t | grep 'g/1-of-2: next offset 5'")
 
 
+def test_partition_passes_a_deleted_message_before_a_gap(lab: Lab) -> None:
+    sh = start(lab)
+    sh("holdfast topic subscribe t --consumer g/1-of-2 --limit 3")
+    save_and_restore(sh)
+    sh("holdfast topic publish t a; holdfast topic publish t b; holdfast topic configure t --messages 2")
+    sh.start("group", GROUP)
+    sh.until("holdfast topic info t | grep 'g/1-of-2: .* 0 behind'")
+
+
 def test_names_and_number_of_consumers(lab: Lab) -> None:
     sh = start(lab)
     for name in ["\u00e9", "e\u0301"]:
@@ -195,11 +204,17 @@ def test_relay_that_is_turned_around(lab: Lab) -> None:
     relay.stop()
     expect("a stopped relay has no false lag", "relay/u: next offset 6," in sh("holdfast topic info t"))
     sh("holdfast topic reset t relay/u --forget; holdfast topic publish u 6")
-    sh.fails(back, "first offset that is not a copy")
+    for line in [back, f"{back} --reset continue; {back}"]:
+        sh.fails(line, "first offset that is not a copy")
     sh(f"{back} --reset 6")
-    sh.start("back", back)
+    relay = sh.start("back", back)
     sh(f"{back} --wait-for 6")
     expect("each message once", sh("holdfast topic subscribe t --from oldest --no-follow"), sh("seq 6"))
+    relay.stop()
+    sh.fails(f"holdfast topic reset u relay/t --forget; {forth}", "first offset that is not a copy")
+    sh(f"{forth} --reset 6")
+    sh.start("on-purpose", forth)
+    sh(f"{forth} --wait-for 6")
 
 
 def test_relay_without_login(lab: Lab) -> None:

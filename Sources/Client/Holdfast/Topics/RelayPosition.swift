@@ -39,11 +39,14 @@ struct RelayPosition: Equatable, Sendable {
     private var knownEnd: Int64
     /// For a new relay, and after a reset to the oldest message, which the next publish may delete. The first message that takes effect ends it.
     var startsAtOldest = false
+    /// The source's revision at the last reset to an offset. That reset accepts the copies of an opposite relay up to there.
+    var resetRevision: Int64?
 
     init(at offset: Int64, of status: TopicStatus, history: UInt64, after old: RelayPosition? = nil) {
         (topic, target, self.history) = (Self.escaped(status.name), old?.target ?? "", history)
         (next, knownEnd, dataID) = (offset, status.nextOffset, old?.dataID ?? 0)
         targetStart = old?.targetStart
+        resetRevision = old.flatMap { $0.next <= offset ? $0.resetRevision : nil }
         since = old.flatMap { $0.next == offset ? $0.since : nil } ?? offset
         lastHash = old?.next == offset ? old?.lastHash : nil
         revision = old?.next == offset ? old?.revision : nil
@@ -72,14 +75,16 @@ struct RelayPosition: Equatable, Sendable {
         dataID = field("data").flatMap { UInt64($0, radix: 16) } ?? 0
         bookmark = TimeRequest.bookmark(field("bookmark") ?? "", of: history)
         (revision, targetStart) = (offset("revision"), offset("into-start"))
+        resetRevision = offset("reset")
         lastHash = field("last").flatMap { UInt64($0, radix: 16) }
     }
 
     var value: Value {
-        Value(
+        let rest: String = destinationWords + sourceWords + resetWord
+        return Value(
             "next=\(next) since=\(since) known-end=\(knownEnd) history=\(String(history, radix: 16)) topic=\(topic) into=\(target)"
                 + (gapStart.map { " gap=\($0)" } ?? "") + (dataID == 0 ? "" : " data=\(String(dataID, radix: 16))")
-                + (startsAtOldest ? " start=oldest" : "") + destinationWords + sourceWords
+                + (startsAtOldest ? " start=oldest" : "") + rest
         )
     }
 
@@ -90,6 +95,8 @@ struct RelayPosition: Equatable, Sendable {
         (bookmark.isEmpty ? "" : " bookmark=\(bookmark)") + (lastHash.map { " last=\(String($0, radix: 16))" } ?? "")
             + (revision.map { " revision=\($0)" } ?? "")
     }
+
+    private var resetWord: String { resetRevision.map { " reset=\($0)" } ?? "" }
 
     private var destinationWords: String {
         (earlier.map { " earlier-since=\($0.lowerBound) earlier-next=\($0.upperBound)" } ?? "")

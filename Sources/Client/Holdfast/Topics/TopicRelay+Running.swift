@@ -2,7 +2,6 @@
     internal import Mutations
 #endif
 
-internal import Bytes
 internal import EtcdAPI
 internal import HoldfastAPI
 internal import Synchronization
@@ -71,57 +70,13 @@ extension TopicRelay {
                 warnOfMissingCopies(in: target)
             }
             if let error = try await loopError(into: target, from: history) { throw error }
-            if status.messages > 0, try await stored() == nil { try await checkFirstRun(into: target) }
+            if status.messages > 0 { try await checkForCopies(in: status, from: target) }
             try await relay(into: target, atMost: Topic.publishedMax) { $1.publish($0.value, to: target) }
         }
     }
 
-    /// A relay without a position starts with the oldest message, which the target may have already.
-    private func checkFirstRun(into target: String) async throws {
-        let source = topic.client
-        // The position of a relay back outlasts its consumer. A user with only a relay's permissions cannot list it.
-        let values = try await source.unlessRejected { () throws(HoldfastError) in
-            try await source.list(.prefix(Key(Self.keyPrefix))).content.map(\.value)
-        }
-        for back in (values ?? []).compactMap(RelayPosition.init) where back.hasCopied(target, into: topic.name) {
-            guard back.dataID != 0, try await destination.timeAndHistory()?.dataID == back.dataID else { continue }
-            throw HoldfastError(
-                .exists, .notApplied,
-                "topic \(topic.name) has copies from topic \(target) of the destination, which would get them again: reset this relay to the first offset that is not a copy"
-            )
-        }
-        guard try await destination.topic(target).status().messages > 0, try await stored() == nil else { return }
-        destination.configuration.log(
-            .warning, "a new relay adds all stored messages to a topic that has messages",
-            ["relay": name, "topic": target])
-    }
-
     private func warnOfMissingCopies(in target: String) {
         destination.configuration.log(.warning, Self.missingCopies, ["relay": name, "topic": target])
-    }
-
-    /// Identifies a topic of a cluster. A relay stores that of its target as the token of its consumer in the source.
-    private static func tag(of topic: String, in history: UInt64) -> Int64 {
-        var hash = StableHash()
-        hash.add(history)
-        hash.add(Array(topic.utf8))
-        return history == 0 || topic == RelayPosition.function ? 0 : Int64(hash.value >> 2) + 1
-    }
-
-    /// An error if the target is the source topic, or another relay copies it there.
-    private func loopError(into target: String, from source: UInt64) async throws(HoldfastError) -> HoldfastError? {
-        let own = Self.tag(of: topic.name, in: source)
-        guard own != 0, target != RelayPosition.function else { return nil }
-        let reverse = try await destination.topic(target).description().consumers.first { $0.token == own }
-        let isSource = Self.tag(of: target, in: try await destination.history() ?? 0) == own
-        guard isSource || reverse != nil else { return nil }
-        let advice = reverse.map {
-            " If the relay back has ended, delete its consumer \($0.consumer) in the destination, and reset this relay to the first offset that is not a copy."
-        }
-        return HoldfastError(
-            .exists, .notApplied,
-            "the copies would come back to topic \(topic.name), and be copied without end: copy into another topic.\(advice ?? "")"
-        )
     }
 
     private func relay(

@@ -1,3 +1,4 @@
+internal import EtcdAPI
 internal import HoldfastAPI
 
 /// Makes each message of a topic take effect exactly once in another cluster. Get it with ``Topic/relay(to:named:)``.
@@ -130,6 +131,7 @@ public struct TopicRelay: Sendable {
                 if !keepsApplied { position.forgetApplied() }
                 if let old, try await lacksCopies(of: old) { position.forgetCopies() }
                 position.accept(source)
+                if case .offset = start { position.resetRevision = source.header?.revision }
                 let skipsDeleted = start == .oldest || (start == nil && offset != old?.next)
                 position.startsAtOldest = skipsDeleted && status.mayDeleteOldest
                 scope.put(key, position.value)

@@ -1,0 +1,55 @@
+internal import Bytes
+internal import HoldfastAPI
+
+/// Keeps a relay from copying the copies of an opposite relay back.
+extension TopicRelay {
+    /// Identifies a topic of a cluster. A relay stores that of its target as the token of its consumer in the source.
+    static func tag(of topic: String, in history: UInt64) -> Int64 {
+        var hash = StableHash()
+        hash.add(history)
+        hash.add(Array(topic.utf8))
+        return history == 0 || topic == RelayPosition.function ? 0 : Int64(hash.value >> 2) + 1
+    }
+
+    /// An error if the target is the source topic, or another relay copies it there.
+    func loopError(into target: String, from source: UInt64) async throws(HoldfastError) -> HoldfastError? {
+        let own = Self.tag(of: topic.name, in: source)
+        guard own != 0, target != RelayPosition.function else { return nil }
+        let reverse = try await destination.topic(target).description().consumers.first { $0.token == own }
+        let isSource = Self.tag(of: target, in: try await destination.history() ?? 0) == own
+        guard isSource || reverse != nil else { return nil }
+        let advice = reverse.map {
+            " If the relay back has ended, delete its consumer \($0.consumer) in the destination, and reset this relay to the first offset that is not a copy."
+        }
+        return HoldfastError(
+            .exists, .notApplied,
+            "the copies would come back to topic \(topic.name), and be copied without end: copy into another topic.\(advice ?? "")"
+        )
+    }
+
+    /// Fails if the messages ahead have copies of an opposite relay that has ended. Its position was written with the last of them.
+    func checkForCopies(in status: TopicStatus, from target: String) async throws {
+        let (source, own) = (topic.client, try await stored())
+        // A user with only a relay's permissions cannot list them.
+        let positions = try await source.unlessRejected { () throws(HoldfastError) in
+            try await source.list(.prefix(Key(Self.keyPrefix))).content
+        }
+        for found in positions ?? [] where found.modified.number > own?.resetRevision ?? 0 {
+            guard let back = RelayPosition(found.value), back.hasCopied(target, into: topic.name), back.dataID != 0,
+                try await destination.timeAndHistory()?.dataID == back.dataID,
+                let next = try await message(at: max(own?.next ?? 0, status.firstOffset)),
+                next.revision <= found.modified
+            else { continue }
+            throw HoldfastError(
+                .exists, .notApplied,
+                "topic \(topic.name) has copies from topic \(target) of the destination, which would get them again: reset this relay to the first offset that is not a copy"
+            )
+        }
+        guard own == nil, try await destination.topic(target).status().messages > 0, try await stored() == nil else {
+            return
+        }
+        destination.configuration.log(
+            .warning, "a new relay adds all stored messages to a topic that has messages",
+            ["relay": name, "topic": target])
+    }
+}
