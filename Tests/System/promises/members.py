@@ -11,6 +11,7 @@ from holdfast_client import Client, Settings
 from shell import Shell
 
 from harness import Lab, attempt, expect, skip, wait_until
+from harness.api import rejection
 from harness.certificates import Authority
 from harness.ports import free_port
 
@@ -82,7 +83,7 @@ def test_member_with_full_disk(lab: Lab) -> None:
         attempt("dd", "if=/dev/zero", f"of={full.directory}/filler", "bs=1M")
         # Log segments are allocated ahead.
         sh.until("holdfast check | grep -E 'disk is nearly full|no space left'")
-        wait_until("the disk is full", lambda: sh.member.put("large", "x" * 1_000_000)
+        wait_until("the disk is full", lambda: rejection(sh.member.put, "large", "x" * 1_000_000) == "accepted"
                    and "no space left" in full.fetch("/readyz/disk_space")[1])
         etcdctl = f"etcdctl --command-timeout 60s --dial-timeout 60s --endpoints {cluster.endpoints}"
         watches = [sh.start(f"watch{number}", f"{etcdctl} watch a --rev 1") for number in range(6)]
