@@ -74,7 +74,7 @@ extension Topic {
             (commit.change, commit.token) = (
                 forgets ? .forget : start == nil ? .advance : .reset, position.token + (evicts ? 1 : 0)
             )
-            try await overwrite(commit)
+            try await overwrite(commit, evicts: evicts)
             changes.append((position.consumer, position.offset, offset))
             progress(changes.count)
         }
@@ -113,12 +113,14 @@ extension Topic {
     }
 
     /// Another process may have taken over since the read, and stored its token.
-    private func overwrite(_ request: CommitRequest) async throws(HoldfastError) {
+    private func overwrite(_ request: CommitRequest, evicts: Bool) async throws(HoldfastError) {
         var (request, retries) = (request, 8)
         while true {
             do throws(HoldfastError) {
                 _ = try await client.write(.topicsCommit, request)
-                return
+                // A successor with this very token may have read the old position, and is not evicted.
+                guard evicts, retries > 0, await holderToken(of: request.consumer) == request.token else { return }
+                (request.token, retries) = (request.token + 1, retries - 1)
             } catch {
                 guard error.code == .staleToken, request.change != .forget, retries > 0, let token = error.current,
                     token > request.token
@@ -126,6 +128,13 @@ extension Topic {
                 (request.token, retries) = (token + 1, retries - 1)
             }
         }
+    }
+
+    /// Nil if no process holds the consumer's lock, or that cannot be read.
+    private func holderToken(of consumer: String) async -> Int64? {
+        var request = DescribeLockRequest()
+        request.name = lockName(of: consumer)
+        return try? await client.withoutPrefix.read(.locksDescribe, request).places.first?.token
     }
 
     /// The token with which a reader without a lock can continue a consumer whose commits were fenced.
