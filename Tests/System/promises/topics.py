@@ -217,6 +217,18 @@ def test_relay_that_is_turned_around(lab: Lab) -> None:
     sh(f"{forth} --wait-for 6")
 
 
+def test_relay_that_was_overlooked_in_a_turn(lab: Lab) -> None:
+    sh = start(lab)
+    sh.wait_for_history()
+    forth, back = relay_line(sh), relay_line(sh).replace("t --into u", "u --into t")
+    relay = sh.start("forth", forth)
+    sh.until("holdfast topic info t | grep 'relay/u: next offset 5'")
+    sh(f"holdfast topic reset t relay/u --forget; {back} --reset next; holdfast topic publish u 5")
+    sh.start("back", back)
+    expect("the old relay ends", relay.exit_code(), 1)
+    expect("each message once", sh("holdfast topic subscribe u --from oldest --no-follow"), sh("seq 5"))
+
+
 def test_relay_without_login(lab: Lab) -> None:
     sh = start(lab)
     for login in ["", "--dest-user root:wrong"]:

@@ -18,6 +18,18 @@ extension TopicRelay {
         let reverse = try await destination.topic(target).description().consumers.first { $0.token == own }
         let isSource = Self.tag(of: target, in: try await destination.history() ?? 0) == own
         guard isSource || reverse != nil else { return nil }
+        return loopError(reverse: reverse)
+    }
+
+    /// An opposite relay is not rejected at its start if this one's consumer was deleted. So each commit looks for it.
+    func checkNoRelayBack(from copies: TopicDescription, to source: UInt64) throws(HoldfastError) {
+        let own = Self.tag(of: topic.name, in: source)
+        if own != 0, let reverse = copies.consumers.first(where: { $0.token == own }) {
+            throw loopError(reverse: reverse)
+        }
+    }
+
+    private func loopError(reverse: ConsumerPosition?) -> HoldfastError {
         let advice = reverse.map {
             " If the relay back has ended, delete its consumer \($0.consumer) in the destination, and reset this relay to the first offset that is not a copy."
         }

@@ -283,6 +283,7 @@ extension TopicRelay {
             let before = position
             if let target = position.targetTopic {
                 let copies = try await destination.topic(target).description()
+                try checkNoRelayBack(from: copies, to: source.history)
                 if position.lacksCopies(in: copies) { warnOfMissingCopies(in: target) }
                 position.accept(target: copies)
             }
