@@ -81,8 +81,8 @@ extension HoldfastClient {
         guard request.isNamed else { return RequestReport(try await outcome(ofText: request.text)) }
         guard !request.isTooOld else { return RequestReport(outcome: .forgotten) }
         return try await withEachExpiry(of: request, orElse: RequestReport(outcome: .forgotten)) {
-            text throws(HoldfastError) in
-            let response = try await outcome(ofText: text)
+            id throws(HoldfastError) in
+            let response = try await outcome(ofText: id.textWithExpiry)
             // Below feature level 6, a removed ID would count as new with another expiry.
             let isFinal =
                 response.state != .unknown || response.message.contains("\(HoldfastError.Code.requestForgotten)")
@@ -98,6 +98,17 @@ extension HoldfastClient {
 
     /// Sends a write with an ID of the application.
     func perform(_ request: CallRequest, named id: RequestID) async throws(HoldfastError) -> CallResponse {
+        try await write(named: id) { id throws(HoldfastError) in
+            var request = request
+            request.namedID = id.textWithExpiry
+            return try await performAtRate(request)
+        }
+    }
+
+    /// Calls `attempt` with each expiry that an earlier write with the ID may have had, until there is no mismatch.
+    func write<Success>(named id: RequestID, _ attempt: (RequestID) async throws(HoldfastError) -> Success)
+        async throws(HoldfastError) -> Success
+    {
         guard id.hasValidName else {
             throw HoldfastError(.invalidArgument, .notApplied, "a write needs a RequestID with \(RequestID.nameRule)")
         }
@@ -106,11 +117,9 @@ extension HoldfastClient {
         if !id.isTooOld {
             do throws(HoldfastError) {
                 let response = try await withEachExpiry(of: id, orElse: nil) {
-                    text throws(HoldfastError) -> CallResponse?? in
-                    var request = request
-                    request.namedID = text
+                    id throws(HoldfastError) -> Success?? in
                     do throws(HoldfastError) {
-                        return try await performAtRate(request)
+                        return try await attempt(id)
                     } catch {
                         failure = error
                         return error.code == .requestMismatch ? nil : .some(nil)
@@ -131,11 +140,12 @@ extension HoldfastClient {
         throw failure
     }
 
-    /// Calls `attempt` with each text that the ID may have had, until it returns a result.
+    /// Calls `attempt` with each expiry that the ID may have had, until it returns a result.
     private func withEachExpiry<Success>(
-        of id: RequestID, orElse fallback: Success, _ attempt: (String) async throws(HoldfastError) -> Success?
+        of id: RequestID, orElse fallback: Success, _ attempt: (RequestID) async throws(HoldfastError) -> Success?
     ) async throws(HoldfastError) -> Success {
-        var tried: [UInt64] = []
+        guard id.expiry == nil else { return try await attempt(id) ?? fallback }
+        var (id, tried) = (id, [UInt64]())
         while true {
             // Read again each time: another process may have used the ID just after the next step began.
             let time: TimeResponse = try await read(.operationsTime, TimeRequest())
@@ -144,12 +154,15 @@ extension HoldfastClient {
                 return fallback
             }
             tried.append(expiry)
-            if let result = try await attempt("\(id.text);expires=\(expiry)") { return result }
+            id.expiry = expiry
+            if let result = try await attempt(id) { return result }
         }
     }
 }
 
 extension RequestID {
+    fileprivate var textWithExpiry: String { "\(text);expires=\(expiry ?? 0)" }
+
     fileprivate var isTooOld: Bool {
         guard let createdAt else { return false }
         return createdAt < Int64(Clocks.realtime() / 1_000_000_000) - Self.lifetime.components.seconds

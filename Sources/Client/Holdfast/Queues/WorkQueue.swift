@@ -35,25 +35,21 @@ public struct WorkQueue: Sendable {
     /// Adds the item only once, however often it is sent with this ID.
     public func put(_ value: Value, id: RequestID) async throws(HoldfastError) {
         try checkName()
-        let (time, random) = try await firstID(of: id)
-        try await client.put(Key(items.bytes + Self.newID(at: time, random)), value, id: id)
+        _ = try await client.write(named: id) { id throws(HoldfastError) in
+            let (time, random) = try await firstID(of: id)
+            return try await client.put(Key(items.bytes + Self.newID(at: time, random)), value, id: id)
+        }
     }
 
-    /// The parts of the ID of the first item that a request adds. They are the same each time that it is repeated.
+    /// The parts of the ID of the first item that a request adds. They are the same each time that it is repeated with this expiry.
     func firstID(of id: RequestID) async throws(HoldfastError) -> (time: UInt64, random: UInt64) {
         let name = SHA256.of(Array(id.text.utf8)).bytes.prefix(16).reduce(into: (UInt64(0), UInt64(0))) { name, byte in
             name = (name.1, name.0 << 8 | UInt64(byte))
         }
-        var timeID = RequestID("holdfast/queue/\(Self.digits(name.0))\(Self.digits(name.1))")
-        timeID.createdAt = id.createdAt
-        do throws(HoldfastError) {
-            return (try await timeOfFirstRequest(timeID), name.0)
-        } catch {
-            // The caller would take the outcome of that request for the outcome of its own.
-            var error = error
-            error.request = id
-            throw error
-        }
+        // The time of an attempt that was rejected may expire before the request does, so each expiry has its own.
+        var timeID = RequestID("holdfast/queue/\(Self.digits(name.0))\(Self.digits(name.1))/\(id.expiry ?? 0)")
+        timeID.expiry = id.expiry
+        return (try await timeOfFirstRequest(timeID), name.0)
     }
 
     /// The key of an item begins with the time, and a repeated request must have the same key. So the time is stored first, as the result
@@ -149,9 +145,9 @@ extension Transaction.Operations {
 }
 
 extension Transaction {
-    /// Gives the new items keys that follow from the request ID, so that a repeated transaction has the same contents.
-    mutating func nameItems(after id: RequestID) async throws(HoldfastError) {
-        guard let (time, random) = try await items.first?.queue.firstID(of: id) else { return }
+    /// The request with keys for the new items that follow from its ID, so that a repeated transaction has the same contents.
+    func request(namingItemsAfter id: RequestID) async throws(HoldfastError) -> TxnRequest {
+        guard let (time, random) = try await items.first?.queue.firstID(of: id) else { return request }
         var keys: [[UInt8]: [UInt8]] = [:]
         for (index, item) in items.enumerated() {
             keys[item.key.bytes] = item.queue.items.bytes + WorkQueue.newID(at: time + UInt64(index), random)
@@ -161,7 +157,9 @@ extension Transaction {
             put.key = key
             return RequestOp(request: .put(put))
         }
-        (request.success, request.failure) = (request.success.map(renamed), request.failure.map(renamed))
+        var named = request
+        (named.success, named.failure) = (request.success.map(renamed), request.failure.map(renamed))
+        return named
     }
 }
 

@@ -42,8 +42,14 @@ extension HoldfastClient {
         var transaction = Transaction()
         build(&transaction)
         for item in transaction.items { try item.queue.check(isOf: self) }
-        if let id { try await transaction.nameItems(after: id) }
-        let response: TxnResponse = try await write(.kvTxn, transaction.request, id: id)
+        let response: TxnResponse =
+            if let id, !transaction.items.isEmpty {
+                try await write(named: id) { id throws(HoldfastError) in
+                    try await write(.kvTxn, transaction.request(namingItemsAfter: id), id: id)
+                }
+            } else {
+                try await write(.kvTxn, transaction.request, id: id)
+            }
         let (revision, responses) = (revision(response.header), response.responses.map(Transaction.Response.init))
         return response.succeeded ? .succeeded(revision, responses) : .otherwise(revision, responses)
     }

@@ -9,6 +9,8 @@ public struct RequestID: Hashable, Sendable, CustomStringConvertible {
     let text: String
     /// When the ID was first used, in seconds since 1970.
     var createdAt: Int64?
+    /// In milliseconds of cluster time. If nil, a request tries each expiry that an earlier one may have had.
+    var expiry: UInt64?
 
     init(text: String) { self.text = text }
 
