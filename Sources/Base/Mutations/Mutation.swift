@@ -314,6 +314,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case commitIgnoresSetBack = 478
     case setBackRepeatsClientIDs = 479
     case removedRequestIDHasOneExpiry = 480
+    case feedGetsOneResponse = 481
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

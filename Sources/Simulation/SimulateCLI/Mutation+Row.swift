@@ -155,6 +155,8 @@
                 Row("an item near the size limit that fails ends its worker", whole: "queue,small-requests", seeds: 40)
             case .feedAcceptsForeignPosition:
                 Row("a feed continues at a position that was copied from another cluster", whole: "feed", seeds: 40)
+            case .feedGetsOneResponse:
+                Row("a slow follower gets one change in each batch, and never catches up", whole: "feed", seeds: 60)
             case .followsFeedWithoutLock:
                 Row("a slow follower rebuilds a feed's derived keys beside another one", whole: "feed", seeds: 40)
             case .largeRevisionEndsFeed:

@@ -2,7 +2,7 @@ package import Holdfast
 internal import HoldfastAPI
 
 /// Changes some keys, and all processes follow one feed that keeps a copy of them. In some runs a change needs many operations,
-/// and in some the position is replaced by that of another cluster.
+/// in some each batch takes longer than the time between two changes, and in some the position is replaced by that of another cluster.
 package final class FeedWorkload: Workload {
     private static let source = KeyRange.prefix("source/")
     /// The revision of the source that the copy has.
@@ -12,9 +12,11 @@ package final class FeedWorkload: Workload {
     private let lastValue = Guarded(0)
     private let extraOperations: Int
     private let hasMirror: Bool
+    private let isSlow: Bool
 
     package init(_ host: WorkloadHost) {
         (self.host, extraOperations, hasMirror) = (host, host.choose(below: 2) * 50, host.choose(below: 2) == 0)
+        isSlow = extraOperations == 0 && host.choose(below: 2) == 0
     }
 
     package func work(_ worker: Worker) async throws {
@@ -70,6 +72,7 @@ package final class FeedWorkload: Workload {
             }
             try await worker.client.put(Self.position, Value("\(keys.revision)"))
         } apply: { batch, operations in
+            if isSlow { try await worker.client.clock.sleep(for: .seconds(2)) }
             for event in batch.events {
                 if case .put(let put, _) = event {
                     operations.put(Self.copyKey(put.key), put.value)

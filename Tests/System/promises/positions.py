@@ -55,6 +55,20 @@ def test_busy_feed_that_is_replaced(lab: Lab) -> None:
     check_busy_feed(lab, is_stopped=True)
 
 
+def test_slow_feed_catches_up(lab: Lab) -> None:
+    sh = start_cluster(lab)
+    sh.start("feed", FOLLOW)
+    deliver(sh, "kept")
+    sh.member.put("d/lost")
+    sh.until(f"grep {KEYS['lost']} seen")
+    for number in range(300):
+        sh.member.put(f"d/{number}")
+    sh(": >steps; : >seen; touch go")
+    deliver(sh, "new1")
+    expect("it gets each change once", int(sh("wc -l <seen")), 301)
+    expect("and those that have waited in a few batches", int(sh("wc -l <steps")) < 30)
+
+
 def test_feed_keeps_its_position_after_a_move(lab: Lab) -> None:
     sh = start_cluster(lab)
     feed = sh.start("feed", FOLLOW)

@@ -1,10 +1,14 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import HoldfastAPI
 internal import Synchronization
 
 /// The changes of a ``ChangeFeed`` after its position, in batches of whole revisions. The sequence ends only with an error.
 /// For one reader, whose next loop continues where the last one ended.
 ///
-/// A batch has at most 100 events, unless one revision has more. A batch without events says that only other keys have changed: commit it too.
+/// A batch has the changes that have arrived: at most 100 events, unless one revision has more. A batch without events says that only other keys have changed: commit it too.
 public final class FeedChanges: AsyncSequence, Sendable {
     public typealias Element = WatchEventBatch
     public typealias Failure = HoldfastError
@@ -71,7 +75,7 @@ public final class FeedChanges: AsyncSequence, Sendable {
         while reading.withLock({ $0.waiting.isEmpty }) {
             var batch: WatchEventBatch
             do throws(HoldfastError) {
-                batch = try await events.reader.next()
+                batch = try await events.reader.next(joining: joinsResponses)
             } catch {
                 if error.isOfOtherHistory { try await feed.abandonPosition() }
                 throw error.code == .compacted ? feed.behind(error) : error
@@ -92,6 +96,13 @@ public final class FeedChanges: AsyncSequence, Sendable {
         }
         let most = feed.client.configuration.instruments.slice(Self.eventsMax)
         return reading.withLock { $0.take(atMost: most) }
+    }
+
+    private var joinsResponses: Bool {
+        #if Mutations
+            if hasMutation(.feedGetsOneResponse) { return false }
+        #endif
+        return true
     }
 
     /// How far the changes are delivered.

@@ -26,8 +26,10 @@ public struct WatchEvents: AsyncSequence, Sendable {
     }
 
     /// Nil when the watch has moved to another connection, and so perhaps to a cluster that was rebuilt.
-    package func nextUnlessResumed() async throws(HoldfastError) -> WatchEventBatch? {
-        try await reader.nextUnlessResumed()
+    ///
+    /// - Parameter joining: whether the batch has the further responses that have arrived too.
+    package func nextUnlessResumed(joining: Bool = false) async throws(HoldfastError) -> WatchEventBatch? {
+        try await reader.nextUnlessResumed(joining: joining)
     }
 
     /// Fails if the cluster has lost events that were read. Call this before you store those with the bookmark of `time`.

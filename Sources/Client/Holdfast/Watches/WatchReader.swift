@@ -5,12 +5,25 @@ internal import Synchronization
 
 /// Reads one watch.
 final class WatchReader: Sendable {
+    /// What a response means for the reader.
+    private enum Reading {
+        case batch(WatchEventBatch)
+        /// The watch has moved to another connection.
+        case resumed
+        case failed(HoldfastError)
+    }
+
+    /// A joined batch gets no further response once it has so many events, or bytes.
+    private static let joinedMax = (events: 1_000, bytes: 4 << 20)
+
     let stream: ResumingStream<WatchProgress>
     private let awaitsProgress = Atomic(false)
     private let hasUser: Bool
     private let prefix: KeyPrefix?
     /// How often in a row the watch was rejected because of its token.
     private let staleTokens = Atomic(0)
+    /// What has ended the last joined batch, and comes next.
+    private let pending = Mutex<Reading?>(nil)
 
     init(_ client: HoldfastClient, _ course: WatchProgress, fields: [(name: String, value: String)]) {
         stream = ResumingStream(.watch, course, of: client, fields: fields)
@@ -29,15 +42,43 @@ final class WatchReader: Sendable {
 
     var trustsRequestedProgress: Bool { stream.course.trustsRequestedProgress }
 
-    func next() async throws(HoldfastError) -> WatchEventBatch {
-        while true { if let batch = try await nextUnlessResumed() { return batch } }
+    func next(joining: Bool = false) async throws(HoldfastError) -> WatchEventBatch {
+        while true { if let batch = try await nextUnlessResumed(joining: joining) { return batch } }
     }
 
     /// Nil when the watch has moved to another connection.
-    func nextUnlessResumed() async throws(HoldfastError) -> WatchEventBatch? {
-        while true {
+    ///
+    /// - Parameter joining: whether to add the responses that have arrived behind the first one. A member sends one for each revision while
+    ///   the watch is current, so a reader that needs time for each batch could never catch up otherwise.
+    func nextUnlessResumed(joining: Bool = false) async throws(HoldfastError) -> WatchEventBatch? {
+        var reading = pending.withLock { $0.take() }
+        while reading == nil { reading = await read() }
+        switch reading {
+        case .batch(let batch): return joining ? await addingArrived(to: batch) : batch
+        case .failed(let error): throw error
+        case .resumed, nil: return nil
+        }
+    }
+
+    private func addingArrived(to first: WatchEventBatch) async -> WatchEventBatch {
+        var (joined, bytes) = (first, first.bytes)
+        while joined.events.count < Self.joinedMax.events, bytes < Self.joinedMax.bytes, stream.hasResponse {
+            guard let reading = await read() else { continue }
+            guard case .batch(let next) = reading else {
+                pending.withLock { $0 = reading }
+                break
+            }
+            joined.events += next.events
+            (joined.revision, bytes) = (next.revision, bytes + next.bytes)
+        }
+        return joined
+    }
+
+    /// Waits for one response. Nil if that means nothing new.
+    private func read() async -> Reading? {
+        do throws(HoldfastError) {
             switch try await step() {
-            case .begun: return nil
+            case .begun: return .resumed
             case .changes(var events, let revision):
                 if let prefix {
                     for index in events.indices {
@@ -46,12 +87,14 @@ final class WatchReader: Sendable {
                     }
                 }
                 if events.isEmpty { awaitsProgress.store(false, ordering: .relaxed) }
-                return WatchEventBatch(events: events.compactMap(WatchEvent.init), revision: Revision(revision))
+                return .batch(WatchEventBatch(events: events.compactMap(WatchEvent.init), revision: Revision(revision)))
             // Return this only after a request: otherwise the batch would contain nothing new.
             case .unchanged(let revision) where awaitsProgress.exchange(false, ordering: .relaxed):
-                return WatchEventBatch(events: [], revision: Revision(revision))
-            default: continue
+                return .batch(WatchEventBatch(events: [], revision: Revision(revision)))
+            default: return nil
             }
+        } catch {
+            return .failed(error)
         }
     }
 
@@ -103,6 +146,16 @@ final class WatchReader: Sendable {
             }
             try await stream.beginAgain()
             return .nothing
+        }
+    }
+}
+
+extension WatchEventBatch {
+    /// Those of the keys and the new values.
+    fileprivate var bytes: Int {
+        events.reduce(0) { sum, event in
+            guard case .put(let new, _) = event else { return sum + event.key.bytes.count }
+            return sum + new.key.bytes.count + new.value.bytes.count
         }
     }
 }
