@@ -31,6 +31,26 @@ def test_copies_the_largest_value(lab: Lab) -> None:
     expect("the value arrives", len(second.get("big") or ""), size)
 
 
+def test_joins_the_revisions_of_a_backlog(lab: Lab) -> None:
+    for operations in ["128", "20"]:
+        sh, second = Shell(lab.member().start()), lab.member("--max-txn-ops", operations).start()
+        sh.wait_for_history()
+        copy = sh.start(f"copy{operations}", f"holdfast make-mirror {second.endpoint}")
+        for key in ["first", "second"]:
+            sh.member.put(key)
+            Shell(second).until(f"holdfast get {key} | grep value")
+        before = second.put("other")
+        copy.send_signal(signal.SIGSTOP)
+        for number in range(300):
+            sh.member.put(f"k/{number}" if number % 50 else "hot", str(number))
+        sh.member.put("last")
+        copy.send_signal(signal.SIGCONT)
+        Shell(second).until("holdfast get last | grep value")
+        expect("it needs few transactions", second.put("other") - before < 100)
+        expect("all keys arrive", Shell(second)("holdfast get k/ --prefix"), sh("holdfast get k/ --prefix"))
+        expect("no change is left out", '"version":6' in Shell(second)("holdfast get hot -w json"))
+
+
 def test_ends_if_it_cannot_tell_the_clusters_apart(lab: Lab) -> None:
     sh = Shell(member := lab.member().start())
     member.call("/v3/maintenance/alarm", action="ACTIVATE", alarm="NOSPACE")

@@ -115,7 +115,7 @@ final class MakeMirrorCopy: Sendable {
                 async let _ = changes.keepRequestingProgress()
                 var latest = TimeResponse()
                 while true {
-                    guard let batch = try await changes.nextUnlessResumed() else {
+                    guard let batch = try await changes.nextUnlessResumed(joining: true) else {
                         latest = TimeResponse()
                         known.source = try await checkSource(continues: known.source, through: done ?? start, &next)
                         // An idle run does not end at an outage of the destination.
@@ -136,16 +136,11 @@ final class MakeMirrorCopy: Sendable {
                     }
                     try await check(changes, before: latest)
                     next = checked
-                    // Events with the same revision are written in one transaction, as in the source.
                     var rest = batch.events[...]
-                    while let first = rest.first {
-                        let group = rest.prefix { $0.revision == first.revision }
-                        rest = rest.dropFirst(group.count)
-                        // etcd can delete and put a key in one revision, which a transaction may not name twice.
-                        var keys = Set<Key>()
-                        try await write(
-                            group.reversed().filter { keys.insert($0.key).inserted }.reversed().map(Operation.init))
-                        unconfirmed = first.revision
+                    while !rest.isEmpty {
+                        let events = Self.firstRevisions(of: rest, atMost: operationsMax)
+                        rest = rest.dropFirst(events.count)
+                        try await write(revisions: events) { unconfirmed = $0 }
                     }
                     if unconfirmed != nil { try await destination.confirmWrites() }
                     unconfirmed = nil
@@ -174,6 +169,37 @@ final class MakeMirrorCopy: Sendable {
                 )
             }
             throw error
+        }
+    }
+
+    /// Whole revisions that one transaction can copy without leaving out a change; the first revision in any case.
+    private static func firstRevisions(of events: ArraySlice<WatchEvent>, atMost count: Int) -> ArraySlice<WatchEvent> {
+        var (keys, bytes) = (Set<Key>(), 0)
+        let beyond = events.first { event in
+            if case .put(let pair, _) = event { bytes += pair.value.bytes.count }
+            bytes += event.key.bytes.count
+            return !keys.insert(event.key).inserted || keys.count > count || bytes > transactionBytes
+        }
+        guard let end = beyond?.revision else { return events }
+        return events.prefix { $0.revision < end || $0.revision == events.first?.revision }
+    }
+
+    /// Writes the events of a revision in one transaction, as in the source.
+    ///
+    /// - Parameter written: gets the last revision that is copied.
+    private func write(revisions events: ArraySlice<WatchEvent>, written: (Revision) -> Void) async throws {
+        guard let first = events.first?.revision, let last = events.last?.revision else { return }
+        // etcd can delete and put a key in one revision, which a transaction may not name twice.
+        var keys = Set<Key>()
+        let operations = events.reversed().filter { keys.insert($0.key).inserted }.reversed().map(Operation.init)
+        do {
+            try await write(operations, mayDivide: first == last)
+            written(last)
+        } catch let error as HoldfastError where first < last && (error.isTooLarge || error.code == .invalidArgument) {
+            // The destination may allow fewer bytes or operations in a transaction.
+            let middle = events[events.startIndex + events.count / 2].revision
+            let half = events.prefix { $0.revision < middle || $0.revision == first }
+            for part in [half, events.dropFirst(half.count)] { try await write(revisions: part, written: written) }
         }
     }
 
@@ -258,7 +284,7 @@ final class MakeMirrorCopy: Sendable {
         }
     }
 
-    private func write(_ operations: [Operation]) async throws {
+    private func write(_ operations: [Operation], mayDivide: Bool = true) async throws {
         if !hasTakenOver.load(ordering: .relaxed),
             let key = operations.lazy.filter({ !self.isPosition($0) }).map({ self.renamed($0.key) }).first(where: {
                 !$0.bytes.isEmpty
@@ -270,12 +296,12 @@ final class MakeMirrorCopy: Sendable {
             hasTakenOver.store(true, ordering: .relaxed)
         }
         for first in stride(from: 0, to: operations.count, by: operationsMax) {
-            try await writeInParts(operations[first...].prefix(operationsMax))
+            try await writeInParts(operations[first...].prefix(operationsMax), mayDivide: mayDivide)
         }
     }
 
     /// The destination's limits are not known here.
-    private func writeInParts(_ part: ArraySlice<Operation>) async throws {
+    private func writeInParts(_ part: ArraySlice<Operation>, mayDivide: Bool = true) async throws {
         do {
             let fence = fence.withLock { $0 }
             let outcome = try await target.transaction {
@@ -301,7 +327,7 @@ final class MakeMirrorCopy: Sendable {
             }
             copied.wrappingAdd(part.count, ordering: .relaxed)
         } catch let error as HoldfastError {
-            guard error.isTooLarge else { throw error }
+            guard error.isTooLarge, mayDivide else { throw error }
             guard part.count > 1 else {
                 var error = error
                 if case .put(let key, _) = part.first {
