@@ -120,7 +120,12 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
                 let header = runtime.saw(next.message)
                 let response = try Self.decode(next.message)
                 if let earlier = state.withLock({ $0.takeHistoryToCheck(before: header) }) {
-                    let now = try await history(after: earlier)
+                    let now: StreamHistory
+                    do throws(HoldfastError) { now = try await history(after: earlier) } catch {
+                        // After a cancellation the next loop continues with this response.
+                        stream.inbox.putBack(next.message)
+                        throw error
+                    }
                     state.withLock { ($0.history, $0.hasMoved) = (now, false) }
                     // A new bookmark does not cover the unread responses of a member that has ended: they may be lost since.
                     if let end = stream.inbox.end, end.isOutage, course.knowsPosition, !earlier.isCovered(by: now.time)

@@ -53,6 +53,14 @@ final class StreamInbox: Sendable {
         return mustPause
     }
 
+    /// Makes a message that was taken the next one again.
+    func putBack(_ message: [UInt8]) {
+        contents.withLock { contents in
+            contents.messages.insert(message, at: contents.head)
+            contents.bytes += message.count
+        }
+    }
+
     /// Ends the stream with this error, after the messages that are already in the inbox.
     func finish(_ end: HoldfastError) {
         let reader = contents.withLock { contents in
