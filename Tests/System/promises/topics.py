@@ -3,7 +3,7 @@
 import json
 import re
 import shutil
-from signal import SIGCONT, SIGSTOP
+from signal import SIGCONT, SIGSTOP, SIGTERM
 
 from shell import Shell
 
@@ -215,6 +215,55 @@ def test_relay_that_is_turned_around(lab: Lab) -> None:
     sh(f"{forth} --reset 6")
     sh.start("on-purpose", forth)
     sh(f"{forth} --wait-for 6")
+
+
+def test_turn_around_with_few_permissions_after_a_restore(lab: Lab) -> None:
+    sh = start(lab)
+    sh.wait_for_history()
+    sh.add_user("back", "readwrite --consume u", "read holdfast/relays/u", "readwrite --topic t",
+                "readwrite holdfast/relays/t")
+    forth = relay_line(sh)
+    back = forth.replace("t --into u", "u --into t --user back:pw").replace("root:pw", "back:pw")
+    sh(f"holdfast topic configure u; {back} --reset continue")
+    save_and_restore(sh)
+    sh(f"{back} --reset continue")
+    relay = sh.start("forth", forth)
+    sh(f"{forth} --wait-for 4")
+    relay.stop()
+    sh.fails(f"holdfast topic reset t relay/u --forget; {back}", "first offset that is not a copy")
+
+
+def test_relay_whose_position_was_deleted(lab: Lab) -> None:
+    sh = start(lab)
+    sh.wait_for_history()
+    relay = sh.start("relay", line := relay_line(sh))
+    sh.until("holdfast topic info t | grep 'relay/u: next offset 5'")
+    sh("holdfast del holdfast/relays/u")
+    expect("it ends", relay.exit_code(), 1)
+    sh.fails(line, "reset it to the first offset that the destination lacks")
+    sh(f"{line} --reset 5; holdfast topic publish t 5")
+    sh.start("again", line)
+    sh(f"{line} --wait-for 5")
+    expect("each message once", sh("holdfast topic subscribe u --from oldest --no-follow"), sh("seq 5"))
+
+
+def test_queue_with_a_long_name_can_be_cleared(lab: Lab) -> None:
+    sh, name = start(lab), "q" * 5_000
+    sh.fails(f"holdfast queue put {name} item", "4,096 bytes", code=2)
+    sh(f"holdfast put {name}.failed/a item")
+    expect("it is counted", sh(f"holdfast queue status {name} | head -1"), "0 waiting, 0 taken, 1 failed")
+    sh(f"holdfast queue retry {name}; holdfast queue discard {name}")
+    expect("it is back", sh(f"holdfast queue status {name}"), "1 waiting, 0 taken, 0 failed")
+
+
+def test_signal_ends_a_subscriber_whose_output_blocks(lab: Lab) -> None:
+    sh = start(lab)
+    sh("holdfast topic configure large; head -c 200000 /dev/zero | holdfast topic publish large; mkfifo pipe")
+    subscriber = sh.start("subscriber", "holdfast topic subscribe large --consumer c >pipe")
+    with (lab.folder / "pipe").open("rb", buffering=0) as pipe:
+        pipe.read(1)
+        subscriber.send_signal(SIGTERM)
+        expect("one signal is enough", subscriber.exit_code() in (-SIGTERM, 128 + SIGTERM))
 
 
 def test_relay_that_was_overlooked_in_a_turn(lab: Lab) -> None:

@@ -210,23 +210,6 @@ extension HoldfastClient {
                 lag: max(0, found.revision.number - revision))
         }
     }
-
-    private func readableKeys(beginningWith start: [UInt8]) async throws(HoldfastError) -> Read<[KeyValue]> {
-        do throws(HoldfastError) {
-            return try await list(.prefix(Key(start)))
-        } catch {
-            let keys = try await readableParts(after: error, .inspectKeys, beginningWith: start) {
-                ($0.entries.map(\.key), $0.next)
-            }
-            var (found, revision) = ([KeyValue](), Revision(0))
-            for key in keys {
-                let read = try await get(Key(key))
-                if let position = read.content { found.append(position) }
-                revision = read.revision
-            }
-            return Read(found, at: revision)
-        }
-    }
 }
 
 extension Transaction.Operations {

@@ -158,6 +158,11 @@ struct RelayPosition: Equatable, Sendable {
 
     func isOf(topic name: String) -> Bool { topic == Self.escaped(name) }
 
+    /// Whether this cluster is known to be the source. Positions of 0.2.0 have no data ID.
+    func isOf(source: TimeResponse) -> Bool {
+        (dataID != 0 && dataID == source.dataID) || (history != 0 && history == source.history)
+    }
+
     func hasCopied(_ source: String, into name: String) -> Bool {
         lastApplied != nil && isOf(topic: source) && target == Self.escaped(name)
     }

@@ -42,26 +42,22 @@ extension TopicRelay {
     /// Fails if the messages ahead have copies of an opposite relay that has ended. Its position was written with the last of them.
     func checkForCopies(in status: TopicStatus, from target: String) async throws {
         let (source, own) = (topic.client, try await stored())
-        // A user with only a relay's permissions cannot list them.
-        let positions = try await source.unlessRejected { () throws(HoldfastError) in
-            try await source.list(.prefix(Key(Self.keyPrefix))).content
+        let start = max(own?.next ?? 0, status.firstOffset)
+        let positions = try await atSource {
+            try await source.unlessRejected { () throws(HoldfastError) in
+                try await source.readableKeys(beginningWith: Array(Self.keyPrefix.utf8)).content
+            }
         }
         for found in positions ?? [] where found.modified.number > own?.resetRevision ?? 0 {
-            guard let back = RelayPosition(found.value), back.hasCopied(target, into: topic.name), back.dataID != 0,
-                try await destination.timeAndHistory()?.dataID == back.dataID,
-                let next = try await message(at: max(own?.next ?? 0, status.firstOffset)),
-                next.revision <= found.modified
+            guard let back = RelayPosition(found.value), back.hasCopied(target, into: topic.name),
+                try await destination.timeAndHistory().map(back.isOf(source:)) == true,
+                try await atSource({ try await topic.newestOffset() }) ?? 0 >= start,
+                let next = try await firstMessage(from: start), next.revision <= found.modified
             else { continue }
             throw HoldfastError(
                 .exists, .notApplied,
                 "topic \(topic.name) has copies from topic \(target) of the destination, which would get them again: reset this relay to the first offset that is not a copy"
             )
         }
-        guard own == nil, try await destination.topic(target).status().messages > 0, try await stored() == nil else {
-            return
-        }
-        destination.configuration.log(
-            .warning, "a new relay adds all stored messages to a topic that has messages",
-            ["relay": name, "topic": target])
     }
 }

@@ -70,9 +70,30 @@ extension TopicRelay {
                 warnOfMissingCopies(in: target)
             }
             if let error = try await loopError(into: target, from: history) { throw error }
-            if status.messages > 0 { try await checkForCopies(in: status, from: target) }
+            if status.messages > 0 {
+                try await checkForCopies(in: status, from: target)
+                try await checkFirstRun(from: status, into: target)
+            }
             try await relay(into: target, atMost: Topic.publishedMax) { $1.publish($0.value, to: target) }
         }
+    }
+
+    /// A relay without a position copies all stored messages, also those that it has copied before its position was deleted.
+    private func checkFirstRun(from status: TopicStatus, into target: String) async throws {
+        let reported = try await atSource { try await topic.description().consumers.first { $0.consumer == consumer } }
+        guard try await destination.topic(target).status().messages > 0, try await stored() == nil else { return }
+        // The tag is another one after a restore of the destination, which has lost the copies with the position.
+        if let reported, reported.offset > status.firstOffset, reported.token != 0,
+            reported.token == Self.tag(of: target, in: try await destination.history() ?? 0)
+        {
+            throw HoldfastError(
+                .exists, .notApplied,
+                "relay \(name) has copied the messages before offset \(reported.offset) or more, but its position \(key) is missing: reset it to the first offset that the destination lacks"
+            )
+        }
+        destination.configuration.log(
+            .warning, "a new relay adds all stored messages to a topic that has messages",
+            ["relay": name, "topic": target])
     }
 
     private func warnOfMissingCopies(in target: String) {
@@ -121,27 +142,22 @@ extension TopicRelay {
 
     /// Whether only the gap that a restore leaves lies between an offset and the oldest message.
     func isInGap(_ offset: Int64, _ status: TopicStatus) async throws -> Bool {
-        guard status.messages > 0 else { return false }
-        do {
-            return try await topic.withMessages(from: .offset(offset)) {
-                let messages = $0.reader
-                return try await !messages.nextBatch(atMost: 1).isEmpty
-            }
-        } catch let error as HoldfastError {
-            guard error.code == .offsetGone else { throw SourceError(error: error) }
-            return false
-        }
+        status.messages > 0 ? try await firstMessage(from: offset) != nil : false
     }
 
     /// Nil if the source has no such message.
     func message(at offset: Int64) async throws -> Message? {
-        // A subscription in the gap of a restore would wait for the next message.
         guard try await atSource({ try await topic.countMessages(from: offset, before: offset + 1) }) > 0 else {
             return nil
         }
+        return try await firstMessage(from: offset).flatMap { $0.offset == offset ? $0 : nil }
+    }
+
+    /// The message at an offset, or after the gap in which that lies; nil if it was deleted. It waits for one that is not published yet.
+    func firstMessage(from offset: Int64) async throws -> Message? {
         do {
             return try await topic.withMessages(from: .offset(offset)) {
-                try await $0.reader.nextBatch(atMost: 1).first { $0.offset == offset }
+                try await $0.reader.nextBatch(atMost: 1).first
             }
         } catch let error as HoldfastError {
             guard error.code == .offsetGone else { throw SourceError(error: error) }
