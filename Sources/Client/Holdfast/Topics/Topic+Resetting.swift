@@ -114,27 +114,36 @@ extension Topic {
 
     /// Another process may have taken over since the read, and stored its token.
     private func overwrite(_ request: CommitRequest, evicts: Bool) async throws(HoldfastError) {
-        var (request, retries) = (request, 8)
+        var (request, retries, isStored) = (request, 8, false)
         while true {
             do throws(HoldfastError) {
                 _ = try await client.write(.topicsCommit, request)
-                // A successor with this very token may have read the old position, and is not evicted.
-                guard evicts, retries > 0, await holderToken(of: request.consumer) == request.token else { return }
-                (request.token, retries) = (request.token + 1, retries - 1)
+                // A successor with this very token may have read the old position, and is not evicted. One that claims the position
+                // after this write reads the new one, so a second write is always enough.
+                guard evicts, !isStored, await mayHaveHolder(request.consumer, token: request.token) else { return }
+                (request.token, isStored) = (request.token + 1, true)
             } catch {
-                guard error.code == .staleToken, request.change != .forget, retries > 0, let token = error.current,
+                var error = error
+                if isStored, error.code != .staleToken { error.outcome = .unknown }
+                guard error.code == .staleToken, request.change != .forget, let token = error.current,
                     token > request.token
                 else { throw error }
+                guard !isStored else { return }
+                guard retries > 0 else { throw error }
                 (request.token, retries) = (token + 1, retries - 1)
             }
         }
     }
 
-    /// Nil if no process holds the consumer's lock, or that cannot be read.
-    private func holderToken(of consumer: String) async -> Int64? {
+    /// Whether the holder of the consumer's lock has this token, or that cannot be read.
+    private func mayHaveHolder(_ consumer: String, token: Int64) async -> Bool {
         var request = DescribeLockRequest()
         request.name = lockName(of: consumer)
-        return try? await client.withoutPrefix.read(.locksDescribe, request).places.first?.token
+        do throws(HoldfastError) {
+            return try await client.withoutPrefix.read(.locksDescribe, request).places.first?.token == token
+        } catch {
+            return error.kind != .notFound && error.kind != .invalid
+        }
     }
 
     /// The token with which a reader without a lock can continue a consumer whose commits were fenced.
