@@ -47,7 +47,10 @@ extension WorkQueue {
                 if !retrying {
                     _ = try await remove(place, puttingBack: nil)
                 } else {
-                    while let item = try await failedItem(at: place), try await !retry(item) {}
+                    // An item that keeps changing has failed anew each time, and can wait for the next run.
+                    for _ in 0..<8 {
+                        guard let item = try await failedItem(at: place), try await !retry(item) else { break }
+                    }
                 }
                 count += 1
                 progress(count)
