@@ -3,6 +3,8 @@ internal import EtcdAPI
 /// Deletes records that no worker would come across again.
 extension WorkQueue {
     private static let leftoverInterval = Duration.seconds(60)
+    /// The keys that one transaction looks for. Workers need members that allow 70 operations.
+    private static let countedMax = 64
 
     /// `make-mirror` copies no leases, so the items that were taken would never come back.
     func removeMarksWithoutLease() async throws(HoldfastError) {
@@ -23,11 +25,34 @@ extension WorkQueue {
 
     /// Those of items that were deleted by hand, or with ``take()``.
     func removeAttemptsWithoutItem() async throws(HoldfastError) {
-        var ids = Set<[UInt8]>()
-        try await scan(attempts) { ids.formUnion($0) }
-        for prefix in [failed, taken] where !ids.isEmpty { try await scan(prefix) { ids.subtract($0) } }
-        for keys in ids.sorted(by: { $0.lexicographicallyPrecedes($1) }).map({ ItemKeys($0, in: self) }) {
-            guard try await client.count(.key(keys.item)).content == 0 else { continue }
+        var last: [UInt8]?
+        while case let page = try await ids(below: attempts, after: last), let end = page.last {
+            var known = Set<[UInt8]>()
+            for prefix in [failed, taken] { known.formUnion(try await ids(below: prefix, after: last)) }
+            let others = page.filter { !known.contains($0) }.map { ItemKeys($0, in: self) }
+            for first in stride(from: 0, to: others.count, by: Self.countedMax) {
+                try await removeAttempts(ofMissing: others[first...].prefix(Self.countedMax))
+            }
+            last = end
+        }
+    }
+
+    /// One page of them.
+    private func ids(below prefix: Key, after id: [UInt8]?) async throws(HoldfastError) -> [[UInt8]] {
+        var page: [[UInt8]] = []
+        try await scan(prefix, after: id, atMost: client.configuration.instruments.slice(Self.pageKeysMax)) {
+            page += $0
+        }
+        return page
+    }
+
+    private func removeAttempts(ofMissing candidates: ArraySlice<ItemKeys>) async throws(HoldfastError) {
+        let requests = candidates.map { keys in
+            var request = RangeRequest(key: keys.item.bytes)
+            request.countOnly = true
+            return request
+        }
+        for (keys, found) in zip(candidates, try await read(requests).content) where found.count == 0 {
             _ = try await client.transaction {
                 $0.when(.missing(keys.item), .missing(keys.failed))
                 $0.then { $0.delete(.key(keys.attempts)) }
