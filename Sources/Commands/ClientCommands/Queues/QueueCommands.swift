@@ -9,11 +9,14 @@ enum QueueCommands {
         [
             CommandEntry(
                 "put", ["QUEUE", "[ITEM]"], "add an item",
-                details: "Without ITEM, or with -, reads the item from standard input.", flags: [OutcomeCommand.flag],
+                details:
+                    "Without ITEM, or with -, reads the item from standard input, unchanged even with --hex or --base64.",
+                flags: [OutcomeCommand.flag],
                 examples: [.init("queue put mail 'welcome ann'", "a queue exists as soon as it has an item")]
             ) { line throws(UsageError) in
                 QueuePutCommand(
-                    queue: try name(line), item: (line.word(1) ?? "-") == "-" ? nil : Value(try line.bytes(1)),
+                    queue: try nameForWorkers(line),
+                    item: (line.word(1) ?? "-") == "-" ? nil : Value(try line.bytes(1)),
                     requestID: try line.value(of: OutcomeCommand.flag))
             },
             QueueWorkCommand.entry, QueueListCommand.entry,
@@ -41,9 +44,13 @@ enum QueueCommands {
 
     fileprivate static func name(_ line: ParsedArguments) throws(UsageError) -> Key {
         guard !line.words[0].isEmpty else { throw line.problem("QUEUE is empty") }
-        // The name is part of the fencing token, which each write of a worker's program sends as metadata.
-        guard line.words[0].utf8.count <= 4_096 else { throw line.problem("QUEUE has more than 4,096 bytes") }
         return Key(line.words[0])
+    }
+
+    /// The name is part of the fencing token, which each write of a worker's program sends as metadata.
+    fileprivate static func nameForWorkers(_ line: ParsedArguments) throws(UsageError) -> Key {
+        guard line.words[0].utf8.count <= 4_096 else { throw line.problem("QUEUE has more than 4,096 bytes") }
+        return try name(line)
     }
 }
 
@@ -133,7 +140,7 @@ private struct QueueWorkCommand: SupervisingCommand {
     static let entry = CommandEntry(
         "work", ["QUEUE"], child: .perhaps, "run a program for each item, oldest first",
         details: """
-            The program gets the item on standard input. If it exits with 0 the item is complete. If it fails, or this process does, the item is tried again,
+            The program gets the item on standard input, unchanged even with --hex or --base64. If it exits with 0 the item is complete. If it fails, or this process does, the item is tried again,
             by any worker. Its environment has HOLDFAST_ITEM, an ID that is the same in all attempts, and HOLDFAST_ATTEMPT, which counts them from 1.
             HOLDFAST_ITEM_TOKEN is the fencing token: a number that rises with each attempt. HOLDFAST_FENCE makes the cluster reject writes of `holdfast` commands
             once another worker may have the item.
@@ -155,7 +162,7 @@ private struct QueueWorkCommand: SupervisingCommand {
     var formats: [OutputFormat] { [.simple] }
 
     init(_ line: ParsedArguments) throws(UsageError) {
-        (queue, program) = (try QueueCommands.name(line), try SupervisedProgram(line, .repeated))
+        (queue, program) = (try QueueCommands.nameForWorkers(line), try SupervisedProgram(line, .repeated))
         retries = WorkQueue.Retries(
             attempts: try line.value(of: Self.attempts) ?? 5, delay: try line.value(of: Self.delay) ?? .zero)
         limit = try line.value(of: Self.limit) ?? .max
