@@ -11,7 +11,7 @@ struct TopicPublishCommand: ClientCommand {
     static let entry = CommandEntry(
         "publish", ["TOPIC", "[MESSAGE]"], "append a message to a topic",
         details: """
-            Without MESSAGE, or with -, publishes the contents of standard input as one message. Prints the offset of the message, or of the first one with --lines.
+            Without MESSAGE, or with -, publishes the contents of standard input as one message, unchanged even with --hex or --base64. Prints the offset of the message, or of the first one with --lines.
             Each message is published once, even if a member fails meanwhile. Create the topic first, with `holdfast topic configure`.
             """,
         flags: [lines, OutcomeCommand.flag],
