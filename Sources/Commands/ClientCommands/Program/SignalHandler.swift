@@ -1,4 +1,5 @@
 internal import ChildPrograms
+internal import Holdfast
 package import LinuxSystem
 internal import Synchronization
 
@@ -47,13 +48,12 @@ package final class SignalHandler: Sendable {
     ///
     /// - Parameter isBlocked: whether `body` is in a system call that no cancellation ends. The first signal then ends the program.
     func cancelling<Success: Sendable>(
-        unless isBlocked: @escaping @Sendable () -> Bool = { false },
-        _ body: @escaping @Sendable () async throws -> Success
+        unless isBlocked: (@Sendable () -> Bool)? = nil, _ body: @escaping @Sendable () async throws -> Success
     ) async throws -> Success {
         try await withThrowingTaskGroup(of: Outcome<Success>.self) { group in
             group.addTask { .ended(try await body()) }
             group.addTask {
-                await self.withSignals(unless: isBlocked) { signals in
+                await self.withSignals(unless: { isBlocked?() == true }) { signals in
                     for await signal in signals { return .interrupted(signal) }
                     return .left
                 }
@@ -64,6 +64,7 @@ package final class SignalHandler: Sendable {
                 case .ended(let success): return success
                 case .interrupted(let signal):
                     group.cancelAll()
+                    async let _ = Self.endProgram(by: signal, when: isBlocked)
                     // The result or error after the cancellation is ignored.
                     _ = await group.nextResult()
                     throw Interrupted(signal: signal)
@@ -72,6 +73,13 @@ package final class SignalHandler: Sendable {
             }
             throw CancellationError()
         }
+    }
+
+    /// For a system call that had only just begun when the signal came.
+    private static func endProgram(by signal: Signal, when isBlocked: (@Sendable () -> Bool)?) async throws {
+        guard let isBlocked else { return }
+        repeat { try await HoldfastClock().sleep(for: .milliseconds(200)) } while !isBlocked()
+        signal.endThisProcess()
     }
 
     private enum Outcome<Success: Sendable>: Sendable {
