@@ -254,7 +254,7 @@ public struct ClientRequestTable: Sendable {
         guard removedNames.hasRoom(for: (user.map { usage(of: $0) } ?? total).names, ofAnyExpiry: ofAnyExpiry) else {
             return RegistryError(
                 .limit, "too many request IDs were removed within a day; retry when they have expired",
-                current: Int64(RemovedNames.countMax))
+                current: Int64(RemovedNames.namesMax(ofAnyExpiry: ofAnyExpiry)))
         }
         var removed: [(text: [UInt8], user: UserName, expires: UInt64)] = []
         for shard in names.shards {

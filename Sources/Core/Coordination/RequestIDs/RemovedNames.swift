@@ -38,6 +38,8 @@ struct RemovedNames: Hashable, Sendable {
         return low < hashes.count && hashes[low] == wanted
     }
 
+    static func namesMax(ofAnyExpiry: Bool) -> Int { ofAnyExpiry ? countMax / 2 : countMax }
+
     func hasRoom(for names: Int, ofAnyExpiry: Bool) -> Bool { count + names * (ofAnyExpiry ? 2 : 1) <= Self.countMax }
 
     mutating func add(_ names: [(text: [UInt8], user: UserName, expires: UInt64)], ofAnyExpiry: Bool) {
