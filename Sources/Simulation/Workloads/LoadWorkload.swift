@@ -5,10 +5,11 @@ package import Holdfast
 /// and in some the ranges have very different sizes, and newer keys are busier.
 package final class LoadWorkload: Workload {
     package static let survivesRecovery = true
-    package static let settlesAfterFirstCheck = true
     private static let round = Duration.seconds(3)
     private static let reportedKeys = 16
     private static let membersPerClient = 3
+    /// On a network that loses packets, sessions also end without a fault. After this time the members count as never settling.
+    private static let memberChangesMax = round * 15
 
     /// What has happened since the faults.
     private struct Ending {
@@ -152,6 +153,11 @@ package final class LoadWorkload: Workload {
         }
     }
 
+    /// The first final check changes the settings, and each change of members begins new moves.
+    package var settlesSince: Duration? {
+        endingBegan.value.map { min(max($0, ending.value.membersSince), $0 + Self.memberChangesMax) }
+    }
+
     /// The load must be balanced within ten rounds after the last member has joined, or twenty if it lags, and then stay for five rounds.
     package func unfinished(_ client: HoldfastClient) async throws -> (Promise, String)? {
         let (group, now) = (client.partitions(of: "shop"), host.now)
@@ -187,8 +193,7 @@ package final class LoadWorkload: Workload {
         if !state.isBalanced, now - max(state.membersSince, began) > Self.round * roundsMax {
             host.violate(.balance, "after \(roundsMax) rounds \(finding)")
         }
-        // On a network that loses packets, sessions also end without a fault. Each change of members begins new moves.
-        let membersStillChange = state.membersSince - began >= Self.round * 15
+        let membersStillChange = state.membersSince - began >= Self.memberChangesMax
         let losesPackets = host.calmSince.map { $0 > state.membersSince - Self.round } ?? true
         if membersStillChange, isBalanced || losesPackets { return nil }
         guard isBalanced else { return (.balance, finding) }

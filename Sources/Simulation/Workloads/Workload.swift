@@ -7,8 +7,8 @@ package protocol Workload: Sendable {
     /// Whether its checks hold although writes are lost by a restore or a takeover.
     static var survivesRecovery: Bool { get }
 
-    /// Whether its time to finish begins with its first final check, because that changes settings and then watches the effect.
-    static var settlesAfterFirstCheck: Bool { get }
+    /// When its time to finish began, if that is later than the end of the faults.
+    var settlesSince: Duration? { get }
     static var needsAuthentication: Bool { get }
     /// Whether most of its calls need the role root.
     static var needsRoot: Bool { get }
@@ -52,7 +52,7 @@ package struct RecoveredCopy: Sendable {
 extension Workload {
     package static var survivesRecovery: Bool { false }
 
-    package static var settlesAfterFirstCheck: Bool { false }
+    package var settlesSince: Duration? { nil }
 
     package static var needsAuthentication: Bool { false }
 

@@ -55,7 +55,6 @@ package struct WorkloadMix: Sendable {
     package func finish(within time: Duration, _ client: HoldfastClient) async throws {
         let end = site.now + time
         for (workload, host) in zip(workloads, hosts) where host.isChecked {
-            let end = type(of: workload).settlesAfterFirstCheck ? site.now + time : end
             while try await isWaiting(for: workload, by: end, time, client) {
                 try await client.clock.sleep(for: .milliseconds(500))
             }
@@ -65,12 +64,13 @@ package struct WorkloadMix: Sendable {
     private func isWaiting(for workload: any Workload, by end: Duration, _ time: Duration, _ client: HoldfastClient)
         async throws -> Bool
     {
+        var isLate: Bool { site.now > workload.settlesSince.map { $0 + time } ?? end }
         do {
             guard let (promise, finding) = try await workload.unfinished(client) else { return false }
-            guard site.now > end else { return true }
+            guard isLate else { return true }
             site.violate(promise, "\(time) after the faults: \(finding)")
             return false
-        } catch let error as HoldfastError where error.isExplainedByFaults && site.now < end {
+        } catch let error as HoldfastError where error.isExplainedByFaults && !isLate {
             site.logFailure(error)
             return true
         }
