@@ -65,6 +65,9 @@ extension HoldfastError {
     /// Whether the request is beyond the member's limit, or that of gRPC.
     package var isTooLarge: Bool { message.contains("too large") || message.contains("larger than") }
 
+    /// Whether the parts of a transaction might be accepted.
+    package var exceedsTransaction: Bool { isTooLarge || message.contains(EtcdError.tooManyOperations.message) }
+
     var isWriteRate: Bool { isQuota && message.contains(" writes per second") }
 
     /// Whether the cluster is unavailable, overloaded, out of space or stopped by a CORRUPT alarm, as in a planned move.

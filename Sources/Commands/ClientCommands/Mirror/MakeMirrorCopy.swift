@@ -195,8 +195,7 @@ final class MakeMirrorCopy: Sendable {
         do {
             try await write(operations, mayDivide: first == last)
             written(last)
-        } catch let error as HoldfastError where first < last && (error.isTooLarge || error.code == .invalidArgument) {
-            // The destination may allow fewer bytes or operations in a transaction.
+        } catch let error as HoldfastError where first < last && error.exceedsTransaction {
             let middle = events[events.startIndex + events.count / 2].revision
             let half = events.prefix { $0.revision < middle || $0.revision == first }
             for part in [half, events.dropFirst(half.count)] { try await write(revisions: part, written: written) }
@@ -327,7 +326,7 @@ final class MakeMirrorCopy: Sendable {
             }
             copied.wrappingAdd(part.count, ordering: .relaxed)
         } catch let error as HoldfastError {
-            guard error.isTooLarge, mayDivide else { throw error }
+            guard error.exceedsTransaction, mayDivide else { throw error }
             guard part.count > 1 else {
                 var error = error
                 if case .put(let key, _) = part.first {
