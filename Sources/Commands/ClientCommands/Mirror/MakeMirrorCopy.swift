@@ -79,6 +79,18 @@ final class MakeMirrorCopy: Sendable {
         try await own.rejectLoop()
     }
 
+    /// They may be from an earlier run that was killed, or whose `--rev` was not used.
+    private func warnOfExistingKeys() async throws {
+        var count = 0
+        do throws(HoldfastError) { count = try await target.count(.prefix(newPrefix)).content } catch {
+            guard error.code == .permissionDenied else { throw error }
+        }
+        guard count > 0 else { return }
+        note(
+            "warning: the destination already has \(count == 1 ? "1 key" : "\(count) keys") in this range. Without --rev, copies of keys that the source has deleted stay there"
+        )
+    }
+
     private func copy(from first: Start, after checkClusters: () async throws -> Void)
         async throws
     {
@@ -102,6 +114,7 @@ final class MakeMirrorCopy: Sendable {
                 guard index > 0 || !isMoved else { continue }
                 throw Self.replaced(index == 0 ? "the source" : "the destination")
             }
+            if done == nil { try await warnOfExistingKeys() }
             try await createFence()
             let start = if let done { done } else { try await copyAll() }
             known.source = try await checkSource(continues: known.source, through: start, &next)
@@ -147,7 +160,9 @@ final class MakeMirrorCopy: Sendable {
                     done = max(done ?? batch.revision, batch.revision)
                 }
             }
-        } catch let error as HoldfastError {
+        } catch var error as HoldfastError {
+            // The next run repeats the write safely, and `holdfast outcome` would ask the source.
+            error.request = nil
             if let unconfirmed, !error.isPassing,
                 await withoutCancellation({ [destination] in (try? await destination.confirmWrites()) != nil })
             {
