@@ -51,6 +51,47 @@ def test_joins_the_revisions_of_a_backlog(lab: Lab) -> None:
         expect("no change is left out", '"version":6' in Shell(second)("holdfast get hot -w json"))
 
 
+def test_divides_what_the_destination_rejects(lab: Lab) -> None:
+    sh, there = Shell(lab.member().start()), Shell(lab.member("--max-txn-ops", "20").start())
+    for number in range(100):
+        sh.member.put(f"k/{number}")
+    copy = sh.start("copy", f"holdfast make-mirror {there.member.endpoint} --prefix k/")
+    there.until("holdfast get k/99 | grep value")
+    sh("holdfast del k/ --prefix")
+    there.until('test -z "$(holdfast get k/ --prefix)"')
+    expect("it has nothing to report", (copy.is_running(), copy.output().strip("0123456789\n")), (True, ""))
+
+
+def test_warns_of_an_earlier_copy(lab: Lab) -> None:
+    sh, there = Shell(lab.member().start()), Shell(lab.member().start())
+    sh.member.put("k/1")
+    killed = sh.start("killed", line := f"holdfast make-mirror {there.member.endpoint} --prefix k/")
+    there.until("holdfast get k/1 | grep value")
+    killed.stop(signal.SIGKILL)
+    copy = sh.start("copy", f"{line} --timeout 5s")
+    copy.wait_for_output("already has 1 key in this range")
+    sh.member.put("k/2")
+    there.until("holdfast get k/2 | grep value")
+    there.member.process.send_signal(signal.SIGSTOP)
+    sh.member.put("k/3")
+    expect("an outage ends it", copy.exit_code(), 1)
+    there.member.process.send_signal(signal.SIGCONT)
+    expect("it gives no advice for the wrong cluster", "holdfast outcome" in copy.output(), False)
+
+
+def test_deletes_only_the_position_of_a_function_relay(lab: Lab) -> None:
+    sh, there = Shell(lab.member().start()), Shell(lab.member().start())
+    position = "next=2 since=1 known-end=1 history=1 topic=t into="
+    sh.member.put("holdfast/relays/function", position + "$function")
+    for side in [sh, there]:
+        side.member.put("holdfast/relays/copy", position + "t")
+    sh.start("copy", f"holdfast make-mirror {there.member.endpoint}")
+    there.until("holdfast get holdfast/relays/function | grep next")
+    sh("holdfast del holdfast/relays/ --prefix; holdfast put last value")
+    there.until("holdfast get last | grep value")
+    expect("its own stays", there("holdfast get holdfast/relays/ --prefix --keys-only"), "holdfast/relays/copy")
+
+
 def test_ends_if_it_cannot_tell_the_clusters_apart(lab: Lab) -> None:
     sh = Shell(member := lab.member().start())
     member.call("/v3/maintenance/alarm", action="ACTIVATE", alarm="NOSPACE")

@@ -281,11 +281,12 @@ final class MakeMirrorCopy: Sendable {
 
     private enum Operation {
         case put(Key, Value)
-        case delete(Key)
+        /// With the destination's value, if the key is that of a relay.
+        case delete(Key, Value? = nil)
 
         var key: Key {
             switch self {
-            case .put(let key, _), .delete(let key): key
+            case .put(let key, _), .delete(let key, _): key
             }
         }
 
@@ -299,6 +300,15 @@ final class MakeMirrorCopy: Sendable {
     }
 
     private func write(_ operations: [Operation], mayDivide: Bool = true) async throws {
+        var operations = operations
+        for case (let index, .delete(let key, _)) in operations.enumerated()
+        where renamed(key).bytes.starts(with: TopicRelay.keyPrefix.utf8) {
+            do throws(HoldfastError) {
+                operations[index] = .delete(key, try await target.get(renamed(key)).content?.value)
+            } catch {
+                guard error.code == .permissionDenied else { throw error }
+            }
+        }
         if !hasTakenOver.load(ordering: .relaxed),
             let key = operations.lazy.filter({ !self.isPosition($0) }).map({ self.renamed($0.key) }).first(where: {
                 !$0.bytes.isEmpty
@@ -325,10 +335,10 @@ final class MakeMirrorCopy: Sendable {
                         switch operation {
                         // The prefix itself has no name in the destination.
                         case .put(prefix, _) where newPrefix.bytes.isEmpty,
-                            .delete(prefix) where newPrefix.bytes.isEmpty:
+                            .delete(prefix, _) where newPrefix.bytes.isEmpty:
                             continue
                         case .put(let key, let value): $0.put(renamed(key), value)
-                        case .delete(let key): $0.delete(.key(renamed(key)))
+                        case .delete(let key, _): $0.delete(.key(renamed(key)))
                         }
                     }
                 }
@@ -365,7 +375,7 @@ final class MakeMirrorCopy: Sendable {
         let (key, value): (Key, Value?) =
             switch operation {
             case .put(let key, let value): (renamed(key), value)
-            case .delete(let key): (renamed(key), nil)
+            case .delete(let key, let value): (renamed(key), value)
             }
         return key.bytes.starts(with: FeedPosition.prefix) || key.bytes.starts(with: MirrorFenceKey.prefix)
             || (key.bytes.starts(with: TopicRelay.keyPrefix.utf8) && value.map(TopicRelay.isPositionOfFunction) != true)
