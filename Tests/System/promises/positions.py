@@ -69,6 +69,17 @@ def test_slow_feed_catches_up(lab: Lab) -> None:
     expect("and those that have waited in a few batches", int(sh("wc -l <steps")) < 30)
 
 
+def test_overtaken_snapshot_names_the_retention(lab: Lab) -> None:
+    sh = start_cluster(lab)
+    sh.member.put("d/lost")
+    feed = sh.start("feed", FOLLOW)
+    sh.until(f"grep {KEYS['lost']} seen")
+    sh.member.put("other")
+    sh(f"holdfast compaction {sh.member.put('other')}; touch go")
+    feed.wait_for_output("raise --auto-compaction-retention")
+    deliver(sh, "new1")
+
+
 def test_feed_keeps_its_position_after_a_move(lab: Lab) -> None:
     sh = start_cluster(lab)
     feed = sh.start("feed", FOLLOW)

@@ -90,6 +90,7 @@ extension ChangeFeed {
     ) async throws {
         var (needsSnapshot, isRebuilding, backoff) = (false, false, Backoff())
         while true {
+            var hasApplied = false
             do {
                 if needsSnapshot {
                     let snapshot = try await snapshot()
@@ -102,12 +103,21 @@ extension ChangeFeed {
                 try await withChanges { changes in
                     while true {
                         try await process(changes.next(checksPosition: true), of: changes, isFinal: isFinal, apply)
+                        hasApplied = true
                     }
                 }
             } catch let error as HoldfastError {
                 let mustRebuild = error.code == .snapshotNeeded || (needsSnapshot && error.code == .compacted)
                 guard mustRebuild || error.isPassing || error.code == .conflict else { throw error }
                 logRestart(after: error)
+                if needsSnapshot, !hasApplied, !error.isOfOtherHistory,
+                    error.code == .compacted || error.current != nil, mustRebuild
+                {
+                    client.configuration.log(
+                        .warning,
+                        "a compaction has overtaken the snapshot of a change feed: if that repeats, raise --auto-compaction-retention above the time that a snapshot takes",
+                        ["feed": name])
+                }
                 // Changes must not be applied to half a rebuild.
                 // Otherwise the stored position decides: a commit with an unknown outcome may have been applied.
                 needsSnapshot = error.code == .snapshotNeeded || isRebuilding
