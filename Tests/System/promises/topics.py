@@ -278,6 +278,17 @@ def test_relay_that_was_overlooked_in_a_turn(lab: Lab) -> None:
     expect("each message once", sh("holdfast topic subscribe u --from oldest --no-follow"), sh("seq 5"))
 
 
+def test_advice_for_ids_and_tokens(lab: Lab) -> None:
+    sh, other = start(lab), lab.member().start()
+    sh.add_user("app", "readwrite k")
+    for line in ["put other v", "queue put q v", "topic publish t v"]:
+        sh.fails(f"holdfast {line} --request-id denied --user app:pw", "This attempt was rejected")
+    sh("holdfast put k v --request-id pay --user app:pw")
+    sh.fails("holdfast outcome pay", "the IDs of user root")
+    sh.fails(f"holdfast lock job -- env -u HOLDFAST_USER holdfast put k v --endpoints {other.endpoint}",
+             "For a write to another cluster, unset that variable")
+
+
 def test_relay_without_login(lab: Lab) -> None:
     sh = start(lab)
     for login in ["", "--dest-user root:wrong"]:

@@ -73,6 +73,11 @@ struct OutcomeCommand: CheckingCommand {
                 "succeeded": report.failedAt.map { _ in .flag(false) },
             ]),
             table: TextTable(["outcome", "revision"], [[text + explanation, revision?.description ?? ""]]))
+        if hours != nil, let user = context.options.user {
+            context.note(
+                "This is about the IDs of user \(UsageError.quoted(user.name)). Another user's write with this ID is not shown."
+            )
+        }
         return revision == nil ? .failed : .done
     }
 }

@@ -132,6 +132,11 @@ public struct ClientProgram: Sendable {
                     context.note("For the destination or second site, use --dest-user and HOLDFAST_DEST_PASSWORD.")
                 }
             }
+            if error.code == .staleToken, !context.fences.isEmpty {
+                context.note(
+                    "Writes carry the tokens in \(CommandContext.fenceVariable), which only the cluster that issued them accepts. For a write to another cluster, unset that variable."
+                )
+            }
             await context.explainDenial(error, line)
         } catch let rejection as CommandError {
             context.note("holdfast \(line.command): \(rejection.text)")

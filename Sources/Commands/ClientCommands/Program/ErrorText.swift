@@ -19,13 +19,21 @@ struct ErrorText: CustomStringConvertible {
             text +=
                 error.outcome == .notApplied
                 ? "\nNothing was changed."
-                : "\nThe write may have been applied. Check that before you retry." + error.requestHint
+                : error.rejectsNamedWrite
+                    ? "\nThis attempt was rejected, but an earlier one with the same --request-id may have been applied."
+                        + "\nWhen you have removed the cause, run the same command again: that ID prevents a second write."
+                    : "\nThe write may have been applied. Check that before you retry." + error.requestHint
         }
         description = text
     }
 }
 
 extension HoldfastError {
+    /// A rejection does not use up an ID of the application, and says nothing about other attempts with it.
+    fileprivate var rejectsNamedWrite: Bool {
+        request?.isNamed == true && [.permissionDenied, .invalid, .notFound, .lost].contains(kind)
+    }
+
     /// A further line that says how to resolve an unknown outcome; empty if the write had no request ID, or that is forgotten.
     var requestHint: String {
         guard outcome == .unknown, code != .requestForgotten, let request else { return "" }
