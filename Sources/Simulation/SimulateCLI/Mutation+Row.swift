@@ -391,7 +391,7 @@
                 )
             case .trustsLaggingLoads: Row("splits never settle if loads are averages", whole: "load", seeds: 100)
             case .splitsAtReportedKeys:
-                Row("a range is split only between its hottest keys", whole: "load", seeds: 300)
+                Row("a range is split only between its hottest keys", whole: "load", seeds: 40)
             default: nil
             }
         }

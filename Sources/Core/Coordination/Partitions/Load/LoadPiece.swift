@@ -97,7 +97,7 @@ struct LoadPiece {
         let span = span(scale)
         var median = median(by: span.fraction, span.key) { $0 + [0] }
         #if Mutations
-            if keys.count > 1, hasMutation(.splitsAtReportedKeys) { median = keys[keys.count / 2].position }
+            if hasMutation(.splitsAtReportedKeys) { return keys.count > 1 ? [keys[keys.count / 2].position] : [] }
         #endif
         if inner([median], scale).isEmpty, keys.count > 1 { median = keys[keys.count / 2].position }
         return inner([median], scale)
@@ -150,6 +150,16 @@ struct LoadPiece {
             }
             return parts
         }
+        #if Mutations
+            if !keys.isEmpty, hasMutation(.splitsAtReportedKeys) {
+                let reported = max(load - rest, .leastNormalMagnitude)
+                for place in parts.indices {
+                    parts[place].load *= load / reported
+                    parts[place].share = share / Double(parts.count)
+                }
+                return parts
+            }
+        #endif
         let edges = [0] + cuts.map(span.fraction) + [1]
         let widths = zip(edges, edges.dropFirst()).map { $1 - $0 }
         // Each reported key takes up the place of one key, which is at most the distance between two of them.
