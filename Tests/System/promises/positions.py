@@ -80,6 +80,19 @@ def test_overtaken_snapshot_names_the_retention(lab: Lab) -> None:
     deliver(sh, "new1")
 
 
+def test_quiet_feed_passes_a_compaction(lab: Lab) -> None:
+    sh = start_cluster(lab)
+    feed = sh.start("feed", FOLLOW)
+    deliver(sh, "kept")
+    last = [sh.member.put("other") for _ in range(20)][-1]
+    sh(f"holdfast compaction {last}")
+    sh.until(f"test $(holdfast get holdfast/feeds/f --print-value-only | cut -d' ' -f1) -ge {last}")
+    feed.stop()
+    sh.start("next", FOLLOW)
+    deliver(sh, "new1")
+    expect("it has started from a snapshot only once", sh("cat steps").count("reset"), 1)
+
+
 def test_feed_keeps_its_position_after_a_move(lab: Lab) -> None:
     sh = start_cluster(lab)
     feed = sh.start("feed", FOLLOW)

@@ -15,7 +15,7 @@ public final class FeedChanges: AsyncSequence, Sendable {
 
     /// So that a commit can have one write for each event.
     static let eventsMax = 100
-    /// Progress without events is delivered after this many revisions. Each commit is a revision itself.
+    /// Progress without events is delivered after this many revisions, or a compaction. Each commit is a revision itself.
     private static let idleRevisionsMin: Int64 = 1_000
 
     private let feed: ChangeFeed
@@ -86,6 +86,10 @@ public final class FeedChanges: AsyncSequence, Sendable {
             let isProgress = batch.events.isEmpty
             if let hidden = feed.hidden { batch.events.removeAll { hidden.contains($0.key) } }
             if reading.withLock({ $0.add(batch) }) { return batch }
+            if isProgress, await isCompacted(before: batch.revision) {
+                reading.withLock { $0.delivered = batch.revision }
+                return batch
+            }
             guard checksPosition, batch.revision > checked, isProgress,
                 let found = try? await feed.client.withoutPrefix.count(.key(feed.key))
             else { continue }
@@ -96,6 +100,18 @@ public final class FeedChanges: AsyncSequence, Sendable {
         }
         let most = feed.client.configuration.instruments.slice(Self.eventsMax)
         return reading.withLock { $0.take(atMost: most) }
+    }
+
+    /// Whether a compaction has passed the last batch, although the watch has missed nothing. The next reader could not continue there.
+    private func isCompacted(before progress: Revision) async -> Bool {
+        let delivered = reading.withLock { $0.delivered }
+        guard progress.number > delivered.number + 1 else { return false }
+        do throws(HoldfastError) {
+            _ = try await feed.client.withoutPrefix.count(.key(feed.key), at: Revision(delivered.number + 1))
+            return false
+        } catch {
+            return error.code == .compacted
+        }
     }
 
     private var joinsResponses: Bool {
