@@ -240,7 +240,8 @@ def test_relay_whose_position_was_deleted(lab: Lab) -> None:
     sh.until("holdfast topic info t | grep 'relay/u: next offset 5'")
     sh("holdfast del holdfast/relays/u")
     expect("it ends", relay.exit_code(), 1)
-    sh.fails(line, "reset it to the first offset that the destination lacks")
+    for words in [f"{line} --reset continue", line]:
+        sh.fails(words, "reset it to the first offset that the destination lacks")
     sh(f"{line} --reset 5; holdfast topic publish t 5")
     sh.start("again", line)
     sh(f"{line} --wait-for 5")

@@ -1,7 +1,7 @@
 internal import Bytes
 internal import HoldfastAPI
 
-/// Keeps a relay from copying the copies of an opposite relay back.
+/// Keeps a relay from copying what the destination has already: the copies of an opposite relay, or its own.
 extension TopicRelay {
     /// Identifies a topic of a cluster. A relay stores that of its target as the token of its consumer in the source.
     static func tag(of topic: String, in history: UInt64) -> Int64 {
@@ -59,5 +59,44 @@ extension TopicRelay {
                 "topic \(topic.name) has copies from topic \(target) of the destination, which would get them again: reset this relay to the first offset that is not a copy"
             )
         }
+    }
+
+    /// For a relay without a position, which starts with the oldest message.
+    func checkFirstRun(from status: TopicStatus, into target: String) async throws {
+        let reported = try await reportedPosition()
+        try await checkNotCopied(reported, of: status, into: target)
+        let own = Self.tag(of: target, in: try await destination.history() ?? 0)
+        let hasMessages = try await destination.topic(target).status().messages > 0
+        guard try await stored() == nil else { return }
+        if let reported, reported.token != 0, own != 0, reported.token != own {
+            destination.configuration.log(
+                .warning,
+                "a relay of this name has had another destination: if that is still in use, give this relay another name, or the source shows the lag of only one",
+                ["relay": name])
+        }
+        if hasMessages, status.messages > 0 {
+            destination.configuration.log(
+                .warning, "a new relay adds all stored messages to a topic that has messages",
+                ["relay": name, "topic": target])
+        }
+    }
+
+    /// This relay's consumer in the source.
+    func reportedPosition() async throws -> ConsumerPosition? {
+        try await atSource { try await topic.description().consumers.first { $0.consumer == consumer } }
+    }
+
+    /// Fails if the position was deleted, and the copies were not. A restore takes both, and gives the destination another tag.
+    func checkNotCopied(_ reported: ConsumerPosition?, of status: TopicStatus, into target: String) async throws {
+        guard let reported, reported.offset > status.firstOffset, reported.token != 0,
+            reported.token == Self.tag(of: target, in: try await destination.history() ?? 0),
+            let copies = try await destination.unlessRejected({ () throws(HoldfastError) in
+                try await destination.topic(target).description()
+            }), copies.next > max(copies.initial, 1), try await stored() == nil
+        else { return }
+        throw HoldfastError(
+            .exists, .notApplied,
+            "relay \(name) has copied the messages before offset \(reported.offset) or more, but its position \(key) is missing: reset it to the first offset that the destination lacks"
+        )
     }
 }

@@ -70,30 +70,10 @@ extension TopicRelay {
                 warnOfMissingCopies(in: target)
             }
             if let error = try await loopError(into: target, from: history) { throw error }
-            if status.messages > 0 {
-                try await checkForCopies(in: status, from: target)
-                try await checkFirstRun(from: status, into: target)
-            }
+            if status.messages > 0 { try await checkForCopies(in: status, from: target) }
+            if try await stored() == nil { try await checkFirstRun(from: status, into: target) }
             try await relay(into: target, atMost: Topic.publishedMax) { $1.publish($0.value, to: target) }
         }
-    }
-
-    /// A relay without a position copies all stored messages, also those that it has copied before its position was deleted.
-    private func checkFirstRun(from status: TopicStatus, into target: String) async throws {
-        let reported = try await atSource { try await topic.description().consumers.first { $0.consumer == consumer } }
-        guard try await destination.topic(target).status().messages > 0, try await stored() == nil else { return }
-        // The tag is another one after a restore of the destination, which has lost the copies with the position.
-        if let reported, reported.offset > status.firstOffset, reported.token != 0,
-            reported.token == Self.tag(of: target, in: try await destination.history() ?? 0)
-        {
-            throw HoldfastError(
-                .exists, .notApplied,
-                "relay \(name) has copied the messages before offset \(reported.offset) or more, but its position \(key) is missing: reset it to the first offset that the destination lacks"
-            )
-        }
-        destination.configuration.log(
-            .warning, "a new relay adds all stored messages to a topic that has messages",
-            ["relay": name, "topic": target])
     }
 
     private func warnOfMissingCopies(in target: String) {

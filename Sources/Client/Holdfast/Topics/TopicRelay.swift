@@ -96,11 +96,17 @@ public struct TopicRelay: Sendable {
     ///   If the source was restored and has also deleted the next messages, it only accepts the restore, and warns. A second reset skips them.
     /// - Returns: the offset of the next message.
     @discardableResult
-    public func reset(to start: Topic.Start? = nil) async throws -> Int64 {
+    public func reset(to start: Topic.Start? = nil) async throws -> Int64 { try await reset(to: start, into: name) }
+
+    /// - Parameter target: the topic in the destination, if the relay copies. Only a relay without a position needs it.
+    package func reset(to start: Topic.Start?, into target: String) async throws -> Int64 {
         // The caller's tokens are of one of the two clusters.
         if await destination.staleTokenError() != nil, let error = await topic.client.staleTokenError() { throw error }
         return try await namingCluster {
             let (status, history) = try await sourceState()
+            for target in [target, topic.name] where start == nil {
+                try await checkNotCopied(reportedPosition(), of: status, into: target)
+            }
             let next: Int64 = try await destination.transaction { scope in
                 var old = try parse(try await scope.get(key))
                 if let known = old { old = try await followingMove(known, to: history) }
@@ -150,9 +156,7 @@ public struct TopicRelay: Sendable {
 
     /// Only for the source's metrics.
     private func reportReset(to offset: Int64) async {
-        guard let known = try? await topic.description().consumers.first(where: { $0.consumer == consumer }) else {
-            return
-        }
+        guard let known = try? await reportedPosition() else { return }
         var request = CommitRequest()
         (request.topic, request.consumer, request.token) = (topic.name, consumer, known.token)
         (request.offset, request.change) = (offset, .reset)

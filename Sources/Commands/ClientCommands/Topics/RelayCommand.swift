@@ -82,8 +82,10 @@ struct RelayCommand: TwoClusterCommand {
                 case .wait(let offset): try await relay.wait(for: offset)
                 case .reset(let start):
                     let isNew = try await relay.position() == nil
-                    let offset = try await relay.reset(to: start)
-                    if isNew { context.note("relay \(name) is new here; an existing one needs its --name or --into") }
+                    let offset = try await relay.reset(to: start, into: target)
+                    if isNew {
+                        context.note("relay \(name) had no position here; an existing one needs its --name or --into")
+                    }
                     try context.show(
                         Lines("relay \(name): next offset \(offset)"),
                         json: .members(["relay": .text(name), "offset": .number(offset)]),
