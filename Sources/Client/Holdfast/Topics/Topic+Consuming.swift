@@ -36,8 +36,9 @@ extension Topic {
     }
 
     func lockName(of consumer: String) -> String {
-        // The name of a topic may have slashes too.
-        let escaped = consumer.split(separator: "/", omittingEmptySubsequences: false).joined(separator: "%2F")
+        // The name of a topic may have slashes too. A percent sign is escaped only where two names would share a lock.
+        let isAmbiguous = consumer.contains("%2F") || consumer.contains("%25")
+        let escaped = (isAmbiguous ? consumer.replacing("%", with: "%25") : consumer).replacing("/", with: "%2F")
         return "holdfast/consumers/\(name)/\(escaped)"
     }
 

@@ -210,7 +210,9 @@ class Topics(Locks):
         Asking for the next message commits the one before. Before you leave the block, call `messages.commit()`.
         Of several processes one holds the consumer's lock, and the others wait as in `lock`.
         """
-        async with self.lock(f"holdfast/consumers/{topic}/{consumer.replace('/', '%2F')}", wait=wait, ttl=ttl) as lock:
+        # A percent sign is escaped only where two names would share a lock.
+        name = consumer.replace("%", "%25") if "%2F" in consumer or "%25" in consumer else consumer
+        async with self.lock(f"holdfast/consumers/{topic}/{name.replace('/', '%2F')}", wait=wait, ttl=ttl) as lock:
             with contextlib.closing(Consumer(self, topic, consumer, lock)) as messages:
                 await messages._start()
                 yield messages
