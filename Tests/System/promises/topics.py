@@ -248,6 +248,22 @@ def test_relay_whose_position_was_deleted(lab: Lab) -> None:
     expect("each message once", sh("holdfast topic subscribe u --from oldest --no-follow"), sh("seq 5"))
 
 
+def test_relays_of_one_name_to_two_destinations(lab: Lab) -> None:
+    sh, other = start(lab), Shell(lab.member().start())
+    for side in [sh, other]:
+        side.wait_for_history()
+    sh.start("first", relay_line(sh))
+    sh.until("holdfast topic info t | grep 'relay/u: next offset 5'")
+    sh.start("second", f"holdfast relay t --into u --to {other.member.endpoint}").wait_for_output("another destination")
+
+
+def test_consumers_with_similar_names_have_their_own_locks(lab: Lab) -> None:
+    sh = start(lab)
+    for number, name in enumerate(["a/b", "a%2Fb", "a%252Fb"]):
+        sh.start(f"consumer{number}", f"holdfast topic consume t {name} -- true")
+        sh.until(f"holdfast topic info t | grep '{name}: next offset 5'")
+
+
 def test_queue_with_a_long_name_can_be_cleared(lab: Lab) -> None:
     sh, name = start(lab), "q" * 5_000
     sh.fails(f"holdfast queue put {name} item", "4,096 bytes", code=2)
@@ -286,6 +302,10 @@ def test_advice_for_ids_and_tokens(lab: Lab) -> None:
         sh.fails(f"holdfast {line} --request-id denied --user app:pw", "This attempt was rejected")
     sh("holdfast put k v --request-id pay --user app:pw")
     sh.fails("holdfast outcome pay", "the IDs of user root")
+    sh("holdfast quota set prefix q/ --keys 1; holdfast queue put q first")
+    sh.fails("holdfast queue put q second --request-id full", "This attempt was rejected")
+    line = "holdfast topic subscribe t --from oldest --no-follow --user app:pw"
+    sh(f"holdfast user revoke-role app app; {line} 2>&1 | tail -3 | bash -e; {line}")
     sh.fails(f"holdfast lock job -- env -u HOLDFAST_USER holdfast put k v --endpoints {other.endpoint}",
              "For a write to another cluster, unset that variable")
 

@@ -1,3 +1,4 @@
+internal import EtcdAPI
 internal import Holdfast
 
 /// The text of an error, including its effect on the data.
@@ -31,7 +32,8 @@ struct ErrorText: CustomStringConvertible {
 extension HoldfastError {
     /// A rejection does not use up an ID of the application, and says nothing about other attempts with it.
     fileprivate var rejectsNamedWrite: Bool {
-        request?.isNamed == true && [.permissionDenied, .invalid, .notFound, .lost].contains(kind)
+        let isFull = isQuota || message == EtcdError.noSpace.message
+        return request?.isNamed == true && (isFull || [.permissionDenied, .invalid, .notFound, .lost].contains(kind))
     }
 
     /// A further line that says how to resolve an unknown outcome; empty if the write had no request ID, or that is forgotten.

@@ -25,8 +25,9 @@ extension CommandContext {
             // Other users may have its other roles too.
             let role = user.shellWord
             let grants = Set(missing).sorted().prefix(5).map { "role grant-permission \(role) \($0)" }
+            // The user may not ask whether that role exists.
             return !roles.contains(user) && !grants.isEmpty
-                ? ["role add \(role)", "user grant-role \(role) \(role)"] + grants : grants
+                ? ["role add \(role) || true", "user grant-role \(role) \(role)"] + grants : grants
         }
         guard let commands, !commands.isEmpty else { return }
         note(
@@ -120,7 +121,8 @@ struct NeededPermission {
 
     private static func all(of operation: RequestOp.Request?) -> [Self] {
         switch operation {
-        case .range(let range): [Self(.read, range.key, range.rangeEnd)]
+        case .range(let range):
+            topic(of: range.key).map { of(.topic, $0, .read) } ?? [Self(.read, range.key, range.rangeEnd)]
         case .put(let put): [Self(put.prevKV ? .readWrite : .write, put.key)]
         case .deleteRange(let deletion): [Self(deletion.prevKV ? .readWrite : .write, deletion.key, deletion.rangeEnd)]
         case .txn(let nested):
@@ -128,6 +130,13 @@ struct NeededPermission {
                 + (nested.success + nested.failure).flatMap { all(of: $0.request) }
         case nil: []
         }
+    }
+
+    /// The library reads some keys of a topic itself.
+    private static func topic(of key: [UInt8]) -> String? {
+        let prefix = "\0holdfast/topic/".utf8
+        guard key.starts(with: prefix), let end = key.dropFirst(prefix.count).firstIndex(of: 0) else { return nil }
+        return String(decoding: key[prefix.count..<end], as: UTF8.self)
     }
 
     /// A write needs permission to read what its fencing token belongs to.
