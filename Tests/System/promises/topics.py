@@ -27,12 +27,16 @@ def relay_line(sh: Shell) -> str:
 
 
 def save_and_restore(sh: Shell) -> None:
-    cluster = sh.member.cluster
     sh("holdfast snapshot save backup.db")
+    restore(sh, "backup.db")
+
+
+def restore(sh: Shell, backup: str) -> None:
+    cluster = sh.member.cluster
     cluster.kill()
     for member in cluster:
         shutil.rmtree(member.directory)
-    cluster.restore("backup.db").start()
+    cluster.restore(backup).start()
 
 
 def test_outcome_of_printed_ids_after_restore(lab: Lab) -> None:
@@ -246,6 +250,18 @@ def test_relay_whose_position_was_deleted(lab: Lab) -> None:
     sh.start("again", line)
     sh(f"{line} --wait-for 5")
     expect("each message once", sh("holdfast topic subscribe u --from oldest --no-follow"), sh("seq 5"))
+
+
+def test_destination_restored_to_before_the_first_reset(lab: Lab) -> None:
+    sh, there = start(lab), start(lab)
+    there("holdfast snapshot save before.db")
+    line = f"holdfast relay t --to {there.member.cluster.endpoints} --dest-user root:pw"
+    sh(f"{line} --reset 5; holdfast topic publish t 5")
+    relay = sh.start("relay", line)
+    sh.until("holdfast topic info t | grep 'relay/t: next offset 6'")
+    restore(there, "before.db")
+    expect("it ends", (relay.exit_code(), "first offset that the destination lacks" in relay.output()), (1, True))
+    expect("and repeats nothing", there("holdfast topic subscribe t --from oldest --no-follow"), sh("seq 4"))
 
 
 def test_relays_of_one_name_to_two_destinations(lab: Lab) -> None:

@@ -86,17 +86,17 @@ extension TopicRelay {
         try await atSource { try await topic.description().consumers.first { $0.consumer == consumer } }
     }
 
-    /// Fails if the position was deleted, and the copies were not. A restore takes both, and gives the destination another tag.
+    /// Fails if the relay has run before and has no position. Nothing tells which messages the destination's topic has then:
+    /// the position may have been deleted, or restored to before a reset that skipped them.
     func checkNotCopied(_ reported: ConsumerPosition?, of status: TopicStatus, into target: String) async throws {
-        guard let reported, reported.offset > status.firstOffset, reported.token != 0,
-            reported.token == Self.tag(of: target, in: try await destination.history() ?? 0),
+        guard let reported, reported.offset > status.firstOffset,
             let copies = try await destination.unlessRejected({ () throws(HoldfastError) in
                 try await destination.topic(target).description()
             }), copies.next > max(copies.initial, 1), try await stored() == nil
         else { return }
         throw HoldfastError(
             .exists, .notApplied,
-            "relay \(name) has copied the messages before offset \(reported.offset) or more, but its position \(key) is missing: reset it to the first offset that the destination lacks"
+            "relay \(name) has run before, up to offset \(reported.offset) or further, but the destination has messages in topic \(target) and no position \(key): reset it to the first offset that the destination lacks. A relay to another destination needs another name"
         )
     }
 }
