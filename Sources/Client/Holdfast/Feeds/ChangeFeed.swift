@@ -189,6 +189,8 @@ public struct FeedStatus: Hashable, Sendable {
     public var position: Revision
     /// The number of revisions after the position, whichever keys they changed.
     public var lag: Int64
+    /// Whether the position is from before a restore, or of another cluster. The lag says nothing then.
+    package var isOfOtherHistory = false
 }
 
 extension HoldfastClient {
@@ -201,13 +203,15 @@ extension HoldfastClient {
     public func changeFeeds() async throws(HoldfastError) -> [FeedStatus] {
         let start = FeedPosition.prefix + Array(prefix.utf8)
         let found = try await withoutPrefix.readableKeys(beginningWith: start)
+        let history = found.content.isEmpty ? 0 : try await history(at: found.revision) ?? 0
         return found.content.compactMap { keyValue in
             guard let revision = FeedPosition.revision(in: keyValue.value.bytes) else { return nil }
             let position = FeedPosition(decoding: keyValue.value.bytes)
             return FeedStatus(
                 name: String(decoding: keyValue.key.bytes.dropFirst(start.count), as: UTF8.self),
                 range: KeyRange(start: position?.start ?? [], end: position?.end ?? []), position: Revision(revision),
-                lag: max(0, found.revision.number - revision))
+                lag: max(0, found.revision.number - revision),
+                isOfOtherHistory: history != 0 && ![0, history].contains(position?.history ?? 0))
         }
     }
 }

@@ -25,6 +25,15 @@ extension Topic {
     ) async throws -> Result {
         try await client.withMessages(of: [name: start], body)
     }
+
+    /// The message at an offset, or after the gap in which that lies; nil if it was deleted. It waits for one that is not published yet.
+    package func firstMessage(from offset: Int64) async throws -> Message? {
+        do {
+            return try await withMessages(from: .offset(offset)) { try await $0.reader.nextBatch(atMost: 1).first }
+        } catch let error as HoldfastError where error.code == .offsetGone {
+            return nil
+        }
+    }
 }
 
 extension HoldfastClient {

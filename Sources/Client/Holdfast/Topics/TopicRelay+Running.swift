@@ -133,16 +133,8 @@ extension TopicRelay {
         return try await firstMessage(from: offset).flatMap { $0.offset == offset ? $0 : nil }
     }
 
-    /// The message at an offset, or after the gap in which that lies; nil if it was deleted. It waits for one that is not published yet.
     func firstMessage(from offset: Int64) async throws -> Message? {
-        do {
-            return try await topic.withMessages(from: .offset(offset)) {
-                try await $0.reader.nextBatch(atMost: 1).first
-            }
-        } catch let error as HoldfastError {
-            guard error.code == .offsetGone else { throw SourceError(error: error) }
-            return nil
-        }
+        try await atSource { try await topic.firstMessage(from: offset) }
     }
 
     /// The position in `history`, if the source was only moved; otherwise unchanged.

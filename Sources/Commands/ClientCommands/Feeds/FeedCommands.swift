@@ -31,11 +31,17 @@ private struct FeedListCommand: ClientCommand {
         let feeds = try await context.withClient { try await $0.changeFeeds() }
         let table = TextTable(
             ["name", "from", "position", "behind"],
-            feeds.map { [$0.name, context.notation.text(key: $0.range.bounds.key), "\($0.position)", "\($0.lag)"] })
+            feeds.map {
+                [
+                    $0.name, context.notation.text(key: $0.range.bounds.key), "\($0.position)",
+                    $0.isOfOtherHistory ? "unknown: another history" : "\($0.lag)",
+                ]
+            })
         let objects: [JSONValue] = feeds.map {
             .members([
                 "name": .text($0.name), "key": .bytes($0.range.bounds.key), "range_end": .bytes($0.range.bounds.end),
                 "position": .number($0.position.number), "behind": .number($0.lag),
+                "other_history": $0.isOfOtherHistory ? .flag(true) : nil,
             ])
         }
         try context.show(table.lines, json: .members(["feeds": .array(objects)]), table: table)

@@ -52,6 +52,8 @@ struct TopicInfoCommand: ClientCommand {
 
     func run(in context: CommandContext) async throws -> ExitCode {
         var rows: [(String, Int64, Int)] = []
+        // Consumers up to this offset are overtaken.
+        var lastDeleted: Int64 = 0
         let status = try await context.withClient { client in
             let status = try await client.topic(topic).status()
             for (name, offset) in status.listedConsumers {
@@ -60,17 +62,25 @@ struct TopicInfoCommand: ClientCommand {
                 if behind > status.messages { behind = try await client.topic(topic).countMessages(from: offset) }
                 rows.append((name, offset, behind))
             }
+            // An offset below the oldest message may also be in the gap of a restore.
+            for offset in Set(rows.map(\.1)).sorted(by: >) where offset < status.firstOffset && status.messages > 0 {
+                guard try await client.topic(topic).firstMessage(from: offset) == nil else { continue }
+                lastDeleted = offset
+                break
+            }
             return status
         }
         var lines = Lines(
             "\(status.messages) messages, \(ByteCount.text(Int64(status.bytes)))",
             "oldest \(status.firstOffset), next \(status.nextOffset)", "keeps \(status.retention.text)")
+        func remark(_ offset: Int64) -> String { offset <= lastDeleted ? " (its next message was deleted)" : "" }
         for (name, offset, behind) in rows {
-            lines.add("consumer \(name): next offset \(offset), \(behind) behind")
+            lines.add("consumer \(name): next offset \(offset), \(behind) behind\(remark(offset))")
         }
         try context.show(
             lines, json: status.json,
-            table: TextTable(["consumer", "next offset", "behind"], rows.map { [$0.0, "\($0.1)", "\($0.2)"] }))
+            table: TextTable(
+                ["consumer", "next offset", "behind"], rows.map { [$0.0, "\($0.1)", "\($0.2)\(remark($0.1))"] }))
         return .done
     }
 }
