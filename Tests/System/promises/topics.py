@@ -280,6 +280,41 @@ def test_consumers_with_similar_names_have_their_own_locks(lab: Lab) -> None:
         sh.until(f"holdfast topic info t | grep '{name}: next offset 5'")
 
 
+def test_consumers_that_look_like_a_group(lab: Lab) -> None:
+    sh = start(lab)
+    sh("holdfast topic subscribe t --consumer year/2026 --limit 1")
+    sh.fails("holdfast topic reset t year --to next", "has no consumer or group")
+    sh.start("group", GROUP.replace(" g ", " year "))
+    sh.until("holdfast topic info t | grep 'year/0-of-2: next offset 5'")
+
+
+def test_positions_of_a_group_that_has_another_topic_now(lab: Lab) -> None:
+    sh = start(lab)
+    group = sh.start("old", GROUP)
+    sh.until("test $(holdfast topic info t | grep -c 'next offset 5') = 2")
+    group.stop()
+    sh("holdfast partition remove g; holdfast topic configure new")
+    sh.start("new", GROUP.replace(" t ", " new "))
+    sh.until("test $(holdfast topic info new | grep -c 'next offset 1') = 2")
+    sh("holdfast topic reset t g --forget")
+    sh.fails("holdfast topic reset new g --forget", "a process runs")
+
+
+def test_lags_after_a_restore(lab: Lab) -> None:
+    sh = start(lab)
+    sh.wait_for_history()
+    feed = sh.start("feed", "holdfast feed follow f key -- true")
+    sh.until("holdfast feed list | grep key")
+    feed.stop()
+    sh("holdfast topic subscribe t --consumer lost --limit 1; holdfast topic subscribe t --consumer done --limit 4")
+    save_and_restore(sh)
+    sh.until("holdfast feed list | grep 'another history'")
+    sh("holdfast topic publish t 5; holdfast topic configure t --messages 1")
+    expect("only the overtaken consumer is marked", sh("holdfast topic info t").splitlines()[-2:],
+           ["consumer done: next offset 5, 1 behind",
+            "consumer lost: next offset 2, 1 behind (its next message was deleted)"])
+
+
 def test_queue_with_a_long_name_can_be_cleared(lab: Lab) -> None:
     sh, name = start(lab), "q" * 5_000
     sh.fails(f"holdfast queue put {name} item", "4,096 bytes", code=2)

@@ -25,6 +25,13 @@ struct GroupUse {
         }
     }
 
+    /// Whether the group is known to consume another topic than this one.
+    static func isOfOtherTopic(than topic: String, _ table: PartitionTable) -> Bool {
+        let (texts, own) = (texts(in: table), phrase + topic)
+        return !texts.isEmpty
+            && !texts.contains { $0 == own || $0.hasPrefix("\(own),") || $0.hasPrefix("Swift \(own),") }
+    }
+
     /// Describes a use of the group that conflicts with this one.
     func other(in table: PartitionTable) -> String? {
         let own = [text] + (division.isEmpty ? [Self.phrase + topic] : [])

@@ -168,7 +168,8 @@ extension Topic {
         guard consumer.utf8.starts(with: "\(group)/".utf8) else { return nil }
         let name = consumer.dropFirst(group.count + 1)
         let rest = name.drop(while: \.isNumber)
-        return rest.count < name.count && (rest.isEmpty || rest.hasPrefix("-of-")) ? String(rest) : nil
+        guard let number = Int(name.dropLast(rest.count)), number < GroupUse.partitionsMax else { return nil }
+        return rest.isEmpty || rest.hasPrefix("-of-") ? String(rest) : nil
     }
 
     /// Commits the messages that `body` reports while it continues. One commit runs at a time, and covers all messages until then.

@@ -178,7 +178,7 @@ extension Topic {
                 let number = Int(consumer.dropFirst(group.count + 1).prefix(while: \.isNumber))
             else { return false }
             let table = try await client.partitions(of: group).table()
-            return number < table.count && table[number].owner != nil
+            return number < table.count && table[number].owner != nil && !GroupUse.isOfOtherTopic(than: name, table)
         } catch {
             guard [.permissionDenied, .notFound, .invalid].contains(error.kind) else { throw error }
             return error.kind == .permissionDenied ? nil : false
