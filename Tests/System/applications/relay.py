@@ -113,6 +113,19 @@ def test_stops_after_restore(lab: Lab) -> None:
     expect("after a reset it copies the new messages", messages(pair.b), pair.sent)
 
 
+def test_stops_after_an_outage_at_its_first_start(lab: Lab) -> None:
+    pair = Pair(lab, "--messages 10")
+    pair.publish(1)
+    pair.b.kill()
+    relay = pair.start()
+    relay.wait_for_output("starts again")
+    for _ in range(3):
+        pair.publish(20)
+    pair.b.start()
+    expect("it stops, and says why", (relay.exit_code(), "were deleted" in relay.output()), (1, True))
+    expect("it does so at each start", pair.start().exit_code(), 1)
+
+
 def test_stops_at_deleted_messages(lab: Lab) -> None:
     pair = Pair(lab, "--messages 10")
     empty = pair.b.save_backup()

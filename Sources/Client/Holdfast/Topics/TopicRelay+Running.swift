@@ -9,6 +9,8 @@ internal import Synchronization
 extension TopicRelay {
     private typealias Apply = (Message, TransactionScope) async throws -> Void
 
+    typealias SourceState = (status: TopicStatus, history: UInt64)
+
     /// The first offset that is not known to have taken effect.
     private final class Progress: Sendable {
         let next: Atomic<Int64>
@@ -54,7 +56,9 @@ extension TopicRelay {
     public func run(
         isolation: isolated (any Actor)? = #isolation, _ apply: (Message, TransactionScope) async throws -> Void
     ) async throws {
-        try await retrying { try await relay(into: RelayPosition.function, atMost: Self.appliedMax, apply) }
+        try await retryingRun {
+            try await relay(into: RelayPosition.function, since: $0, atMost: Self.appliedMax, apply)
+        }
     }
 
     /// Publishes each message once in the destination, as ``run(isolation:_:)`` applies it. The copies have offsets of their own.
@@ -62,7 +66,7 @@ extension TopicRelay {
     /// - Parameter target: the topic in the destination; by default that with the same name. A missing one gets the retention of the source.
     public func copy(into target: String? = nil) async throws {
         let target = target ?? topic.name
-        try await retrying {
+        try await retryingRun { start in
             let (status, history) = try await sourceState()
             if var position = try await stored(), !position.claim(for: target) { throw takenError }
             try await destination.topic(target).createIfMissing(keeping: status.retention)
@@ -72,7 +76,19 @@ extension TopicRelay {
             if let error = try await loopError(into: target, from: history) { throw error }
             if status.messages > 0 { try await checkForCopies(in: status, from: target) }
             if try await stored() == nil { try await checkFirstRun(from: status, into: target) }
-            try await relay(into: target, atMost: Topic.publishedMax) { $1.publish($0.value, to: target) }
+            try await relay(into: target, since: start, atMost: Topic.publishedMax) { $1.publish($0.value, to: target) }
+        }
+    }
+
+    /// Passes the first state of the source to each attempt. A new relay begins there, however long the destination is unavailable.
+    private func retryingRun(isolation: isolated (any Actor)? = #isolation, _ body: (SourceState) async throws -> Void)
+        async throws
+    {
+        var first: SourceState?
+        try await retrying {
+            let start = if let first { first } else { try await sourceState() }
+            first = start
+            try await body(start)
         }
     }
 
@@ -81,10 +97,11 @@ extension TopicRelay {
     }
 
     private func relay(
-        into target: String, atMost most: Int, isolation: isolated (any Actor)? = #isolation, _ apply: Apply
+        into target: String, since start: SourceState, atMost most: Int, isolation: isolated (any Actor)? = #isolation,
+        _ apply: Apply
     ) async throws {
         try await HoldfastClient.$waitsForRate.withValue(true) {
-            let first = try await begin(into: target)
+            let first = try await begin(into: target, since: start)
             try await announce(first.next, into: target)
             let progress = Progress(first)
             let result = await destination.run(
@@ -117,7 +134,7 @@ extension TopicRelay {
         throw error
     }
 
-    /// Makes the relay start again. Only ``begin(into:)`` decides whether it can go on.
+    /// Makes the relay start again. Only ``begin(into:since:)`` decides whether it can go on.
     private static func restart(_ reason: String) -> HoldfastError { HoldfastError(.conflict, .notApplied, reason) }
 
     /// Whether only the gap that a restore leaves lies between an offset and the oldest message.
@@ -152,26 +169,45 @@ extension TopicRelay {
         return status.firstOffset > initial ? try await !isInGap(initial, status) : false
     }
 
-    /// The stored position, if the source has all messages from there on.
-    private func begin(into target: String) async throws -> RelayPosition {
-        let known = try await stored()
-        let source = try await sourceTime(since: known?.bookmark ?? "")
+    /// Stores the position of a new relay.
+    private func createPosition(into target: String, since start: SourceState) async throws -> RelayPosition {
+        let source = try await sourceTime()
         let (status, history) = try await sourceState()
-        var position = known ?? RelayPosition(at: status.firstOffset, of: status, history: history)
-        if known == nil {
-            position.startsAtOldest = status.mayDeleteOldest
-            position.accept(source)
-        }
-        guard position.claim(for: target) else { throw takenError }
         // The limits that have deleted messages may have been removed since.
-        if known == nil, status.position(of: consumer) != nil, try await hasDeletedMessages(status),
-            try await stored() == nil
-        {
+        if status.position(of: consumer) != nil, try await hasDeletedMessages(status), try await stored() == nil {
             throw HoldfastError(
                 .offsetGone, .notApplied,
                 "relay \(name) has run before, but this destination has no position, and the source has no messages before offset \(status.firstOffset)"
             )
         }
+        let continuesStart = [0, history].contains(start.history) && start.status.nextOffset <= status.nextOffset
+        let first = continuesStart ? start.status : status
+        var position = RelayPosition(at: first.firstOffset, of: first, history: history)
+        position.startsAtOldest = first.mayDeleteOldest
+        position.accept(source)
+        guard position.claim(for: target) else { throw takenError }
+        // As it is read again: a position without a bookmark gets one from its history.
+        return try await replace(nil, with: RelayPosition(position.value) ?? position)
+    }
+
+    private func replace(_ known: RelayPosition?, with position: RelayPosition) async throws -> RelayPosition {
+        try await destination.transaction { scope in
+            guard try parse(try await scope.get(key)) == known else {
+                throw Self.restart("another process has moved the position")
+            }
+            scope.put(key, position.value)
+            return position
+        }
+    }
+
+    /// The stored position, if the source has all messages from there on.
+    private func begin(into target: String, since first: SourceState) async throws -> RelayPosition {
+        let known =
+            if let found = try await stored() { found } else { try await createPosition(into: target, since: first) }
+        let source = try await sourceTime(since: known.bookmark)
+        let (status, history) = try await sourceState()
+        var position = known
+        guard position.claim(for: target) else { throw takenError }
         position = try await followingMove(position, to: history)
         if source.setBack { throw setBackError }
         if position.differs(from: history) || position.next > status.nextOffset {
@@ -193,14 +229,7 @@ extension TopicRelay {
         if position.hasOnlyHistory, source.history == history, !source.bookmark.isEmpty {
             position.bookmark = source.bookmark
         }
-        guard position != known else { return position }
-        return try await destination.transaction { [position] scope in
-            guard try parse(try await scope.get(key)) == known else {
-                throw Self.restart("another process has moved the position")
-            }
-            scope.put(key, position.value)
-            return position
-        }
+        return position == known ? position : try await replace(known, with: position)
     }
 
     private func follow(

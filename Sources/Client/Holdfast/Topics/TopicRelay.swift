@@ -276,7 +276,7 @@ public struct TopicRelay: Sendable {
         return time.setBack ? true : try await followingMove(position, to: time.history).differs(from: time.history)
     }
 
-    func sourceState() async throws -> (status: TopicStatus, history: UInt64) {
+    func sourceState() async throws -> SourceState {
         (try await atSource { try await topic.status() }, try await sourceHistory())
     }
 
