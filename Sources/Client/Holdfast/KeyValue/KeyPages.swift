@@ -1,3 +1,6 @@
+internal import EtcdAPI
+internal import Protobuf
+
 /// The keys of a range at one revision, in ascending order and in pages. Get them with ``HoldfastClient/pages(of:at:keysPerPage:)``.
 public struct KeyPages: AsyncSequence, Sendable {
     public typealias Element = [KeyValue]
@@ -48,6 +51,12 @@ extension HoldfastClient {
 
     /// The revision of a linearizable read that needs no other permission than for the range, and reads at most one key.
     package func currentRevision(readableIn range: KeyRange) async throws(HoldfastError) -> Revision {
-        try await count(.key(Key(range.start))).revision
+        do throws(HoldfastError) { return try await count(.key(Key(range.start))).revision } catch {
+            // The advice must name the permission for the whole range.
+            var error = error
+            let keys = absolute(range)
+            error.denied?.message = RangeRequest(key: keys.start, rangeEnd: keys.end).encoded()
+            throw error
+        }
     }
 }
