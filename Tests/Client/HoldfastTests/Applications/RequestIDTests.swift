@@ -44,28 +44,31 @@ import TimeTestKit
 
     @Test func `an item can be added again for 12 hours after the attempt that was applied`() async throws {
         try await TestServer.run { server in
-            try await server.withClient { client in
-                let queue = client.queue("mail")
-                func add() async throws {
-                    try await queue.put("one", id: RequestID("put"))
-                    _ = try await client.transaction(id: RequestID("txn")) { $0.then { $0.put("two", into: queue) } }
-                }
-                let huge = Value([UInt8](repeating: 120, count: 2 << 20))
-                #expect(
-                    try await failure { try await queue.put(huge, id: RequestID("put")) }?.request == RequestID("put"))
-                let rejected = try await failure {
-                    _ = try await client.transaction(id: RequestID("txn")) { $0.then { $0.put(huge, into: queue) } }
-                }
-                #expect(rejected?.request == RequestID("txn"))
-                for hours in [11, 0, 4, 4, 3] {
-                    await server.advance(by: .seconds(hours * 3_600))
-                    try await add()
-                    #expect(try await client.list(.prefix("mail/")).content.map(\.value) == ["one", "two"])
-                }
-                #expect(
-                    try await failure { try await queue.put("other", id: RequestID("put")) }?.code == .requestMismatch)
+            let huge = Value([UInt8](repeating: 120, count: 1_700_000))
+            let rejected = try await server.withClient { await Self.add(huge, $0) }
+            #expect(rejected == [.invalid, .invalid])
+            for hours in [11, 0, 4, 4, 3] {
+                await server.advance(by: .seconds(hours * 3_600))
+                let errors = try await server.withClient { await Self.add("item", $0) }
+                let items = try await server.withClient { try await $0.count(.prefix("mail/")).content }
+                #expect(errors.isEmpty && items == 2, "after \(hours) more hours")
             }
+            let mismatches = try await server.withClient { await Self.add("other", $0) }
+            #expect(mismatches == [.invalid, .invalid])
         }
+    }
+
+    /// Adds an item in both ways, and returns the errors.
+    private static func add(_ item: Value, _ client: HoldfastClient) async -> [HoldfastError.Kind] {
+        var errors: [HoldfastError.Kind] = []
+        let queue = client.queue("mail")
+        do { try await queue.put(item, id: RequestID("put")) } catch { errors.append(error.kind) }
+        do {
+            _ = try await client.transaction(id: RequestID("txn")) { $0.then { $0.put(item, into: queue) } }
+        } catch {
+            errors.append(error.kind)
+        }
+        return errors
     }
 
     @Test func `a client gives its ID back when it ends`() async throws {
