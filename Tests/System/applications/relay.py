@@ -121,9 +121,14 @@ def test_stops_after_an_outage_at_its_first_start(lab: Lab) -> None:
     relay.wait_for_output("starts again")
     for _ in range(3):
         pair.publish(20)
+    expect("the source shows it", "relay-start/orders: next offset 2" in holdfast(pair.a, "topic info orders"))
+    relay.stop()
+    relay = pair.start()
     pair.b.start()
     expect("it stops, and says why", (relay.exit_code(), "were deleted" in relay.output()), (1, True))
     expect("it does so at each start", pair.start().exit_code(), 1)
+    run(*pair.words, "--reset", "continue")
+    expect("a reset ends that", "relay-start" in holdfast(pair.a, "topic info orders"), False)
 
 
 def test_stops_at_deleted_messages(lab: Lab) -> None:

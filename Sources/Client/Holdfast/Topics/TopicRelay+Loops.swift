@@ -1,7 +1,7 @@
 internal import Bytes
 internal import HoldfastAPI
 
-/// Keeps a relay from copying what the destination has already: the copies of an opposite relay, or its own.
+/// Keeps a relay from copying the copies of an opposite relay back.
 extension TopicRelay {
     /// Identifies a topic of a cluster. A relay stores that of its target as the token of its consumer in the source.
     static func tag(of topic: String, in history: UInt64) -> Int64 {
@@ -59,44 +59,5 @@ extension TopicRelay {
                 "topic \(topic.name) has copies from topic \(target) of the destination, which would get them again: reset this relay to the first offset that is not a copy"
             )
         }
-    }
-
-    /// For a relay without a position, which starts with the oldest message.
-    func checkFirstRun(from status: TopicStatus, into target: String) async throws {
-        let reported = try await reportedPosition()
-        try await checkNotCopied(reported, of: status, into: target)
-        let own = Self.tag(of: target, in: try await destination.history() ?? 0)
-        let hasMessages = try await destination.topic(target).status().messages > 0
-        guard try await stored() == nil else { return }
-        if let reported, reported.token != 0, own != 0, reported.token != own {
-            destination.configuration.log(
-                .warning,
-                "a relay of this name has had another destination: if that is still in use, give this relay another name, or the source shows the lag of only one",
-                ["relay": name])
-        }
-        if hasMessages, status.messages > 0 {
-            destination.configuration.log(
-                .warning, "a new relay adds all stored messages to a topic that has messages",
-                ["relay": name, "topic": target])
-        }
-    }
-
-    /// This relay's consumer in the source.
-    func reportedPosition() async throws -> ConsumerPosition? {
-        try await atSource { try await topic.description().consumers.first { $0.consumer == consumer } }
-    }
-
-    /// Fails if the relay has run before and has no position. Nothing tells which messages the destination's topic has then:
-    /// the position may have been deleted, or restored to before a reset that skipped them.
-    func checkNotCopied(_ reported: ConsumerPosition?, of status: TopicStatus, into target: String) async throws {
-        guard let reported, reported.offset > status.firstOffset,
-            let copies = try await destination.unlessRejected({ () throws(HoldfastError) in
-                try await destination.topic(target).description()
-            }), copies.next > max(copies.initial, 1), try await stored() == nil
-        else { return }
-        throw HoldfastError(
-            .exists, .notApplied,
-            "relay \(name) has run before, up to offset \(reported.offset) or further, but the destination has messages in topic \(target) and no position \(key): reset it to the first offset that the destination lacks. A relay to another destination needs another name"
-        )
     }
 }

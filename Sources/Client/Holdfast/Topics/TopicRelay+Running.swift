@@ -9,8 +9,6 @@ internal import Synchronization
 extension TopicRelay {
     private typealias Apply = (Message, TransactionScope) async throws -> Void
 
-    typealias SourceState = (status: TopicStatus, history: UInt64)
-
     /// The first offset that is not known to have taken effect.
     private final class Progress: Sendable {
         let next: Atomic<Int64>
@@ -80,18 +78,6 @@ extension TopicRelay {
         }
     }
 
-    /// Passes the first state of the source to each attempt. A new relay begins there, however long the destination is unavailable.
-    private func retryingRun(isolation: isolated (any Actor)? = #isolation, _ body: (SourceState) async throws -> Void)
-        async throws
-    {
-        var first: SourceState?
-        try await retrying {
-            let start = if let first { first } else { try await sourceState() }
-            first = start
-            try await body(start)
-        }
-    }
-
     private func warnOfMissingCopies(in target: String) {
         destination.configuration.log(.warning, Self.missingCopies, ["relay": name, "topic": target])
     }
@@ -103,6 +89,7 @@ extension TopicRelay {
         try await HoldfastClient.$waitsForRate.withValue(true) {
             let first = try await begin(into: target, since: start)
             try await announce(first.next, into: target)
+            await forgetStart()
             let progress = Progress(first)
             let result = await destination.run(
                 { try await follow(progress, PartSize(atMost: most), apply) },
@@ -164,33 +151,7 @@ extension TopicRelay {
         return position
     }
 
-    private func hasDeletedMessages(_ status: TopicStatus) async throws -> Bool {
-        let initial = max(try await atSource { try await topic.description().initial }, 1)
-        return status.firstOffset > initial ? try await !isInGap(initial, status) : false
-    }
-
-    /// Stores the position of a new relay.
-    private func createPosition(into target: String, since start: SourceState) async throws -> RelayPosition {
-        let source = try await sourceTime()
-        let (status, history) = try await sourceState()
-        // The limits that have deleted messages may have been removed since.
-        if status.position(of: consumer) != nil, try await hasDeletedMessages(status), try await stored() == nil {
-            throw HoldfastError(
-                .offsetGone, .notApplied,
-                "relay \(name) has run before, but this destination has no position, and the source has no messages before offset \(status.firstOffset)"
-            )
-        }
-        let continuesStart = [0, history].contains(start.history) && start.status.nextOffset <= status.nextOffset
-        let first = continuesStart ? start.status : status
-        var position = RelayPosition(at: first.firstOffset, of: first, history: history)
-        position.startsAtOldest = first.mayDeleteOldest
-        position.accept(source)
-        guard position.claim(for: target) else { throw takenError }
-        // As it is read again: a position without a bookmark gets one from its history.
-        return try await replace(nil, with: RelayPosition(position.value) ?? position)
-    }
-
-    private func replace(_ known: RelayPosition?, with position: RelayPosition) async throws -> RelayPosition {
+    func replace(_ known: RelayPosition?, with position: RelayPosition) async throws -> RelayPosition {
         try await destination.transaction { scope in
             guard try parse(try await scope.get(key)) == known else {
                 throw Self.restart("another process has moved the position")

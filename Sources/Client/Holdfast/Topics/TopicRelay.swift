@@ -156,6 +156,7 @@ public struct TopicRelay: Sendable {
 
     /// Only for the source's metrics.
     private func reportReset(to offset: Int64) async {
+        await forgetStart()
         guard let known = try? await reportedPosition() else { return }
         var request = CommitRequest()
         (request.topic, request.consumer, request.token) = (topic.name, consumer, known.token)

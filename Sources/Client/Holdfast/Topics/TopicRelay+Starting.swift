@@ -1,0 +1,118 @@
+internal import HoldfastAPI
+
+/// Decides where a relay without a position begins. Only its consumers in the source tell whether it has been started, or has run, before.
+extension TopicRelay {
+    typealias SourceState = (status: TopicStatus, history: UInt64)
+
+    /// The consumer of a new relay until it has a position. Its offset is the first that must not be skipped, so it is no progress.
+    private var startConsumer: String { "relay-start/\(name)" }
+
+    /// This relay's consumer in the source.
+    func reportedPosition() async throws -> ConsumerPosition? {
+        try await atSource { try await topic.description().consumers.first { $0.consumer == consumer } }
+    }
+
+    /// Passes the state of the source at the first start to each attempt, however long the destination is unavailable.
+    func retryingRun(isolation: isolated (any Actor)? = #isolation, _ body: (SourceState) async throws -> Void)
+        async throws
+    {
+        var (first, isNew) = (SourceState?.none, false)
+        do {
+            try await retrying {
+                if first == nil { (first, isNew) = try await recordStart() }
+                if let first { try await body(first) }
+            }
+        } catch let error as HoldfastError where isNew && error.code != .offsetGone && !Task.isCancelled {
+            // A relay that is rejected leaves no consumer behind.
+            try? await namingCluster { await forgetStart() }
+            throw error
+        }
+    }
+
+    private func recordStart() async throws -> (SourceState, isNew: Bool) {
+        let (found, history) = try await sourceState()
+        var status = found
+        if let start = status.position(of: startConsumer), (1...status.nextOffset).contains(start) {
+            (status.firstOffset, status.nextOffset) = (min(status.firstOffset, start), start)
+            return ((status, history), false)
+        }
+        guard status.position(of: consumer) == nil else { return ((status, history), false) }
+        do throws(HoldfastError) { try await changeStart(.advance, to: status.nextOffset) } catch {
+            // The source may be full, or the name too long. An error that matters comes again with the first report.
+            guard error.kind == .limit || !error.isPassing else { throw SourceError(error: error) }
+        }
+        return ((status, history), true)
+    }
+
+    /// If this fails, the next run does it.
+    func forgetStart() async {
+        guard (try? await topic.status())?.position(of: startConsumer) != nil else { return }
+        try? await changeStart(.forget, to: 0)
+    }
+
+    private func changeStart(_ change: CommitRequest.Change, to offset: Int64) async throws(HoldfastError) {
+        var request = CommitRequest()
+        (request.topic, request.consumer, request.offset, request.change) = (topic.name, startConsumer, offset, change)
+        _ = try await topic.client.write(.topicsCommit, request)
+    }
+
+    /// Stores the position of a new relay.
+    func createPosition(into target: String, since start: SourceState) async throws -> RelayPosition {
+        let source = try await sourceTime()
+        let (status, history) = try await sourceState()
+        // The limits that have deleted messages may have been removed since.
+        if try await reportedPosition() != nil, try await hasDeletedMessages(status), try await stored() == nil {
+            throw HoldfastError(
+                .offsetGone, .notApplied,
+                "relay \(name) has run before, but this destination has no position, and the source has no messages before offset \(status.firstOffset)"
+            )
+        }
+        let continuesStart = [0, history].contains(start.history) && start.status.nextOffset <= status.nextOffset
+        let first = continuesStart ? start.status : status
+        var position = RelayPosition(at: first.firstOffset, of: first, history: history)
+        position.startsAtOldest = first.mayDeleteOldest
+        position.accept(source)
+        guard position.claim(for: target) else { throw takenError }
+        // As it is read again: a position without a bookmark gets one from its history.
+        return try await replace(nil, with: RelayPosition(position.value) ?? position)
+    }
+
+    private func hasDeletedMessages(_ status: TopicStatus) async throws -> Bool {
+        let initial = max(try await atSource { try await topic.description().initial }, 1)
+        return status.firstOffset > initial ? try await !isInGap(initial, status) : false
+    }
+
+    /// For a relay without a position, which starts with the oldest message.
+    func checkFirstRun(from status: TopicStatus, into target: String) async throws {
+        let reported = try await reportedPosition()
+        try await checkNotCopied(reported, of: status, into: target)
+        let own = Self.tag(of: target, in: try await destination.history() ?? 0)
+        let hasMessages = try await destination.topic(target).status().messages > 0
+        guard try await stored() == nil else { return }
+        if let reported, reported.token != 0, own != 0, reported.token != own {
+            destination.configuration.log(
+                .warning,
+                "a relay of this name has had another destination: if that is still in use, give this relay another name, or the source shows the lag of only one",
+                ["relay": name])
+        }
+        if hasMessages, status.messages > 0 {
+            destination.configuration.log(
+                .warning, "a new relay adds all stored messages to a topic that has messages",
+                ["relay": name, "topic": target])
+        }
+    }
+
+    /// Fails if the relay has run before and has no position. Nothing tells which messages the destination's topic has then:
+    /// the position may have been deleted, or restored to before a reset that skipped them.
+    func checkNotCopied(_ reported: ConsumerPosition?, of status: TopicStatus, into target: String) async throws {
+        guard let reported, reported.offset > status.firstOffset,
+            let copies = try await destination.unlessRejected({ () throws(HoldfastError) in
+                try await destination.topic(target).description()
+            }), copies.next > max(copies.initial, 1), try await stored() == nil
+        else { return }
+        throw HoldfastError(
+            .exists, .notApplied,
+            "relay \(name) has run before, up to offset \(reported.offset) or further, but the destination has messages in topic \(target) and no position \(key): reset it to the first offset that the destination lacks. A relay to another destination needs another name"
+        )
+    }
+}
