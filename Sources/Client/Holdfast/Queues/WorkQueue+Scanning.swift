@@ -18,6 +18,9 @@ extension WorkQueue {
             throw HoldfastError(
                 .invalidArgument, .notApplied, "the keys below holdfast/feeds/ are those of change feeds")
         }
+        guard !items.bytes.starts(with: TopicRelay.keyPrefix.utf8) else {
+            throw HoldfastError(.invalidArgument, .notApplied, "the keys below holdfast/relays/ are those of relays")
+        }
     }
 
     /// Nil for a key of another queue, and for a candidate or a registration: those have a lease, and no ID that ``newID()`` makes.

@@ -62,8 +62,7 @@ private struct QueueClearCommand: ClientCommand {
     var changesData: Bool { true }
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        try await ChangeCommand("The failed items of \(queue) are \(retries ? "back in the queue" : "deleted")") {
-            client in
+        try await ChangeCommand { client in
             var done = 0
             defer { context.showProgress("") }
             do {
@@ -77,6 +76,8 @@ private struct QueueClearCommand: ClientCommand {
                 let change = "\(done) items were \(retries ? "put back" : "deleted")"
                 throw CommandError(error, after: change, "Run the command again for the others.")
             }
+            guard done > 0 else { return "Queue \(queue) has no failed items" }
+            return "The failed items of \(queue) are \(retries ? "back in the queue" : "deleted")"
         }.run(in: context)
     }
 }
