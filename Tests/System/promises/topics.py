@@ -321,6 +321,8 @@ def test_queue_with_a_long_name_can_be_cleared(lab: Lab) -> None:
     sh(f"holdfast put {name}.failed/a item")
     expect("it is counted", sh(f"holdfast queue status {name} | head -1"), "0 waiting, 0 taken, 1 failed")
     sh(f"holdfast queue retry {name}; holdfast queue discard {name}")
+    expect("nothing is left to do", sh("holdfast queue retry other"), "Queue other has no failed items")
+    sh.fails("holdfast queue status holdfast/relays", "those of relays")
     expect("it is back", sh(f"holdfast queue status {name}"), "1 waiting, 0 taken, 0 failed")
 
 
@@ -367,6 +369,8 @@ def test_relay_without_login(lab: Lab) -> None:
     sh = start(lab)
     for login in ["", "--dest-user root:wrong"]:
         sh.fails(relay_line(sh).replace("--dest-user root:pw", login), "to the destination with --dest-user")
+    expect("it leaves no consumer", "relay" in sh("holdfast topic info t"), False)
+    sh.start("wait", f"{relay_line(sh)} --wait-for 1").wait_for_output("has no position here yet")
 
 
 def test_unknown_outcome_of_lines(lab: Lab) -> None:

@@ -27,9 +27,12 @@ extension Topic {
                 "topic \(name) has no consumer or group \(consumer); a new one gets its position at its first run")
         }
         if !isSingle, start != nil { found += try await missingPositions(of: consumer, beside: found) }
-        if consumer.hasPrefix("relay/"), !forgets {
+        if consumer.hasPrefix("relay/") {
             client.configuration.log(
-                .warning, "this moves no relay, whose position is in its destination: use `holdfast relay --reset`")
+                .warning,
+                forgets
+                    ? "if the relay still runs, restart it: until its next message the source shows no lag for it"
+                    : "this moves no relay, whose position is in its destination: use `holdfast relay --reset`")
         }
         let partitions = topic.consumers.filter { Self.division(of: $0.consumer, in: consumer) != nil }
         if isSingle, let other = partitions.first {

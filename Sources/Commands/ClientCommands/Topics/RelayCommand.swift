@@ -79,7 +79,9 @@ struct RelayCommand: TwoClusterCommand {
                 }
                 switch goal {
                 case .copy: try await context.interruption.cancelling { try await copy(relay, context) }
-                case .wait(let offset): try await relay.wait(for: offset)
+                case .wait(let offset):
+                    async let _ = reportMissingPosition(of: relay, context)
+                    try await relay.wait(for: offset)
                 case .reset(let start):
                     let isNew = try await relay.position() == nil
                     let offset = try await relay.reset(to: start, into: target)
@@ -128,6 +130,12 @@ struct RelayCommand: TwoClusterCommand {
                 }
             throw CommandError("\(error.codeAndMessage)\n\(advice)")
         }
+    }
+
+    private func reportMissingPosition(of relay: TopicRelay, _ context: CommandContext) async throws {
+        try await HoldfastClock().sleep(for: .seconds(2))
+        guard try await relay.position() == nil else { return }
+        context.note("waiting: relay \(name) has no position here yet; an existing one needs its --name or --into")
     }
 
     private func showProgress(of relay: TopicRelay, _ context: CommandContext) async throws {
