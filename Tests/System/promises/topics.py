@@ -336,6 +336,17 @@ def test_signal_ends_a_subscriber_whose_output_blocks(lab: Lab) -> None:
         expect("one signal is enough", subscriber.exit_code() in (-SIGTERM, 128 + SIGTERM))
 
 
+def test_signal_that_comes_twice(lab: Lab) -> None:
+    """`timeout` sends it to its child, and then to the group."""
+    sh = start(lab)
+    sh.fails("holdfast topic publish 'my topic' x", "topic configure 'my topic'")
+    relay = sh.start("relay", relay_line(sh))
+    sh(f"holdfast topic publish t 5; {relay_line(sh)} --wait-for 5")
+    sh(f"kill {relay.pid}; sleep 0.001; kill {relay.pid} || true")
+    relay.exit_code()
+    expect("the relay has made its last report", "relay/u: next offset 6," in sh("holdfast topic info t"))
+
+
 def test_relay_that_was_overlooked_in_a_turn(lab: Lab) -> None:
     sh = start(lab)
     sh.wait_for_history()

@@ -8,13 +8,24 @@ package final class SignalHandler: Sendable {
     /// It also gets whether the terminal has sent the signal, and returns false to end the program.
     typealias Listener = @Sendable (Signal, Bool) -> Bool
 
+    /// `timeout` sends its signal to the program and then to the group, and the second must not end the cleanup.
+    private static let repeatNanoseconds: UInt64 = 1_000_000_000
+
     private let listener = Mutex<Listener?>(nil)
+    /// When a listener has accepted a signal that stops the command.
+    private let stoppedAt = Mutex<UInt64?>(nil)
 
     package init() {}
 
     /// Passes a signal to the command. Returns false if the signal has to end the program.
     package func report(_ signal: Signal, isFromTerminal: Bool = false) -> Bool {
-        listener.withLock { $0 }?(signal, isFromTerminal) ?? !LifeCycle.stopSignals.contains(signal)
+        let (stops, now) = (LifeCycle.stopSignals.contains(signal), Clocks.monotonic())
+        guard let listener = listener.withLock({ $0 }) else {
+            guard stops, !isFromTerminal, let first = stoppedAt.withLock({ $0 }) else { return !stops }
+            return now < first + Self.repeatNanoseconds
+        }
+        if stops { stoppedAt.withLock { $0 = $0 ?? now } }
+        return listener(signal, isFromTerminal)
     }
 
     /// While `body` runs, signals no longer end the program or reach an enclosing scope.
@@ -44,7 +55,7 @@ package final class SignalHandler: Sendable {
         return try await passingSignals(to: listener) { try await body(signals) }
     }
 
-    /// Runs `body`, cancels it when a signal arrives, and waits until it has cleaned up. A second signal ends the program immediately.
+    /// Runs `body`, cancels it when a signal arrives, and waits until it has cleaned up. A signal a second later, or another Ctrl-C, ends the program immediately.
     ///
     /// - Parameter isBlocked: whether `body` is in a system call that no cancellation ends. The first signal then ends the program.
     func cancelling<Success: Sendable>(
