@@ -1,6 +1,7 @@
 internal import ChildPrograms
 internal import Holdfast
 internal import JSON
+internal import LinuxSystem
 internal import Synchronization
 
 /// `topic publish`: appends messages to a topic.
@@ -137,7 +138,7 @@ struct TopicPublishCommand: ClientCommand {
                 guard done.count > 0 || (isLines && requestID == nil && error.outcome == .unknown) else {
                     guard error.code == .notFound else { throw error }
                     throw CommandError(
-                        "topic \(topic) does not exist. Create it with: holdfast topic configure \(topic)\nNothing was changed."
+                        "topic \(topic) does not exist. Create it with: holdfast topic configure \(ShellWord.quoted(topic))\nNothing was changed."
                     )
                 }
                 let advice =

@@ -1,6 +1,7 @@
 internal import Holdfast
 internal import HoldfastAPI
 internal import JSON
+internal import LinuxSystem
 
 /// The group of `unique` commands, for values that can have only one owner.
 enum UniqueCommands {
@@ -140,7 +141,8 @@ struct UniqueNamespacesCommand: ClientCommand {
             guard let name else { return try await client.namespaces() }
             guard let found = try await client.uniqueNames(in: name).definition() else {
                 throw CommandError(
-                    "namespace \(name) does not exist. Create it with: holdfast unique configure \(name)")
+                    "namespace \(name) does not exist. Create it with: holdfast unique configure \(ShellWord.quoted(name))"
+                )
             }
             return [found]
         }
