@@ -370,8 +370,8 @@ def test_advice_for_ids_and_tokens(lab: Lab) -> None:
     sh.fails("holdfast queue put q second --request-id full", "This attempt was rejected")
     sh("holdfast role grant-permission app readwrite --feed f")
     sh.fails("holdfast feed follow f d/ --prefix --user app:pw -- true", "read d/ --prefix")
-    line = "holdfast topic subscribe t --from oldest --no-follow --user app:pw"
-    sh(f"holdfast user revoke-role app app; {line} 2>&1 | tail -3 | bash -e; {line}")
+    line = "holdfast topic subscribe t --from oldest --no-follow --user new:pw"
+    sh(f"holdfast user add new:pw; {line} 2>&1 | tail -3 | bash -e; {line}")
     sh.fails(f"holdfast lock job -- env -u HOLDFAST_USER holdfast put k v --endpoints {other.endpoint}",
              "For a write to another cluster, unset that variable")
 

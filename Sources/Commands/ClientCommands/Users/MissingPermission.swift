@@ -25,9 +25,9 @@ extension CommandContext {
             // Other users may have its other roles too.
             let role = user.shellWord
             let grants = Set(missing).sorted().prefix(5).map { "role grant-permission \(role) \($0)" }
-            // The user may not ask whether that role exists.
+            // If that role exists, the first command must fail: the second would grant all its permissions.
             return !roles.contains(user) && !grants.isEmpty
-                ? ["role add \(role) || true", "user grant-role \(role) \(role)"] + grants : grants
+                ? ["role add \(role)", "user grant-role \(role) \(role)"] + grants : grants
         }
         guard let commands, !commands.isEmpty else { return }
         note(
