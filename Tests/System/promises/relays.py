@@ -1,0 +1,163 @@
+"""The relay, on three members with authentication."""
+
+from shell import Shell
+from topics import relay_line, restore, save_and_restore, start
+
+from harness import Lab, expect
+
+
+def test_relay_that_is_turned_around(lab: Lab) -> None:
+    sh = start(lab)
+    sh.wait_for_history()
+    forth, back = relay_line(sh), relay_line(sh).replace("t --into u", "u --into t")
+    relay = sh.start("forth", forth)
+    sh(f"{forth} --wait-for 4; holdfast topic publish t 5; {forth} --wait-for 5")
+    relay.stop()
+    expect("a stopped relay has no false lag", "relay/u: next offset 6," in sh("holdfast topic info t"))
+    sh("holdfast topic reset t relay/u --forget; holdfast topic publish u 6")
+    for line in [back, f"{back} --reset continue; {back}"]:
+        sh.fails(line, "first offset that is not a copy")
+    sh(f"{back} --reset 6")
+    relay = sh.start("back", back)
+    sh(f"{back} --wait-for 6")
+    expect("each message once", sh("holdfast topic subscribe t --from oldest --no-follow"), sh("seq 6"))
+    relay.stop()
+    sh.fails(f"holdfast topic reset u relay/t --forget; {forth}", "first offset that is not a copy")
+    sh(f"{forth} --reset 6")
+    sh.start("on-purpose", forth)
+    sh(f"{forth} --wait-for 6")
+
+
+def test_turn_around_with_few_permissions_after_a_restore(lab: Lab) -> None:
+    sh = start(lab)
+    sh.wait_for_history()
+    sh.add_user("back", "readwrite --consume u", "read holdfast/relays/u", "readwrite --topic t",
+                "readwrite holdfast/relays/t")
+    forth = relay_line(sh)
+    back = forth.replace("t --into u", "u --into t --user back:pw").replace("root:pw", "back:pw")
+    sh(f"holdfast topic configure u; {back} --reset continue")
+    save_and_restore(sh)
+    sh(f"{back} --reset continue")
+    relay = sh.start("forth", forth)
+    sh(f"{forth} --wait-for 4")
+    relay.stop()
+    sh.fails(f"holdfast topic reset t relay/u --forget; {back}", "first offset that is not a copy")
+
+
+def test_relay_whose_position_was_deleted(lab: Lab) -> None:
+    sh = start(lab)
+    sh.wait_for_history()
+    relay = sh.start("relay", line := relay_line(sh))
+    sh.until("holdfast topic info t | grep 'relay/u: next offset 5'")
+    sh("holdfast del holdfast/relays/u")
+    expect("it ends", relay.exit_code(), 1)
+    for words in [f"{line} --reset continue", line]:
+        sh.fails(words, "reset it to the first offset that the destination lacks")
+    sh(f"{line} --reset 5; holdfast topic publish t 5")
+    sh.start("again", line)
+    sh(f"{line} --wait-for 5")
+    expect("each message once", sh("holdfast topic subscribe u --from oldest --no-follow"), sh("seq 5"))
+
+
+def test_destination_restored_to_before_the_first_reset(lab: Lab) -> None:
+    sh, there = start(lab), start(lab)
+    there("holdfast snapshot save before.db")
+    line = f"holdfast relay t --to {there.member.cluster.endpoints} --dest-user root:pw"
+    sh(f"{line} --reset 5; holdfast topic publish t 5")
+    relay = sh.start("relay", line)
+    sh.until("holdfast topic info t | grep 'relay/t: next offset 6'")
+    restore(there, "before.db")
+    expect("it ends", (relay.exit_code(), "first offset that the destination lacks" in relay.output()), (1, True))
+    expect("and repeats nothing", there("holdfast topic subscribe t --from oldest --no-follow"), sh("seq 4"))
+
+
+def test_relays_of_one_name_to_two_destinations(lab: Lab) -> None:
+    sh, other = start(lab), Shell(lab.member().start())
+    for side in [sh, other]:
+        side.wait_for_history()
+    sh.start("first", relay_line(sh))
+    sh.until("holdfast topic info t | grep 'relay/u: next offset 5'")
+    sh.start("second", f"holdfast relay t --into u --to {other.member.endpoint}").wait_for_output("another destination")
+
+
+def test_relay_that_was_overlooked_in_a_turn(lab: Lab) -> None:
+    sh = start(lab)
+    sh.wait_for_history()
+    forth, back = relay_line(sh), relay_line(sh).replace("t --into u", "u --into t")
+    relay = sh.start("forth", forth)
+    sh.until("holdfast topic info t | grep 'relay/u: next offset 5'")
+    sh(f"holdfast topic reset t relay/u --forget; {back} --reset next; holdfast topic publish u 5")
+    sh.start("back", back)
+    expect("the old relay ends", relay.exit_code(), 1)
+    expect("each message once", sh("holdfast topic subscribe u --from oldest --no-follow"), sh("seq 5"))
+
+
+def test_relay_without_login(lab: Lab) -> None:
+    sh = start(lab)
+    for login in ["", "--dest-user root:wrong"]:
+        sh.fails(relay_line(sh).replace("--dest-user root:pw", login), "to the destination with --dest-user")
+    expect("it leaves no consumer", "relay" in sh("holdfast topic info t"), False)
+    sh.start("wait", f"{relay_line(sh)} --wait-for 1").wait_for_output("has no position here yet")
+
+
+def test_wait_for_copied_message_after_restore(lab: Lab) -> None:
+    sh = start(lab)
+    relay = relay_line(sh)
+    process = sh.start("relay", relay)
+    sh(f"{relay} --wait-for 4")
+    process.stop()
+    save_and_restore(sh)
+    sh(f"{relay} --reset continue")
+    sh.fails(f"{relay} --wait-for 5", "has no message at offset 5")
+    sh("holdfast topic publish t 5")
+    sh.start("relay", relay)
+    sh.until("holdfast topic info u | grep -q '^5 messages'")
+    sh(f"{relay} --wait-for 4")
+    sh.fails(f"{relay} --wait-for 5", "may have skipped")
+
+
+def test_wait_after_the_copies_were_deleted(lab: Lab) -> None:
+    sh = start(lab)
+    relay = relay_line(sh)
+    process = sh.start("relay", relay)
+    sh(f"{relay} --wait-for 4")
+    sh("holdfast topic delete u; holdfast topic configure u; holdfast topic publish t 5")
+    sh(f"{relay} --wait-for 5")
+    sh.fails(f"{relay} --wait-for 4", "may have skipped")
+    process.wait_for_output("copies was deleted")
+    process.stop()
+    sh("holdfast topic delete u; holdfast topic configure u; seq 9 | holdfast topic publish u --lines")
+    sh.fails(f"{relay} --wait-for 5", "was deleted")
+    sh(f"holdfast topic delete u; {relay} --reset oldest")
+    process = sh.start("again", relay)
+    sh(f"{relay} --wait-for 5")
+    expect("no warning after the reset", "was deleted" in process.output(), False)
+
+
+def test_reset_after_restore_and_retention(lab: Lab) -> None:
+    sh = start(lab)
+    relay = relay_line(sh)
+    process = sh.start("relay", relay)
+    sh(f"{relay} --wait-for 4")
+    process.stop()
+    sh("holdfast topic configure t --messages 10; for _ in 1 2 3; do seq 20 | holdfast topic publish t --lines; done")
+    save_and_restore(sh)
+    expect("only the first reset warns",
+           ["reset the relay again" in sh(f"{relay} --reset continue 2>&1") for _ in range(2)], [True, False])
+    sh.member.cluster.kill()
+    sh.fails(f"{relay} --reset continue --timeout 1s", "destination cluster")
+
+
+def test_make_mirror_copies_no_positions(lab: Lab) -> None:
+    sh, new = start(lab), Shell(lab.member().start())
+    old = lab.member().start()
+    sh.start("old", f"holdfast relay t --to {old.endpoint}")
+    sh(f"holdfast relay t --to {old.endpoint} --wait-for 4")
+    old.put("holdfast/feeds/search")
+    old.put("last")
+    copy = Shell(old).start("copy", f"holdfast make-mirror {new.member.endpoint}")
+    new.until("holdfast get last | grep value")
+    copy.stop()
+    expect("only the data arrives", new("holdfast get '' --prefix --keys-only"), "last")
+    new.member.put("holdfast/relays/t", old.get("holdfast/relays/t"))
+    sh.fails(f"holdfast relay t --to {new.member.endpoint} --wait-for 4", "the position was copied without it")
