@@ -344,8 +344,10 @@ def test_watch_resumes_at_a_compacted_deletion(lab: Lab) -> None:
 def test_make_mirror_of_a_quiet_prefix_of_etcd(lab: Lab) -> None:
     etcd, sh = lab.member(server=programs.etcd_3_5()).start(), Shell(lab.member().start())
     copy = sh.start("copy", f"holdfast make-mirror {sh.member.endpoint} --prefix config/ --endpoints {etcd.endpoint}")
-    etcd.put("config/a")
-    wait_until("it arrives", lambda: sh.member.get("config/a"))
+    # The first key may come from the initial read. A compaction may end a watch that has not caught up yet.
+    for key in ["config/first", "config/a"]:
+        etcd.put(key)
+        wait_until("it arrives", partial(sh.member.get, key))
     sh(f"holdfast compaction {[etcd.put('other') for _ in range(5)][-1]} --endpoints {etcd.endpoint}")
 
     def responses() -> float:
