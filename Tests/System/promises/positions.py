@@ -93,6 +93,22 @@ def test_quiet_feed_passes_a_compaction(lab: Lab) -> None:
     expect("it has started from a snapshot only once", sh("cat steps").count("reset"), 1)
 
 
+def test_lock_leaves_the_last_watcher_to_the_feed(lab: Lab) -> None:
+    sh = start_cluster(lab)
+    sh.log_in_as_root()
+    sh("holdfast quota set user root --watchers 1")
+    sh.member.put("d/lost")
+    sh.start("feed", FOLLOW)
+    wait_until("it watches its lock during the snapshot",
+               lambda: sh.member.metrics()["etcd_debugging_mvcc_watcher_total"] == 1)
+    sh("touch go")
+    deliver(sh, "new1")
+    deliver(sh, "new2")
+    sh("holdfast lease revoke $(holdfast lease list)")
+    wait_until("it notices the loss of its lock, and starts another session", lambda: sh("holdfast lease list"))
+    deliver(sh, "kept")
+
+
 def test_feed_keeps_its_position_after_a_move(lab: Lab) -> None:
     sh = start_cluster(lab)
     feed = sh.start("feed", FOLLOW)

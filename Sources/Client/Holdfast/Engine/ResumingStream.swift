@@ -76,6 +76,9 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
         runtime.withdraw(stream.ticket)
     }
 
+    /// Makes a reader in another task fail, unless the stream is moving to another member.
+    func end(with error: HoldfastError) { state.withLock { $0.stream }?.inbox.finish(error) }
+
     /// Sends another message. The message is lost if the stream is moving to another member.
     func send(_ request: Course.Request) {
         guard let stream = state.withLock({ $0.stream }) else { return }

@@ -20,10 +20,12 @@ extension HoldfastClient {
         try await withWatch(of: range, after: revision, withPrevious: withPrevious, fields: [], body)
     }
 
-    /// - Parameter fields: metadata of the call.
+    /// - Parameters:
+    ///   - fields: metadata of the call.
+    ///   - isSpare: see ``SpareWatches``.
     func withWatch<Result>(
         of range: KeyRange, after revision: Revision?, withPrevious: Bool = false,
-        fields: [(name: String, value: String)], checksHistory: Bool = true,
+        fields: [(name: String, value: String)], isSpare: Bool = false,
         isolation: isolated (any Actor)? = #isolation,
         _ body: (WatchEvents) async throws -> Result
     ) async throws -> Result {
@@ -33,9 +35,13 @@ extension HoldfastClient {
             key: range.start, rangeEnd: range.end, from: revision?.next.number ?? 0, current: current,
             withPrevious: withPrevious
         )
-        let reader = WatchReader(self, course, fields: fields)
-        defer { reader.end() }
-        try await reader.begin(checksHistory: checksHistory)
+        let reader = WatchReader(self, course, fields: fields, isSpare: isSpare)
+        let number = isSpare ? try runtime.spareWatches.add(reader) : nil
+        defer {
+            if let number { runtime.spareWatches.remove(number) }
+            reader.end()
+        }
+        try await reader.begin()
         return try await body(WatchEvents(reader: reader))
     }
 
@@ -70,14 +76,14 @@ extension HoldfastClient {
     }
 
     /// Waits for a matching change after a read. Returns false if the caller has to read again: the changes since then were compacted,
-    /// a quota has rejected the watch a second ago, or the watch has resumed, perhaps in a cluster that has lost that revision.
+    /// a quota has rejected a watch of this client, or the watch has resumed, perhaps in a cluster that has lost that revision.
     @discardableResult
     func waitForChange(
         of range: KeyRange, after revision: Revision,
         where matches: (WatchEvent) -> Bool = { _ in true }
     ) async throws -> Bool {
         do {
-            return try await withWatch(of: range, after: revision, fields: [], checksHistory: false) { changes in
+            return try await withWatch(of: range, after: revision, fields: [], isSpare: true) { changes in
                 while let batch = try await changes.nextUnlessResumed() {
                     if batch.events.contains(where: matches) { return true }
                 }

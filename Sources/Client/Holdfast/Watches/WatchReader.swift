@@ -19,20 +19,25 @@ final class WatchReader: Sendable {
     let stream: ResumingStream<WatchProgress>
     private let awaitsProgress = Atomic(false)
     private let hasUser: Bool
+    /// See ``SpareWatches``.
+    private let isSpare: Bool
     private let prefix: KeyPrefix?
     /// How often in a row the watch was rejected because of its token.
     private let staleTokens = Atomic(0)
     /// What has ended the last joined batch, and comes next.
     private let pending = Mutex<Reading?>(nil)
 
-    init(_ client: HoldfastClient, _ course: WatchProgress, fields: [(name: String, value: String)]) {
+    init(_ client: HoldfastClient, _ course: WatchProgress, fields: [(name: String, value: String)], isSpare: Bool) {
+        self.isSpare = isSpare
         stream = ResumingStream(.watch, course, of: client, fields: fields)
         hasUser = client.configuration.user != nil
         prefix = client.prefix.isEmpty ? nil : KeyPrefix(client.prefix)
     }
 
     /// Starts the watch, and waits until a member has accepted it.
-    func begin(checksHistory: Bool) async throws(HoldfastError) {
+    func begin() async throws(HoldfastError) {
+        // The reader of a spare watch reads the keys again whenever it resumes.
+        let checksHistory = !isSpare
         try await stream.begin(checksHistory: checksHistory)
         while try await step() != .begun {}
         guard checksHistory, !stream.hasHistory else { return }
@@ -142,6 +147,7 @@ final class WatchReader: Sendable {
                 var error = HoldfastError(isDenied ? .permissionDenied : .failedPrecondition, .notApplied, reason)
                 var course = stream.course
                 if isDenied { error.denied = DeniedRequest(method: .watch, message: course.begin().encoded()) }
+                if error.isQuota, !isSpare { stream.client.runtime.spareWatches.close(after: error) }
                 throw error
             }
             try await stream.beginAgain()

@@ -1,0 +1,41 @@
+internal import Synchronization
+
+/// The watches of a client whose readers can poll instead, such as that of a holder on its lock.
+///
+/// They are closed when a quota rejects another watch of the client, whose reader could otherwise wait for ever.
+final class SpareWatches: Sendable {
+    private struct State {
+        var open: [UInt64: WatchReader] = [:]
+        var lastNumber: UInt64 = 0
+        var rejection: (error: HoldfastError, time: HoldfastClock.Instant)?
+    }
+
+    /// Longer than the pause after which a rejected reader tries again.
+    private static let pollingTime = Duration.seconds(10)
+
+    private let state = Mutex(State())
+
+    /// Returns a number for ``remove(_:)``. Fails with the error of the quota if that has rejected a watch recently.
+    func add(_ reader: WatchReader) throws(HoldfastError) -> UInt64 {
+        let added: Result<UInt64, HoldfastError> = state.withLock { state in
+            if let rejection = state.rejection, HoldfastClock().now < rejection.time + Self.pollingTime {
+                return .failure(rejection.error)
+            }
+            state.lastNumber += 1
+            state.open[state.lastNumber] = reader
+            return .success(state.lastNumber)
+        }
+        return try added.get()
+    }
+
+    func remove(_ number: UInt64) { state.withLock { $0.open[number] = nil } }
+
+    /// Ends all with the error of the quota.
+    func close(after error: HoldfastError) {
+        let open = state.withLock { state in
+            state.rejection = (error, HoldfastClock().now)
+            return state.open
+        }
+        for (_, reader) in open.sorted(by: { $0.key < $1.key }) { reader.stream.end(with: error) }
+    }
+}
