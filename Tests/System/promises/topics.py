@@ -288,6 +288,9 @@ def test_advice_for_ids_and_tokens(lab: Lab) -> None:
     sh(f"holdfast user add new:pw; {line} 2>&1 | tail -3 | bash -e; {line}")
     sh.fails(f"holdfast lock job -- env -u HOLDFAST_USER holdfast put k v --endpoints {other.endpoint}",
              "For a write to another cluster, unset that variable")
+    fence = sh("holdfast lock job -- printenv HOLDFAST_FENCE | tail -1")
+    late = sh(f"holdfast lock job -- env HOLDFAST_FENCE='{fence}' holdfast put k v 2>&1 || true")
+    expect("a holder that was replaced gets no such advice", ("STALE_TOKEN" in late, "unset" in late), (True, False))
 
 
 def test_unknown_outcome_of_lines(lab: Lab) -> None:

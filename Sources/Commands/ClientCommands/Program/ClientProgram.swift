@@ -132,9 +132,10 @@ public struct ClientProgram: Sendable {
                     context.note("For the destination or second site, use --dest-user and HOLDFAST_DEST_PASSWORD.")
                 }
             }
-            if error.code == .staleToken, !context.fences.isEmpty {
+            // A cluster that has another holder has most likely issued the token.
+            if error.code == .staleToken, !context.fences.isEmpty, error.current ?? 0 == 0 {
                 context.note(
-                    "Writes carry the tokens in \(CommandContext.fenceVariable), which only the cluster that issued them accepts. For a write to another cluster, unset that variable."
+                    "Writes carry the tokens in \(CommandContext.fenceVariable). If this cluster issued them, one is no longer valid, and the program must stop. For a write to another cluster, unset that variable."
                 )
             }
             await context.explainDenial(error, line)
