@@ -59,6 +59,14 @@ def test_relay_whose_position_was_deleted(lab: Lab) -> None:
     expect("each message once", sh("holdfast topic subscribe u --from oldest --no-follow"), sh("seq 5"))
 
 
+def test_start_that_the_source_does_not_store(lab: Lab) -> None:
+    sh = start(lab)
+    sh.add_user("reader", "read --topic t")
+    relay = sh.start("relay", f"{relay_line(sh)} --user reader:pw")
+    relay.wait_for_output("the source cannot store where a new relay starts")
+    sh(f"{relay_line(sh)} --wait-for 4")
+
+
 def test_destination_restored_to_before_the_first_reset(lab: Lab) -> None:
     sh, there = start(lab), start(lab)
     there("holdfast snapshot save before.db")

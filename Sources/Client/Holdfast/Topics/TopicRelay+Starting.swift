@@ -40,6 +40,10 @@ extension TopicRelay {
         do throws(HoldfastError) { try await changeStart(.advance, to: status.nextOffset) } catch {
             // The source may be full, or the name too long. An error that matters comes again with the first report.
             guard error.kind == .limit || !error.isPassing else { throw SourceError(error: error) }
+            destination.configuration.log(
+                .warning,
+                "the source cannot store where a new relay starts: if it is restarted before it reaches the destination, it skips the messages that were deleted meanwhile",
+                ["relay": name, "reason": error.message])
         }
         return ((status, history), true)
     }
