@@ -59,6 +59,17 @@ def test_relay_whose_position_was_deleted(lab: Lab) -> None:
     expect("each message once", sh("holdfast topic subscribe u --from oldest --no-follow"), sh("seq 5"))
 
 
+def test_reset_looks_only_at_the_named_target(lab: Lab) -> None:
+    sh = start(lab)
+    relay = sh.start("relay", line := relay_line(sh))
+    sh.until("holdfast topic info t | grep 'relay/u: next offset 5'")
+    relay.stop()
+    sh("holdfast del holdfast/relays/u")
+    sh.fails(f"{line.replace('--into', '--name')} --reset continue", "the destination has messages in topic u")
+    sh("holdfast topic delete u")
+    expect("it starts again", sh(f"{line} --reset continue"), "relay u: next offset 1")
+
+
 def test_start_that_the_source_does_not_store(lab: Lab) -> None:
     sh = start(lab)
     sh.add_user("reader", "read --topic t")

@@ -96,15 +96,16 @@ public struct TopicRelay: Sendable {
     ///   If the source was restored and has also deleted the next messages, it only accepts the restore, and warns. A second reset skips them.
     /// - Returns: the offset of the next message.
     @discardableResult
-    public func reset(to start: Topic.Start? = nil) async throws -> Int64 { try await reset(to: start, into: name) }
+    public func reset(to start: Topic.Start? = nil) async throws -> Int64 { try await reset(to: start, into: nil) }
 
-    /// - Parameter target: the topic in the destination, if the relay copies. Only a relay without a position needs it.
-    package func reset(to start: Topic.Start?, into target: String) async throws -> Int64 {
+    /// - Parameter target: the topic in the destination, if it is known. Only a relay without a position needs it.
+    package func reset(to start: Topic.Start?, into target: String?) async throws -> Int64 {
         // The caller's tokens are of one of the two clusters.
         if await destination.staleTokenError() != nil, let error = await topic.client.staleTokenError() { throw error }
         return try await namingCluster {
             let (status, history) = try await sourceState()
-            for target in [target, topic.name] where start == nil {
+            // By default a relay has the name of its target, and that has the name of the source's topic.
+            for target in target.map({ [$0] }) ?? [name, topic.name] where start == nil {
                 try await checkNotCopied(reportedPosition(), of: status, into: target)
             }
             let next: Int64 = try await destination.transaction { scope in
