@@ -59,23 +59,27 @@ def test_relay_whose_position_was_deleted(lab: Lab) -> None:
     expect("each message once", sh("holdfast topic subscribe u --from oldest --no-follow"), sh("seq 5"))
 
 
-def test_reset_looks_only_at_the_named_target(lab: Lab) -> None:
+def test_reset_for_another_target_repeats_nothing(lab: Lab) -> None:
     sh = start(lab)
-    relay = sh.start("relay", line := relay_line(sh))
-    sh.until("holdfast topic info t | grep 'relay/u: next offset 5'")
+    relay = sh.start("relay", line := f"{relay_line(sh)} --name r")
+    sh.until("holdfast topic info t | grep 'relay/r: next offset 5'")
     relay.stop()
-    sh("holdfast del holdfast/relays/u")
-    sh.fails(f"{line.replace('--into', '--name')} --reset continue", "the destination has messages in topic u")
-    sh("holdfast topic delete u")
-    expect("it starts again", sh(f"{line} --reset continue"), "relay u: next offset 1")
+    sh("holdfast del holdfast/relays/r")
+    for _ in range(2):
+        sh(f"{line.replace('--into u', '--into other')} --reset continue")
+        sh.fails(line, "the destination has messages in topic u")
+    sh(f"holdfast topic delete u; {line} --reset continue")
+    sh.start("again", line)
+    sh(f"{line} --wait-for 4")
+    expect("each message once", sh("holdfast topic subscribe u --from oldest --no-follow"), sh("seq 4"))
 
 
 def test_start_that_the_source_does_not_store(lab: Lab) -> None:
     sh = start(lab)
-    sh.add_user("reader", "read --topic t")
-    relay = sh.start("relay", f"{relay_line(sh)} --user reader:pw")
+    relay = sh.start("relay", line := f"{relay_line(sh)} --name {'n' * 190}")
     relay.wait_for_output("the source cannot store where a new relay starts")
-    sh(f"{relay_line(sh)} --wait-for 4")
+    sh(f"{line} --wait-for 4")
+    expect("it copies nevertheless", sh("holdfast topic subscribe u --from oldest --no-follow"), sh("seq 4"))
 
 
 def test_destination_restored_to_before_the_first_reset(lab: Lab) -> None:

@@ -41,6 +41,8 @@ struct RelayPosition: Equatable, Sendable {
     var startsAtOldest = false
     /// The source's revision at the last reset to an offset. That reset accepts the copies of an opposite relay up to there.
     var resetRevision: Int64?
+    /// For one that a reset has made up, because there was no position to continue. The first run checks it as it would a missing one.
+    var isAssumed = false
 
     init(at offset: Int64, of status: TopicStatus, history: UInt64, after old: RelayPosition? = nil) {
         (topic, target, self.history) = (Self.escaped(status.name), old?.target ?? "", history)
@@ -75,7 +77,7 @@ struct RelayPosition: Equatable, Sendable {
         dataID = field("data").flatMap { UInt64($0, radix: 16) } ?? 0
         bookmark = TimeRequest.bookmark(field("bookmark") ?? "", of: history)
         (revision, targetStart) = (offset("revision"), offset("into-start"))
-        resetRevision = offset("reset")
+        (resetRevision, isAssumed) = (offset("reset"), field("assumed") != nil)
         lastHash = field("last").flatMap { UInt64($0, radix: 16) }
     }
 
@@ -96,7 +98,7 @@ struct RelayPosition: Equatable, Sendable {
             + (revision.map { " revision=\($0)" } ?? "")
     }
 
-    private var resetWord: String { resetRevision.map { " reset=\($0)" } ?? "" }
+    private var resetWord: String { (resetRevision.map { " reset=\($0)" } ?? "") + (isAssumed ? " assumed=1" : "") }
 
     private var destinationWords: String {
         (earlier.map { " earlier-since=\($0.lowerBound) earlier-next=\($0.upperBound)" } ?? "")
@@ -169,7 +171,7 @@ struct RelayPosition: Equatable, Sendable {
 
     /// Two relays with different effects would each get a part of the messages. Returns false if it belongs to another one.
     mutating func claim(for name: String) -> Bool {
-        if target.isEmpty { target = Self.escaped(name) }
+        if target.isEmpty { (target, isAssumed) = (Self.escaped(name), false) }
         return target == Self.escaped(name)
     }
 

@@ -73,7 +73,7 @@ extension TopicRelay {
             }
             if let error = try await loopError(into: target, from: history) { throw error }
             if status.messages > 0 { try await checkForCopies(in: status, from: target) }
-            if try await stored() == nil { try await checkFirstRun(from: status, into: target) }
+            if try await lacksPosition() { try await checkFirstRun(from: status, into: target) }
             try await relay(into: target, since: start, atMost: Topic.publishedMax) { $1.publish($0.value, to: target) }
         }
     }

@@ -86,13 +86,15 @@ extension TopicRelay {
         return status.firstOffset > initial ? try await !isInGap(initial, status) : false
     }
 
+    func lacksPosition() async throws(HoldfastError) -> Bool { try await stored()?.isAssumed ?? true }
+
     /// For a relay without a position, which starts with the oldest message.
     func checkFirstRun(from status: TopicStatus, into target: String) async throws {
         let reported = try await reportedPosition()
         try await checkNotCopied(reported, of: status, into: target)
         let own = Self.tag(of: target, in: try await destination.history() ?? 0)
         let hasMessages = try await destination.topic(target).status().messages > 0
-        guard try await stored() == nil else { return }
+        guard try await lacksPosition() else { return }
         if let reported, reported.token != 0, own != 0, reported.token != own {
             destination.configuration.log(
                 .warning,
@@ -112,7 +114,7 @@ extension TopicRelay {
         guard let reported, reported.offset > status.firstOffset,
             let copies = try await destination.unlessRejected({ () throws(HoldfastError) in
                 try await destination.topic(target).description()
-            }), copies.next > max(copies.initial, 1), try await stored() == nil
+            }), copies.next > max(copies.initial, 1), try await lacksPosition()
         else { return }
         throw HoldfastError(
             .exists, .notApplied,

@@ -98,17 +98,14 @@ public struct TopicRelay: Sendable {
     @discardableResult
     public func reset(to start: Topic.Start? = nil) async throws -> Int64 { try await reset(to: start, into: nil) }
 
-    /// - Parameter target: the topic in the destination, if it is known. Only a relay without a position needs it.
+    /// - Parameter target: the topic in the destination, if it is known. A relay without a position then fails now, not at its next run.
     package func reset(to start: Topic.Start?, into target: String?) async throws -> Int64 {
         // The caller's tokens are of one of the two clusters.
         if await destination.staleTokenError() != nil, let error = await topic.client.staleTokenError() { throw error }
         return try await namingCluster {
             let (status, history) = try await sourceState()
-            // By default a relay has the name of its target, and that has the name of the source's topic.
-            for target in target.map({ [$0] }) ?? [name, topic.name] where start == nil {
-                try await checkNotCopied(reportedPosition(), of: status, into: target)
-            }
-            let next: Int64 = try await destination.transaction { scope in
+            if start == nil, let target { try await checkNotCopied(reportedPosition(), of: status, into: target) }
+            let stored: RelayPosition = try await destination.transaction { scope in
                 var old = try parse(try await scope.get(key))
                 if let known = old { old = try await followingMove(known, to: history) }
                 let source = try await sourceTime(since: old?.bookmark ?? "")
@@ -141,23 +138,26 @@ public struct TopicRelay: Sendable {
                 if case .offset = start { position.resetRevision = source.header?.revision }
                 let skipsDeleted = start == .oldest || (start == nil && offset != old?.next)
                 position.startsAtOldest = skipsDeleted && status.mayDeleteOldest
+                position.isAssumed = start == nil && old?.isAssumed ?? true
                 scope.put(key, position.value)
-                return offset
+                return position
             }
+            let next = stored.next
             if next < status.firstOffset {
                 destination.configuration.log(
                     .warning,
                     "the source was restored, and has also deleted the next messages: to skip them, reset the relay again",
                     ["relay": name, "from": "\(next)", "before": "\(status.firstOffset)"])
             }
-            await reportReset(to: next)
+            await forgetStart()
+            // The first run needs to know how far the relay had come.
+            if !stored.isAssumed { await reportReset(to: next) }
             return next
         }
     }
 
     /// Only for the source's metrics.
     private func reportReset(to offset: Int64) async {
-        await forgetStart()
         guard let known = try? await reportedPosition() else { return }
         var request = CommitRequest()
         (request.topic, request.consumer, request.token) = (topic.name, consumer, known.token)

@@ -84,7 +84,7 @@ struct RelayCommand: TwoClusterCommand {
                     try await relay.wait(for: offset)
                 case .reset(let start):
                     let isNew = try await relay.position() == nil
-                    let offset = try await relay.reset(to: start, into: namesTarget ? target : nil)
+                    let offset = try await relay.reset(to: start, into: target)
                     if isNew {
                         context.note("relay \(name) had no position here; an existing one needs its --name or --into")
                     }
