@@ -290,7 +290,7 @@ def test_advice_for_ids_and_tokens(lab: Lab) -> None:
              "For a write to another cluster, unset that variable")
     fence = sh("holdfast lock job -- printenv HOLDFAST_FENCE | tail -1")
     late = sh(f"holdfast lock job -- env HOLDFAST_FENCE='{fence}' holdfast put k v 2>&1 || true")
-    expect("a holder that was replaced gets no such advice", ("STALE_TOKEN" in late, "unset" in late), (True, False))
+    expect("a holder that was replaced is told to stop", "the program must stop" in late)
 
 
 def test_unknown_outcome_of_lines(lab: Lab) -> None:

@@ -132,8 +132,7 @@ public struct ClientProgram: Sendable {
                     context.note("For the destination or second site, use --dest-user and HOLDFAST_DEST_PASSWORD.")
                 }
             }
-            // A cluster that has another holder has most likely issued the token.
-            if error.code == .staleToken, !context.fences.isEmpty, error.current ?? 0 == 0 {
+            if error.code == .staleToken, !context.fences.isEmpty {
                 context.note(
                     "Writes carry the tokens in \(CommandContext.fenceVariable). If this cluster issued them, one is no longer valid, and the program must stop. For a write to another cluster, unset that variable."
                 )
