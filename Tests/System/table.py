@@ -1,5 +1,7 @@
 """The parts of the system tests. They start in this order, as soon as their builds are done and their load has room."""
 
+import os
+
 from harness import ROOT
 from harness.parts import Load, Part, Runs
 from harness.programs import with_mutations
@@ -19,16 +21,18 @@ def script(file: str) -> list[str]:
 
 def mutations_build(product: str) -> Part:
     flags = ["--traits", "Mutations", "--scratch-path", ".build/mutations", "--product", product]
-    return Part(f"mutations-{product}", ["swift", "build", "-c", "release", *flags], ON_DEMAND, COMPUTES, minutes=60)
+    return Part(f"mutations-{product}", ["swift", "build", "-c", "release", *flags], ON_DEMAND, COMPUTES, minutes=90)
 
 
 RELEASE = ["release-build"]
 ETCD = ["etcd", "etcdctl", "etcd-3.5"]
 GO = ["go", "clientv3"]
 # For the `swift test` of .ci/run. The trait has the compiler check the mutations, none of which is turned on.
-DEBUG = ["--scratch-path", ".build/tests", "--traits", "Mutations",
-         "--explicit-target-dependency-import-check", "error",
+TESTS = ["--scratch-path", ".build/tests", "--traits", "Mutations"]
+DEBUG = [*TESTS, "--explicit-target-dependency-import-check", "error",
          "-Xswiftc", "-Xfrontend", "-Xswiftc", "-gline-tables-only"]
+FULL_SIZE = ["env", "HOLDFAST_RUNS=240", "HOLDFAST_RAFT_SEEDS=0..<120",
+             *(f"{name}={value}" for name, value in os.environ.items() if name == "HOLDFAST_SHARED")]
 PAGES = ["README.md", *sorted(f"Sources/Manual/{page.name}" for page in ROOT.glob("Sources/Manual/*.md"))]
 
 PARTS = [
@@ -37,9 +41,15 @@ PARTS = [
     Part("release-build", script("harness/build"), ON_DEMAND, minutes=60, short=["holdfast", "cluster"]),
     Part("debug-build", ["swift", "build", "--build-tests", *DEBUG], ON_DEMAND, COMPUTES, minutes=90),
     Part("simulate-build", [*script("harness/build"), "simulate"], ON_DEMAND, COMPUTES, minutes=60),
+    # It starts early, because it is the longest of those that get only the processor time that the other parts leave.
+    Part("simulation", tests("faults/simulation.py"), load=COMPUTES, after=RELEASE, minutes=180),
     mutations_build("simulate"),
     mutations_build("holdfast"),
     Part("released-build", script("operations/build_released.py"), ON_DEMAND, COMPUTES, minutes=60),
+
+    # In series: some tests compute for minutes, and those with servers would wait for a thread beyond their time limit.
+    Part("swift-test", [*FULL_SIZE, "swift", "test", "--skip-build", "--no-parallel", *TESTS], after=["debug-build"],
+         needs=["unicode-data", "bzcat"], minutes=120),
 
     Part("etcd-e2e", script("etcd/e2e"), after=RELEASE, needs=[*ETCD, *GO, "curl", "ip"], minutes=40),
     Part("compat", tests("etcd/compat/suite.py"), GATE, after=RELEASE, minutes=120,
@@ -61,10 +71,8 @@ PARTS = [
     Part("memory", tests("faults/memory.py"), load=ALONE, after=RELEASE, minutes=60),
     Part("growth", tests("faults/growth.py"), after=RELEASE),
     Part("attack", tests("faults/attack/suite.py"), load=ALONE, after=RELEASE),
-    # It gets only the processor time that the other parts leave.
-    Part("simulation", tests("faults/simulation.py"), load=COMPUTES, after=RELEASE, minutes=150),
     Part("new-seeds", script("faults/new_seeds.py"), ON_DEMAND, COMPUTES, after=["simulate-build"], minutes=60),
-    Part("mutations", [with_mutations("simulate"), "mutations", "--fast"], load=COMPUTES, minutes=60,
+    Part("mutations", [with_mutations("simulate"), "mutations", "--fast"], load=COMPUTES, minutes=120,
          after=["mutations-simulate"]),
     Part("fuzz", script("faults/fuzz"), load=COMPUTES, minutes=60),
 

@@ -14,7 +14,8 @@ class Load(enum.Enum):
     ALONE = enum.auto()
 
 
-AT_A_TIME = {Load.WAITS: 2, Load.COMPUTES: 1, Load.ALONE: 1}
+# A build often has work for one processor only, so a second part computes beside it.
+AT_A_TIME = {Load.WAITS: 2, Load.COMPUTES: 2, Load.ALONE: 1}
 
 
 class Runs(enum.Enum):
