@@ -59,6 +59,16 @@ def test_relay_whose_position_was_deleted(lab: Lab) -> None:
     expect("each message once", sh("holdfast topic subscribe u --from oldest --no-follow"), sh("seq 5"))
 
 
+def test_position_deleted_before_the_first_report(lab: Lab) -> None:
+    sh = start(lab)
+    relay = sh.start("relay", line := relay_line(sh))
+    sh(f"{line} --wait-for 4")
+    relay.stop()
+    sh("holdfast topic reset t relay/u --to 1; holdfast del holdfast/relays/u")
+    for words in [f"{line} --reset continue", line]:
+        sh.fails(words, "reset it to the first offset that the destination lacks")
+
+
 def test_reset_for_another_target_repeats_nothing(lab: Lab) -> None:
     sh = start(lab)
     relay = sh.start("relay", line := f"{relay_line(sh)} --name r")
@@ -69,6 +79,7 @@ def test_reset_for_another_target_repeats_nothing(lab: Lab) -> None:
         sh(f"{line.replace('--into u', '--into other')} --reset continue")
         sh.fails(line, "the destination has messages in topic u")
     sh(f"holdfast topic delete u; {line} --reset continue")
+    expect("the source shows the lag", "relay/r: next offset 1, 4 behind" in sh("holdfast topic info t"))
     sh.start("again", line)
     sh(f"{line} --wait-for 4")
     expect("each message once", sh("holdfast topic subscribe u --from oldest --no-follow"), sh("seq 4"))

@@ -91,7 +91,7 @@ extension TopicRelay {
     /// For a relay without a position, which starts with the oldest message.
     func checkFirstRun(from status: TopicStatus, into target: String) async throws {
         let reported = try await reportedPosition()
-        try await checkNotCopied(reported, of: status, into: target)
+        try await checkNotCopied(reported, into: target)
         let own = Self.tag(of: target, in: try await destination.history() ?? 0)
         let hasMessages = try await destination.topic(target).status().messages > 0
         guard try await lacksPosition() else { return }
@@ -109,16 +109,16 @@ extension TopicRelay {
     }
 
     /// Fails if the relay has run before and has no position. Nothing tells which messages the destination's topic has then:
-    /// the position may have been deleted, or restored to before a reset that skipped them.
-    func checkNotCopied(_ reported: ConsumerPosition?, of status: TopicStatus, into target: String) async throws {
-        guard let reported, reported.offset > status.firstOffset,
+    /// the position may have been deleted, or restored to before a reset that skipped them. The reported offset may be behind.
+    func checkNotCopied(_ reported: ConsumerPosition?, into target: String) async throws {
+        guard let reported,
             let copies = try await destination.unlessRejected({ () throws(HoldfastError) in
                 try await destination.topic(target).description()
             }), copies.next > max(copies.initial, 1), try await lacksPosition()
         else { return }
         throw HoldfastError(
             .exists, .notApplied,
-            "relay \(name) has run before, up to offset \(reported.offset) or further, but the destination has messages in topic \(target) and no position \(key): reset it to the first offset that the destination lacks. A relay to another destination needs another name"
+            "relay \(name) has run before, and last reported offset \(reported.offset), but the destination has messages in topic \(target) and no position \(key): reset it to the first offset that the destination lacks. A relay to another destination needs another name"
         )
     }
 }

@@ -104,8 +104,8 @@ public struct TopicRelay: Sendable {
         if await destination.staleTokenError() != nil, let error = await topic.client.staleTokenError() { throw error }
         return try await namingCluster {
             let (status, history) = try await sourceState()
-            if start == nil, let target { try await checkNotCopied(reportedPosition(), of: status, into: target) }
-            let stored: RelayPosition = try await destination.transaction { scope in
+            if start == nil, let target { try await checkNotCopied(reportedPosition(), into: target) }
+            let next: Int64 = try await destination.transaction { scope in
                 var old = try parse(try await scope.get(key))
                 if let known = old { old = try await followingMove(known, to: history) }
                 let source = try await sourceTime(since: old?.bookmark ?? "")
@@ -140,24 +140,22 @@ public struct TopicRelay: Sendable {
                 position.startsAtOldest = skipsDeleted && status.mayDeleteOldest
                 position.isAssumed = start == nil && old?.isAssumed ?? true
                 scope.put(key, position.value)
-                return position
+                return offset
             }
-            let next = stored.next
             if next < status.firstOffset {
                 destination.configuration.log(
                     .warning,
                     "the source was restored, and has also deleted the next messages: to skip them, reset the relay again",
                     ["relay": name, "from": "\(next)", "before": "\(status.firstOffset)"])
             }
-            await forgetStart()
-            // The first run needs to know how far the relay had come.
-            if !stored.isAssumed { await reportReset(to: next) }
+            await reportReset(to: next)
             return next
         }
     }
 
     /// Only for the source's metrics.
     private func reportReset(to offset: Int64) async {
+        await forgetStart()
         guard let known = try? await reportedPosition() else { return }
         var request = CommitRequest()
         (request.topic, request.consumer, request.token) = (topic.name, consumer, known.token)
