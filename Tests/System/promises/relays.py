@@ -85,6 +85,24 @@ def test_reset_for_another_target_repeats_nothing(lab: Lab) -> None:
     expect("each message once", sh("holdfast topic subscribe u --from oldest --no-follow"), sh("seq 4"))
 
 
+def test_destination_restored_to_before_the_first_copy(lab: Lab) -> None:
+    sh, there = start(lab), start(lab)
+    line = f"holdfast relay t --to {there.member.cluster.endpoints} --dest-user root:pw"
+    there("holdfast topic configure empty")
+    targets = {"empty": "seq 4"}
+    there("holdfast snapshot save before.db")
+    for target in targets:
+        relay = sh.start(target, f"{line} --into {target}")
+        sh(f"{line} --into {target} --wait-for 4")
+        relay.stop()
+    restore(there, "before.db")
+    for target, messages in targets.items():
+        sh.start(f"{target}-again", f"{line} --into {target}")
+        sh(f"timeout 170 {line} --into {target} --wait-for 4")
+        expect(f"{target} gets the lost copies",
+               there(f"holdfast topic subscribe {target} --from oldest --no-follow"), sh(messages))
+
+
 def test_start_that_the_source_does_not_store(lab: Lab) -> None:
     sh = start(lab)
     relay = sh.start("relay", line := f"{relay_line(sh)} --name {'n' * 190}")

@@ -114,7 +114,7 @@ extension TopicRelay {
         guard let reported,
             let copies = try await destination.unlessRejected({ () throws(HoldfastError) in
                 try await destination.topic(target).description()
-            }), copies.next > max(copies.initial, 1), try await lacksPosition()
+            }), copies.messages > 0, try await lacksPosition()
         else { return }
         throw HoldfastError(
             .exists, .notApplied,
