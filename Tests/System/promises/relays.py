@@ -75,9 +75,9 @@ def test_reset_for_another_target_repeats_nothing(lab: Lab) -> None:
     sh.until("holdfast topic info t | grep 'relay/r: next offset 5'")
     relay.stop()
     sh("holdfast del holdfast/relays/r")
-    for _ in range(2):
-        sh(f"{line.replace('--into u', '--into other')} --reset continue")
-        sh.fails(line, "the destination has messages in topic u")
+    for flag in ["--into other", ""]:
+        sh(f"{line.replace('--into u', flag)} --reset continue")
+        sh.fails(line, "last reported offset 5, but the destination has messages in topic u")
     sh(f"holdfast topic delete u; {line} --reset continue")
     expect("the source shows the lag", "relay/r: next offset 1, 4 behind" in sh("holdfast topic info t"))
     sh.start("again", line)
@@ -89,7 +89,8 @@ def test_destination_restored_to_before_the_first_copy(lab: Lab) -> None:
     sh, there = start(lab), start(lab)
     line = f"holdfast relay t --to {there.member.cluster.endpoints} --dest-user root:pw"
     there("holdfast topic configure empty")
-    targets = {"empty": "seq 4"}
+    sh(f"{line} --into t --reset continue")
+    targets = {"empty": "seq 4", "t": "seq 4; seq 4"}
     there("holdfast snapshot save before.db")
     for target in targets:
         relay = sh.start(target, f"{line} --into {target}")

@@ -41,7 +41,7 @@ struct RelayPosition: Equatable, Sendable {
     var startsAtOldest = false
     /// The source's revision at the last reset to an offset. That reset accepts the copies of an opposite relay up to there.
     var resetRevision: Int64?
-    /// For one that a reset has made up, because there was no position to continue. The first run checks it as it would a missing one.
+    /// For one that a reset has made up for a relay that had lost its position. The next run checks it as it would a missing one.
     var isAssumed = false
 
     init(at offset: Int64, of status: TopicStatus, history: UInt64, after old: RelayPosition? = nil) {

@@ -108,9 +108,18 @@ extension TopicRelay {
         }
     }
 
+    /// For a reset that continues. Returns whether the next run must check again, because earlier runs may have had another target.
+    func checkContinuesWithoutPosition(into target: String?) async throws -> Bool {
+        guard try await lacksPosition(), let reported = try await reportedPosition() else { return false }
+        guard let target else { return true }
+        try await checkNotCopied(reported, into: target)
+        let own = Self.tag(of: target, in: try await destination.history() ?? 0)
+        return own == 0 || reported.token != own
+    }
+
     /// Fails if the relay has run before and has no position. Nothing tells which messages the destination's topic has then:
     /// the position may have been deleted, or restored to before a reset that skipped them. The reported offset may be behind.
-    func checkNotCopied(_ reported: ConsumerPosition?, into target: String) async throws {
+    private func checkNotCopied(_ reported: ConsumerPosition?, into target: String) async throws {
         guard let reported,
             let copies = try await destination.unlessRejected({ () throws(HoldfastError) in
                 try await destination.topic(target).description()

@@ -104,8 +104,8 @@ public struct TopicRelay: Sendable {
         if await destination.staleTokenError() != nil, let error = await topic.client.staleTokenError() { throw error }
         return try await namingCluster {
             let (status, history) = try await sourceState()
-            if start == nil, let target { try await checkNotCopied(reportedPosition(), into: target) }
-            let next: Int64 = try await destination.transaction { scope in
+            let mayRepeat = start == nil ? try await checkContinuesWithoutPosition(into: target) : false
+            let stored: RelayPosition = try await destination.transaction { scope in
                 var old = try parse(try await scope.get(key))
                 if let known = old { old = try await followingMove(known, to: history) }
                 let source = try await sourceTime(since: old?.bookmark ?? "")
@@ -138,24 +138,26 @@ public struct TopicRelay: Sendable {
                 if case .offset = start { position.resetRevision = source.header?.revision }
                 let skipsDeleted = start == .oldest || (start == nil && offset != old?.next)
                 position.startsAtOldest = skipsDeleted && status.mayDeleteOldest
-                position.isAssumed = start == nil && old?.isAssumed ?? true
+                position.isAssumed = mayRepeat && old?.isAssumed ?? true
                 scope.put(key, position.value)
-                return offset
+                return position
             }
+            let next = stored.next
             if next < status.firstOffset {
                 destination.configuration.log(
                     .warning,
                     "the source was restored, and has also deleted the next messages: to skip them, reset the relay again",
                     ["relay": name, "from": "\(next)", "before": "\(status.firstOffset)"])
             }
-            await reportReset(to: next)
+            await forgetStart()
+            // The consumer is then the only record of how far the relay had come.
+            if !stored.isAssumed { await reportReset(to: next) }
             return next
         }
     }
 
     /// Only for the source's metrics.
     private func reportReset(to offset: Int64) async {
-        await forgetStart()
         guard let known = try? await reportedPosition() else { return }
         var request = CommitRequest()
         (request.topic, request.consumer, request.token) = (topic.name, consumer, known.token)

@@ -84,7 +84,8 @@ struct RelayCommand: TwoClusterCommand {
                     try await relay.wait(for: offset)
                 case .reset(let start):
                     let isNew = try await relay.position() == nil
-                    let offset = try await relay.reset(to: start, into: target)
+                    // A relay is also found by its name alone, whatever its target is.
+                    let offset = try await relay.reset(to: start, into: namesTarget || name == target ? target : nil)
                     if isNew {
                         context.note("relay \(name) had no position here; an existing one needs its --name or --into")
                     }
