@@ -104,6 +104,15 @@ def test_destination_restored_to_before_the_first_copy(lab: Lab) -> None:
                there(f"holdfast topic subscribe {target} --from oldest --no-follow"), sh(messages))
 
 
+def test_reset_that_is_repeated(lab: Lab) -> None:
+    sh = start(lab)
+    line = relay_line(sh)
+    sh("holdfast topic configure t --messages 1000; seq 5 1000 | holdfast topic publish t --lines")
+    sh(f"{line} --reset continue; {line} --reset continue; seq 1001 1700 | holdfast topic publish t --lines")
+    sh.start("relay", line).wait_for_output("the oldest messages were deleted before a relay could begin")
+    expect("it copies the rest", sh(f"{line} --wait-for 1700"), "")
+
+
 def test_start_that_the_source_does_not_store(lab: Lab) -> None:
     sh = start(lab)
     relay = sh.start("relay", line := f"{relay_line(sh)} --name {'n' * 190}")

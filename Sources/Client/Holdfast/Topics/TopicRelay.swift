@@ -136,7 +136,8 @@ public struct TopicRelay: Sendable {
                 if let old, try await lacksCopies(of: old) { position.forgetCopies() }
                 position.accept(source)
                 if case .offset = start { position.resetRevision = source.header?.revision }
-                let skipsDeleted = start == .oldest || (start == nil && offset != old?.next)
+                let skipsDeleted =
+                    start == .oldest || (start == nil && (offset != old?.next || old?.startsAtOldest == true))
                 position.startsAtOldest = skipsDeleted && status.mayDeleteOldest
                 position.isAssumed = mayRepeat && old?.isAssumed ?? true
                 scope.put(key, position.value)
