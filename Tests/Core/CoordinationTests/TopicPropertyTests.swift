@@ -57,7 +57,7 @@ import Testing
                 world.log.state = try reopened(world.log.state)
                 seen.snapshots += 1
             case 5: backup = world
-            case 6 where random.oneIn(3):
+            case 6 where random.oneIn(2):
                 seen.restores += 1
                 world = backup
                 world.log.state = try backup.log.state.restored(from: SHA256.of([1]), raisedBy: 0)
