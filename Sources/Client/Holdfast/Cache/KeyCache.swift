@@ -50,6 +50,9 @@ public final class KeyCache: Sendable {
 
     var current: Contents { contents.withLock { $0 } }
 
+    /// The ID of the cluster's history when the keys were read; 0 if the member did not know one yet.
+    package var history: UInt64? { current.history }
+
     /// Returns the differences, unless these are the first keys.
     func replace(with snapshot: Read<[KeyValue]>, of history: UInt64?, readAt time: UInt64) -> [WatchEvent] {
         let keys = Dictionary(snapshot.content.map { ($0.key, $0) }) { _, last in last }

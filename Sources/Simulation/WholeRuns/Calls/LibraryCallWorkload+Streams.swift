@@ -42,7 +42,10 @@ extension LibraryCallWorkload {
         try await scope.client.withCache(of: scope.relative(range)) { event in
             heard.change { $0.append(scope.absolute(event)) }
         } _: { cache in
+            let lackedID = cache.history == 0
             try await worker.pause(upTo: .seconds(3))
+            // The ID comes some entries after an upgrade, and a member that is behind learns it later still.
+            let hasLearntID = lackedID && cache.history != 0
             let (revision, all, events) = (cache.revision.number, cache.all, heard.value)
             guard cache.revision.number == revision else { return }
             worker.expect(
@@ -57,7 +60,7 @@ extension LibraryCallWorkload {
                 }
                 let isComplete = events.isEmpty || expected.firstRange(of: events) != nil
                 return history.keys.messages(in: range, at: revision) == all.map(scope.absolute)
-                    && (isComplete || isUpgraded || history.moments[history.now].compacted.users > first)
+                    && (isComplete || isUpgraded || hasLearntID || history.moments[history.now].compacted.users > first)
             }
         }
     }
