@@ -386,7 +386,7 @@ final class MirrorCopy {
             throw MirrorError.secondSiteLacks(feature)
         }
         last = (keyValue.modified, keyValue.modified == last.revision ? last.order + 1 : 0)
-        // A takeover undoes a part of a revision by writing its keys again, which changes their revisions and versions.
+        // Below feature level 6, a takeover that undoes a part of a revision gives its keys new revisions and versions.
         for full in batch.addKeepingRevisionsWhole(StoredVersion(keyValue, order: last.order)) {
             if isChange {
                 try await checkSource()

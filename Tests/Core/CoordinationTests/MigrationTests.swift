@@ -174,6 +174,33 @@ import Testing
         #expect(rejection(of: put) == nil)
     }
 
+    @Test("keys have their old revisions after a takeover within a revision", arguments: [false, true])
+    mutating func takeoverWithinRevision(fromSnapshot: Bool) throws {
+        var old = (1...5).map { version($0, at: 3, lease: $0 == 5 ? 5 : 0) }
+        old[3].keyValue.key = SystemKeyspace.prefix + [4]
+        for index in old.indices { old[index].order = UInt32(index) }
+        // Revision 6 changes the keys 2 and 5, deletes 3 and 4, and creates 6.
+        var part = Array(old.dropFirst()) + [version(6, at: 6)]
+        for index in part.indices {
+            (part[index].keyValue.modified, part[index].order) = (Revision(6), UInt32(index))
+            (part[index].keyValue.value, part[index].keyValue.version) = ([], [2, 0, 0, 2, 1][index])
+        }
+        apply(.raiseFeatureLevel(Feature.takeoverKeepsRevisions.level))
+        claim()
+        take(report())
+        take(.restart(compacted: Revision(5)))
+        #expect(take(.mirror(old, completing: Revision(5))) == nil)
+        #expect(take(.mirror(part, completing: Revision(5))) == nil)
+        #expect(rejection(of: .migration(.takeOver(source: 1))) == nil)
+        if fromSnapshot { try passThroughSnapshot() }
+        let found = (old.map(\.keyValue.key) + [[6]]).map { state.view.get($0) }
+        #expect(found == old.prefix(4).map(\.keyValue) + [nil, nil])
+        // A backup in etcd's format has the versions in this order, and each position only once.
+        var versions = VersionsByRevision(state.view)
+        while !versions.prepare(budget: 10) {}
+        #expect([versions.next(), versions.next(), versions.next()] == Array(old.prefix(3)))
+    }
+
     @Test("versions that are invalid or out of order are no command")
     func malformed() {
         var reserved = version(1, at: 2)

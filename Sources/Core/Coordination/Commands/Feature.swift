@@ -98,6 +98,8 @@ public enum Feature: CaseIterable, Sendable {
     case consumersInFullStore
     /// A commit of an offset from a deleted topic of the same name is rejected.
     case commitsOfDeletedTopics
+    /// A takeover that undoes a part of a revision gives the keys their old revisions and versions, not only their old values.
+    case takeoverKeepsRevisions
 
     /// The feature level that introduced it. It never changes after a release.
     @inlinable
@@ -114,7 +116,7 @@ public enum Feature: CaseIterable, Sendable {
             .leasesOfOwners, .promptRetention, .hashWithoutRegistries, .transactionsOfCommitsRunOnce, .semaphoresWait,
             .dataID, .predecessors, .healthReports, .auditRules, .shortQueueIDs, .outcomesAfterTakeover,
             .offsetsAfterEtcd, .randomClientIDs, .timelines, .inheritedLocks, .removedNamesOfAnyExpiry,
-            .consumersInFullStore, .commitsOfDeletedTopics:
+            .consumersInFullStore, .commitsOfDeletedTopics, .takeoverKeepsRevisions:
             6
         }
     }

@@ -111,14 +111,15 @@ extension CoordinationState {
         guard complete > .zero, view.revision <= complete.next,
             complete.number <= VersionedStore.revisionMax - Self.restoreRaiseMin
         else { throw RegistryError(.stalePlan, "the mirror has no complete copy yet") }
-        var new = NewHistory(keys: Self.withoutChanges(after: complete, view), rules: copy.rules)
+        var new = NewHistory(keys: withoutChanges(after: complete, view), rules: copy.rules)
         migration = .finished(source: source, revision: complete)
         guard allows(.takeoverHistory) else { return takeOverAtLevel4(new.keys, complete) }
         if let theirs = mirror.report.details?.sourceMilliseconds, theirs > 0, theirs < mirror.reportedAt / 1_000_000 {
             new.clocks = (theirs * 1_000_000, mirror.reportedAt)
         }
-        // Undoing changes and postponing may take a revision each.
-        new.raisedTo = Revision(complete.number + max(Self.firstRaise(of: complete), 4))
+        // Postponing may take a revision.
+        let afterPostponing = new.keys.revision.number + 2
+        new.raisedTo = Revision(max(complete.number + max(Self.firstRaise(of: complete), 4), afterPostponing))
         begin(new, at: time(at: place))
         chooseFirstRevision(at: place)
     }
@@ -136,8 +137,9 @@ extension CoordinationState {
     }
 
     /// Undoes the first part of a revision that was too large for one step, and whose rest has not arrived.
-    private static func withoutChanges(after complete: Revision, _ view: StoreView) -> StoreView {
+    private func withoutChanges(after complete: Revision, _ view: StoreView) -> StoreView {
         guard view.revision > complete else { return view }
+        guard !allows(.takeoverKeepsRevisions) else { return view.undoingLastRevision() }
         var (deleted, restored): ([[UInt8]], [PutOperation]) = ([], [])
         let changed = [[1], SystemKeyspace.prefix].flatMap { view.changedKeys(at: complete.next, ofKeysLike: $0) }
         for key in Set(changed).sorted(by: KeyRange.precedes) {

@@ -22,3 +22,30 @@ extension VersionedStore {
         while !sweep(budget: .max) {}
     }
 }
+
+extension StoreView {
+    /// The keys as they were before the last revision, each with its revisions, version and lease. The revision before must not be compacted.
+    ///
+    /// The result is two revisions later, and earlier revisions cannot be read.
+    public func undoingLastRevision() -> StoreView {
+        let changed = [[1], SystemKeyspace.prefix].flatMap { changedKeys(at: revision, ofKeysLike: $0) }
+        let keys = Set(changed).sorted(by: KeyRange.precedes)
+        let deleted = VersionedStore(goingOnFrom: self, at: revision.next, deleting: keys).view
+        // An older version cannot follow a tombstone, and tombstones stay until a later revision is compacted.
+        let swept = VersionedStore(goingOnFrom: deleted, at: deleted.revision.next, deleting: []).view
+        var restored = KeyspaceImport(resuming: swept, after: (swept.revision.number, 0))
+        for key in keys { if let version = versionBeforeLastRevision(of: key) { restored.fill(version) } }
+        return restored.view
+    }
+
+    private func versionBeforeLastRevision(of key: [UInt8]) -> StoredVersion? {
+        let keyspace = self[keyspaceOf: key]
+        guard let newest = keyspace.newest(key) else { return nil }
+        let (found, _) = keyspace.versions.search(from: keyspace.versions.layout(ofNewest: newest)) {
+            $0.modified >= revision.number
+        }
+        return found.map {
+            StoredVersion($0.header.keyValue(key, keyspace.versions.value(of: $0.id)), order: $0.header.order)
+        }
+    }
+}

@@ -21,8 +21,9 @@ extension CommittedHistory {
         guard revision >= keys.first else { return nil }
         let keepsLeases = !other.leases(at: other.firstMoment).isEmpty
         let expected = keys.everything(at: revision).filter { keepsLeases || $0.lease == .none }
-        // A takeover undoes the first part of a revision that is larger than a step of the mirror, by writing the old values again.
-        let undone = Set(revision < keys.last ? keys.changes(at: revision + 1).map(\.current.key) : [])
+        // Below feature level 6, a takeover undoes the first part of a large revision by writing the old values again.
+        let mayRewrite = revision < keys.last && !other.reference.state.allows(.takeoverKeepsRevisions)
+        let undone = Set(mayRewrite ? keys.changes(at: revision + 1).map(\.current.key) : [])
         let first = other.keys.everything(at: other.keys.first).map { found in
             guard found.modified.number == revision + 2, undone.contains(found.key),
                 let before = keys[found.key, at: revision], before.value == found.value
