@@ -2,7 +2,7 @@ internal import Synchronization
 
 /// The watches of a client whose readers can poll instead, such as that of a holder on its lock.
 ///
-/// They are closed when a quota rejects another watch of the client, whose reader could otherwise wait for ever.
+/// If a quota rejects a watch that the client needs, these are closed to make room for it.
 final class SpareWatches: Sendable {
     private struct State {
         var open: [UInt64: WatchReader] = [:]
