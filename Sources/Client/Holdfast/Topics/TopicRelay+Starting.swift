@@ -98,7 +98,7 @@ extension TopicRelay {
         if let reported, reported.token != 0, own != 0, reported.token != own {
             destination.configuration.log(
                 .warning,
-                "a relay of this name has had another destination: if that is still in use, give this relay another name, or the source shows the lag of only one",
+                "a relay of this name has had another destination, or this one was restored. If another is still in use, give this relay another name, or the source shows the lag of only one",
                 ["relay": name])
         }
         if hasMessages, status.messages > 0 {
