@@ -118,4 +118,7 @@ struct Login {
 
 extension HoldfastError {
     package var isWrongPassword: Bool { message.hasSuffix(EtcdError.authenticationFailed.message) }
+
+    /// The password is wrong, or the client has none and needs one.
+    package var isLoginFailure: Bool { isWrongPassword || message.hasSuffix(EtcdError.userEmpty.message) }
 }

@@ -22,20 +22,23 @@ extension TopicRelay {
                 if first == nil { (first, isNew) = try await recordStart() }
                 if let first { try await body(first) }
             }
-        } catch let error as HoldfastError where isNew && error.code != .offsetGone && !Task.isCancelled {
-            // A relay that is rejected leaves no consumer behind.
-            try? await namingCluster { await forgetStart() }
+        } catch let error as HoldfastError where isNew && Self.rejectsNames(error) && !Task.isCancelled {
+            // Such a relay is seldom started again, so it leaves no consumer, unless that marks a message.
+            try? await namingCluster {
+                if try await topic.status().nextOffset == first?.status.nextOffset { await forgetStart() }
+            }
             throw error
         }
     }
 
+    /// Whether the relay needs another name or target. After any other error the same relay may run later.
+    private static func rejectsNames(_ error: HoldfastError) -> Bool {
+        [.exists, .notOwner, .invalidArgument].contains(error.code) && !error.isLoginFailure
+    }
+
     private func recordStart() async throws -> (SourceState, isNew: Bool) {
-        let (found, history) = try await sourceState()
-        var status = found
-        if let start = status.position(of: startConsumer), (1...status.nextOffset).contains(start) {
-            (status.firstOffset, status.nextOffset) = (min(status.firstOffset, start), start)
-            return ((status, history), false)
-        }
+        let (status, history) = try await sourceState()
+        if let recorded = atRecordedStart(status) { return ((recorded, history), false) }
         guard status.position(of: consumer) == nil else { return ((status, history), false) }
         do throws(HoldfastError) { try await changeStart(.advance, to: status.nextOffset) } catch {
             // The source may be full, or the name too long. An error that matters comes again with the first report.

@@ -1,4 +1,3 @@
-internal import EtcdAPI
 internal import Holdfast
 internal import JSON
 internal import LinuxSystem
@@ -120,8 +119,7 @@ struct RelayCommand: TwoClusterCommand {
                 case .permissionDenied:
                     "A relay needs `role grant-permission ROLE readwrite --consume \(ShellWord.quoted(topic))` in the source. In the destination it needs readwrite "
                         + "for the key \(ShellWord.quoted("holdfast/relays/\(name)")) and for --topic \(ShellWord.quoted(target))."
-                case .invalidArgument
-                where error.isWrongPassword || error.message.hasSuffix(EtcdError.userEmpty.message):
+                case .invalidArgument where error.isLoginFailure:
                     "Log in to the source with --user, and to the destination with --dest-user."
                 case .invalidArgument: "See --name and --into."
                 case .notFound:
