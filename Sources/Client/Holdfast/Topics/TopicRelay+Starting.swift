@@ -85,9 +85,18 @@ extension TopicRelay {
     }
 
     private func hasDeletedMessages(_ status: TopicStatus) async throws -> Bool {
-        let initial = max(try await atSource { try await topic.description().initial }, 1)
-        return status.firstOffset > initial ? try await !isInGap(initial, status) : false
+        try await hasDeletedMessages(status, from: max(try await initialOffset(), 1))
     }
+
+    /// The gap that a restore leaves does not count.
+    func hasDeletedMessages(_ status: TopicStatus, from offset: Int64) async throws -> Bool {
+        guard offset < status.firstOffset else { return false }
+        // The newest message always stays, unless the topic is deleted.
+        guard status.messages > 0 else { return try await initialOffset() > offset }
+        return try await !isInGap(offset, status)
+    }
+
+    private func initialOffset() async throws -> Int64 { try await atSource { try await topic.description().initial } }
 
     func lacksPosition() async throws(HoldfastError) -> Bool { try await stored()?.isAssumed ?? true }
 

@@ -113,9 +113,7 @@ public struct TopicRelay: Sendable {
                 var beforeDeleted: Int64?
                 if start == nil, let old, !keepsApplied {
                     keepsApplied = try await checkContinues(old, status, source)
-                    if old.next < status.firstOffset, status.messages > 0, try await !isInGap(old.next, status) {
-                        beforeDeleted = old.next
-                    }
+                    if try await hasDeletedMessages(status, from: old.next) { beforeDeleted = old.next }
                 }
                 let offset: Int64 =
                     switch start {
