@@ -51,6 +51,14 @@ extension TopicRelay {
         return ((status, history), true)
     }
 
+    /// The topic as it was when this relay was first started; nil if the source has no record of that.
+    private func atRecordedStart(_ now: TopicStatus) -> TopicStatus? {
+        guard let start = now.position(of: startConsumer), (1...now.nextOffset).contains(start) else { return nil }
+        var status = now
+        (status.firstOffset, status.nextOffset) = (min(now.firstOffset, start), start)
+        return status
+    }
+
     /// If this fails, the next run does it.
     func forgetStart() async {
         guard (try? await topic.status())?.position(of: startConsumer) != nil else { return }
@@ -75,7 +83,12 @@ extension TopicRelay {
             )
         }
         let continuesStart = [0, history].contains(start.history) && start.status.nextOffset <= status.nextOffset
-        let first = continuesStart ? start.status : status
+        var first = continuesStart ? start.status : status
+        if !continuesStart, let recorded = atRecordedStart(status),
+            try await hasDeletedMessages(status, from: recorded.nextOffset)
+        {
+            first = recorded
+        }
         var position = RelayPosition(at: first.firstOffset, of: first, history: history)
         position.startsAtOldest = first.mayDeleteOldest
         position.accept(source)
