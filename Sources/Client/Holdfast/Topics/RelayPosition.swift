@@ -166,7 +166,8 @@ struct RelayPosition: Equatable, Sendable {
     }
 
     func hasCopied(_ source: String, into name: String) -> Bool {
-        lastApplied != nil && isOf(topic: source) && target == Self.escaped(name)
+        // A reset may forget which offsets were copied, but the copies stay.
+        (lastApplied != nil || targetStart != nil) && isOf(topic: source) && target == Self.escaped(name)
     }
 
     /// Two relays with different effects would each get a part of the messages. Returns false if it belongs to another one.
