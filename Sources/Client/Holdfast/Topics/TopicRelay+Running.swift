@@ -78,7 +78,7 @@ extension TopicRelay {
         }
     }
 
-    private func warnOfMissingCopies(in target: String) {
+    func warnOfMissingCopies(in target: String) {
         destination.configuration.log(.warning, Self.missingCopies, ["relay": name, "topic": target])
     }
 

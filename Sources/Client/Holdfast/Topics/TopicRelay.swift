@@ -131,7 +131,11 @@ public struct TopicRelay: Sendable {
                 }
                 var position = RelayPosition(at: offset, of: status, history: history, after: old)
                 if !keepsApplied { position.forgetApplied() }
-                if let old, try await lacksCopies(of: old) { position.forgetCopies() }
+                if let old, let copies = old.targetTopic, try await lacksCopies(of: old) {
+                    position.forgetCopies()
+                    // The next run cannot notice it any more.
+                    if offset > status.firstOffset { warnOfMissingCopies(in: copies) }
+                }
                 position.accept(source)
                 if case .offset = start { position.resetRevision = source.header?.revision }
                 let skipsDeleted =
