@@ -6,6 +6,20 @@ from topics import relay_line, restore, save_and_restore, start
 from harness import Lab, expect
 
 
+def start_and_copy(lab: Lab) -> tuple[Shell, str]:
+    """A cluster in which a relay has copied four messages and has stopped, and the relay's command line."""
+    sh = start(lab)
+    sh.wait_for_history()
+    process = sh.start("first-run", line := relay_line(sh))
+    sh(f"{line} --wait-for 4")
+    process.stop()
+    return sh, line
+
+
+def resets_that_warn(sh: Shell, relay: str) -> list[bool]:
+    return ["reset the relay again" in sh(f"{relay} --reset continue 2>&1") for _ in range(2)]
+
+
 def test_relay_that_is_turned_around(lab: Lab) -> None:
     sh = start(lab)
     sh.wait_for_history()
@@ -158,16 +172,49 @@ def test_relay_without_login(lab: Lab) -> None:
     sh = start(lab)
     for login in ["", "--dest-user root:wrong"]:
         sh.fails(relay_line(sh).replace("--dest-user root:pw", login), "to the destination with --dest-user")
-    expect("it leaves no consumer", "relay" in sh("holdfast topic info t"), False)
     sh.start("wait", f"{relay_line(sh)} --wait-for 1").wait_for_output("has no position here yet")
 
 
-def test_wait_for_copied_message_after_restore(lab: Lab) -> None:
+def test_first_start_that_fails(lab: Lab) -> None:
     sh = start(lab)
-    relay = relay_line(sh)
-    process = sh.start("relay", relay)
-    sh(f"{relay} --wait-for 4")
-    process.stop()
+    sh.wait_for_history()
+    sh.add_user("few", "readwrite holdfast/relays/few")
+    line = relay_line(sh)
+    sh.fails(line.replace("--into u", "--into t"), "copy into another topic")
+    expect("a relay that needs another target leaves no consumer", "relay" in sh("holdfast topic info t"), False)
+    for name, login in {"few": "few:pw", "wrong": "root:wrong"}.items():
+        sh.fails(f"{line.replace('root:pw', login)} --name {name}", "destination cluster")
+    sh("seq 5 12 | holdfast topic publish t --lines; holdfast topic configure t --messages 4")
+    for name in ["few", "wrong"]:
+        sh.fails(f"{line} --name {name}", "OFFSET_GONE")
+
+
+def test_source_restored_before_a_new_relay_reaches_the_destination(lab: Lab) -> None:
+    sh, there = start(lab), lab.member().start()
+    sh.wait_for_history()
+    there.kill()
+    relay = sh.start("relay", f"holdfast relay t --to {there.endpoint}")
+    sh.until("holdfast topic info t | grep relay-start/t")
+    sh("seq 5 12 | holdfast topic publish t --lines; holdfast topic configure t --messages 4")
+    save_and_restore(sh)
+    there.start()
+    expect("it skips nothing", (relay.exit_code(), "OFFSET_GONE" in relay.output()), (1, True))
+
+
+def test_turn_around_after_a_restore_and_a_reset(lab: Lab) -> None:
+    sh, forth = start_and_copy(lab)
+    save_and_restore(sh)
+    sh(f"{forth} --reset next; holdfast topic reset t relay/u --forget")
+    sh.fails(forth.replace("t --into u", "u --into t"), "first offset that is not a copy")
+
+
+def test_reset_warns_of_deleted_copies(lab: Lab) -> None:
+    sh, relay = start_and_copy(lab)
+    expect("it warns", "copies was deleted" in sh(f"holdfast topic delete u; {relay} --reset continue 2>&1"))
+
+
+def test_wait_for_copied_message_after_restore(lab: Lab) -> None:
+    sh, relay = start_and_copy(lab)
     save_and_restore(sh)
     sh(f"{relay} --reset continue")
     sh.fails(f"{relay} --wait-for 5", "has no message at offset 5")
@@ -196,16 +243,18 @@ def test_wait_after_the_copies_were_deleted(lab: Lab) -> None:
     expect("no warning after the reset", "was deleted" in process.output(), False)
 
 
+def test_reset_after_restore_of_a_topic_that_was_created_again(lab: Lab) -> None:
+    sh, relay = start_and_copy(lab)
+    sh("holdfast topic publish t 5; holdfast topic delete t; holdfast topic configure t")
+    save_and_restore(sh)
+    expect("only the first reset warns", resets_that_warn(sh, relay), [True, False])
+
+
 def test_reset_after_restore_and_retention(lab: Lab) -> None:
-    sh = start(lab)
-    relay = relay_line(sh)
-    process = sh.start("relay", relay)
-    sh(f"{relay} --wait-for 4")
-    process.stop()
+    sh, relay = start_and_copy(lab)
     sh("holdfast topic configure t --messages 10; for _ in 1 2 3; do seq 20 | holdfast topic publish t --lines; done")
     save_and_restore(sh)
-    expect("only the first reset warns",
-           ["reset the relay again" in sh(f"{relay} --reset continue 2>&1") for _ in range(2)], [True, False])
+    expect("only the first reset warns", resets_that_warn(sh, relay), [True, False])
     sh.member.cluster.kill()
     sh.fails(f"{relay} --reset continue --timeout 1s", "destination cluster")
 
