@@ -49,14 +49,14 @@ extension TopicRelay {
             }
         }
         for found in positions ?? [] where found.modified.number > own?.resetRevision ?? 0 {
-            guard let back = RelayPosition(found.value), back.hasCopied(target, into: topic.name),
+            guard let back = RelayPosition(found.value), back.mayHaveCopied(target, into: topic.name),
                 try await destination.timeAndHistory().map(back.isOf(source:)) == true,
                 try await atSource({ try await topic.newestOffset() }) ?? 0 >= start,
                 let next = try await firstMessage(from: start), next.revision <= found.modified
             else { continue }
             throw HoldfastError(
                 .exists, .notApplied,
-                "topic \(topic.name) has copies from topic \(target) of the destination, which would get them again: reset this relay to the first offset that is not a copy"
+                "topic \(topic.name) may have copies from topic \(target) of the destination, which would get them again: reset this relay to the first offset that is not a copy"
             )
         }
     }

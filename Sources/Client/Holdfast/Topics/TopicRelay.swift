@@ -137,7 +137,7 @@ public struct TopicRelay: Sendable {
                     if offset > status.firstOffset { warnOfMissingCopies(in: copies) }
                 }
                 position.accept(source)
-                if case .offset = start { position.resetRevision = source.header?.revision }
+                if start == .offset(offset) || start == .next { position.resetRevision = source.header?.revision }
                 let skipsDeleted =
                     start == .oldest || (start == nil && (offset != old?.next || old?.startsAtOldest == true))
                 position.startsAtOldest = skipsDeleted && status.mayDeleteOldest
