@@ -123,7 +123,6 @@ struct RelayPosition: Equatable, Sendable {
 
     /// Whether the destination's topic was created after the copies so far, or has never had as many messages.
     func lacksCopies(in copies: TopicDescription) -> Bool {
-        guard lastApplied != nil else { return false }
         if let targetStart, copies.initial != 0, copies.initial != targetStart { return true }
         return copies.next - max(copies.initial, 1) < next - since
     }

@@ -134,7 +134,7 @@ public struct TopicRelay: Sendable {
                 if let old, let copies = old.targetTopic, try await lacksCopies(of: old) {
                     position.forgetCopies()
                     // The next run cannot notice it any more.
-                    if offset > status.firstOffset { warnOfMissingCopies(in: copies) }
+                    if start != .oldest { warnOfMissingCopies(in: copies) }
                 }
                 position.accept(source)
                 if start == .offset(offset) || start == .next { position.resetRevision = source.header?.revision }
