@@ -140,7 +140,7 @@ public struct TopicRelay: Sendable {
                 if start == .offset(offset) || start == .next { position.resetRevision = source.header?.revision }
                 let skipsDeleted =
                     start == .oldest || (start == nil && (offset != old?.next || old?.startsAtOldest == true))
-                position.startsAtOldest = skipsDeleted && status.mayDeleteOldest
+                position.startsAtOldest = skipsDeleted && beforeDeleted == nil && status.mayDeleteOldest
                 position.isAssumed = mayRepeat && old?.isAssumed ?? true
                 scope.put(key, position.value)
                 return position
