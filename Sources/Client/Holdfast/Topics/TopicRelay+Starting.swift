@@ -53,7 +53,10 @@ extension TopicRelay {
 
     /// The topic as it was when this relay was first started; nil if the source has no record of that.
     private func atRecordedStart(_ now: TopicStatus) -> TopicStatus? {
-        guard let start = now.position(of: startConsumer), (1...now.nextOffset).contains(start) else { return nil }
+        // An empty topic has never had a message, but a restore has changed its offsets.
+        guard now.messages > 0, let start = now.position(of: startConsumer), (1...now.nextOffset).contains(start) else {
+            return nil
+        }
         var status = now
         (status.firstOffset, status.nextOffset) = (min(now.firstOffset, start), start)
         return status
