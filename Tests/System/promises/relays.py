@@ -208,9 +208,47 @@ def test_turn_around_after_a_restore_and_a_reset(lab: Lab) -> None:
     sh.fails(forth.replace("t --into u", "u --into t"), "first offset that is not a copy")
 
 
+def test_turn_around_after_a_lost_position(lab: Lab) -> None:
+    sh, forth = start_and_copy(lab)
+    sh("holdfast topic reset t relay/u --forget")
+    for offset in ["5", "next"]:
+        sh(f"holdfast del holdfast/relays/u; {forth} --reset {offset}")
+        sh.fails(forth.replace("t --into u", "u --into t"), "first offset that is not a copy")
+
+
 def test_reset_warns_of_deleted_copies(lab: Lab) -> None:
     sh, relay = start_and_copy(lab)
-    expect("it warns", "copies was deleted" in sh(f"holdfast topic delete u; {relay} --reset continue 2>&1"))
+    sh("holdfast topic publish t 5; holdfast topic configure t --messages 1; holdfast topic delete u")
+    expect("it warns", "copies was deleted" in sh(f"{relay} --reset continue 2>&1"))
+
+
+def test_copies_deleted_after_a_restore_and_a_reset(lab: Lab) -> None:
+    sh, relay = start_and_copy(lab)
+    save_and_restore(sh)
+    sh(f"{relay} --reset next; holdfast topic delete u")
+    sh.start("relay", relay).wait_for_output("copies was deleted")
+
+
+def test_empty_topic_restored_after_a_failed_start(lab: Lab) -> None:
+    sh = start(lab)
+    sh("holdfast topic configure empty")
+    relay = relay_line(sh).replace("relay t", "relay empty")
+    sh.fails(relay.replace("root:pw", "root:wrong"), "destination cluster")
+    save_and_restore(sh)
+    sh.start("relay", relay)
+    sh.until("holdfast topic info empty | grep relay/u")
+    sh("holdfast topic publish empty 1")
+    sh.until("holdfast topic info u | grep '^1 message'")
+
+
+def test_first_reset_of_a_relay_that_starts_at_the_oldest(lab: Lab) -> None:
+    sh = start(lab)
+    relay = relay_line(sh)
+    sh(f"holdfast topic configure t --messages 4; {relay} --reset oldest")
+    sh("seq 5 12 | holdfast topic publish t --lines; holdfast topic configure t --messages 3")
+    save_and_restore(sh)
+    expect("it names the deleted messages", "reset the relay again" in sh(f"{relay} --reset continue 2>&1"))
+    sh.fails(relay, "OFFSET_GONE")
 
 
 def test_wait_for_copied_message_after_restore(lab: Lab) -> None:
