@@ -68,9 +68,6 @@ extension TopicRelay {
             let (status, history) = try await sourceState()
             if var position = try await stored(), !position.claim(for: target) { throw takenError }
             try await destination.topic(target).createIfMissing(keeping: status.retention)
-            if let position = try await stored(), try await lacksCopies(of: position) {
-                warnOfMissingCopies(in: target)
-            }
             if let error = try await loopError(into: target, from: history) { throw error }
             if status.messages > 0 { try await checkForCopies(in: status, from: target) }
             if try await lacksPosition() { try await checkFirstRun(from: status, into: target) }
@@ -186,11 +183,21 @@ extension TopicRelay {
                 "the messages of topic \(topic.name) from offset \(position.next) up to \(status.firstOffset) were deleted before relay \(name) had applied them, or the topic was deleted and created again"
             )
         }
+        try await acceptTarget(of: &position, from: history)
         position.dataID = source.dataID
         if position.hasOnlyHistory, source.history == history, !source.bookmark.isEmpty {
             position.bookmark = source.bookmark
         }
         return position == known ? position : try await replace(known, with: position)
+    }
+
+    /// Notes the destination's topic as it is now, and warns if it lacks the copies. Fails if a relay copies it back.
+    private func acceptTarget(of position: inout RelayPosition, from history: UInt64) async throws(HoldfastError) {
+        guard let target = position.targetTopic else { return }
+        let copies = try await destination.topic(target).description()
+        try checkNoRelayBack(from: copies, to: history)
+        if position.lacksCopies(in: copies) { warnOfMissingCopies(in: target) }
+        position.accept(target: copies)
     }
 
     private func follow(
@@ -259,12 +266,7 @@ extension TopicRelay {
             else { throw Self.restart("the destination was restored, or the relay was reset") }
             guard !position.differs(from: source.history) else { throw Self.restart("the source has another history") }
             let before = position
-            if let target = position.targetTopic {
-                let copies = try await destination.topic(target).description()
-                try checkNoRelayBack(from: copies, to: source.history)
-                if position.lacksCopies(in: copies) { warnOfMissingCopies(in: target) }
-                position.accept(target: copies)
-            }
+            try await acceptTarget(of: &position, from: source.history)
             for message in messages {
                 #if Mutations
                     if message.offset < position.next, hasMutation(.relayRepeatsAppliedMessage) {
