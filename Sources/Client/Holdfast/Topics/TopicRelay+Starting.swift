@@ -23,9 +23,9 @@ extension TopicRelay {
                 if let first { try await body(first) }
             }
         } catch let error as HoldfastError where isNew && Self.rejectsNames(error) && !Task.isCancelled {
-            // Such a relay is seldom started again, so it leaves no consumer, unless that marks a message.
+            // Such a relay is seldom started again, so it leaves no consumer, unless it has missed a message.
             try? await namingCluster {
-                if try await topic.status().nextOffset == first?.status.nextOffset { await forgetStart() }
+                if try await topic.status().firstOffset <= first?.status.nextOffset ?? 0 { await forgetStart() }
             }
             throw error
         }
