@@ -39,7 +39,7 @@ struct RelayPosition: Equatable, Sendable {
     private var knownEnd: Int64
     /// For a new relay, and after a reset to the oldest message, which the next publish may delete. The first message that takes effect ends it.
     var startsAtOldest = false
-    /// The source's revision at the last reset to an offset or to the end. That reset accepts the copies of an opposite relay up to there.
+    /// The source's revision at the last reset to an offset. That reset accepts the copies of an opposite relay up to there.
     var resetRevision: Int64?
     /// For one that a reset has made up for a relay that had lost its position. The next run checks it as it would a missing one.
     var isAssumed = false
@@ -164,11 +164,8 @@ struct RelayPosition: Equatable, Sendable {
         (dataID != 0 && dataID == source.dataID) || (history != 0 && history == source.history)
     }
 
-    /// Also true after a reset to an offset, which says that the destination may have the earlier messages.
-    func mayHaveCopied(_ source: String, into name: String) -> Bool {
-        (lastApplied != nil || targetStart != nil || resetRevision != nil) && isOf(topic: source)
-            && (target.isEmpty || target == Self.escaped(name))
-    }
+    /// Whether the relay has run between these topics. Resets may have made it forget what it has copied.
+    func copies(_ source: String, into name: String) -> Bool { isOf(topic: source) && target == Self.escaped(name) }
 
     /// Two relays with different effects would each get a part of the messages. Returns false if it belongs to another one.
     mutating func claim(for name: String) -> Bool {

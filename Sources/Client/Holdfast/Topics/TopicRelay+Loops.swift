@@ -31,7 +31,7 @@ extension TopicRelay {
 
     private func loopError(reverse: ConsumerPosition?) -> HoldfastError {
         let advice = reverse.map {
-            " If the relay back has ended, delete its consumer \($0.consumer) in the destination, and reset this relay to the first offset that is not a copy."
+            " If the relay back has ended, delete its consumer \($0.consumer) in the destination, and reset this relay to the first offset after the last copy."
         }
         return HoldfastError(
             .exists, .notApplied,
@@ -49,14 +49,14 @@ extension TopicRelay {
             }
         }
         for found in positions ?? [] where found.modified.number > own?.resetRevision ?? 0 {
-            guard let back = RelayPosition(found.value), back.mayHaveCopied(target, into: topic.name),
+            guard let back = RelayPosition(found.value), back.copies(target, into: topic.name),
                 try await destination.timeAndHistory().map(back.isOf(source:)) == true,
                 try await atSource({ try await topic.newestOffset() }) ?? 0 >= start,
                 let next = try await firstMessage(from: start), next.revision <= found.modified
             else { continue }
             throw HoldfastError(
                 .exists, .notApplied,
-                "topic \(topic.name) may have copies from topic \(target) of the destination, which would get them again: reset this relay to the first offset that is not a copy"
+                "topic \(topic.name) may have copies from topic \(target) of the destination, which would get them again: reset this relay to the first offset after the last copy"
             )
         }
     }

@@ -137,7 +137,7 @@ public struct TopicRelay: Sendable {
                     if start != .oldest { warnOfMissingCopies(in: copies) }
                 }
                 position.accept(source)
-                if start == .offset(offset) || start == .next { position.resetRevision = source.header?.revision }
+                if case .offset = start { position.resetRevision = source.header?.revision }
                 let skipsDeleted =
                     start == .oldest || (start == nil && (offset != old?.next || old?.startsAtOldest == true))
                 position.startsAtOldest = skipsDeleted && beforeDeleted == nil && status.mayDeleteOldest
