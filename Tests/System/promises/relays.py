@@ -30,13 +30,13 @@ def test_relay_that_is_turned_around(lab: Lab) -> None:
     expect("a stopped relay has no false lag", "relay/u: next offset 6," in sh("holdfast topic info t"))
     sh("holdfast topic reset t relay/u --forget; holdfast topic publish u 6")
     for line in [back, f"{back} --reset continue; {back}"]:
-        sh.fails(line, "first offset that is not a copy")
+        sh.fails(line, "first offset after the last copy")
     sh(f"{back} --reset 6")
     relay = sh.start("back", back)
     sh(f"{back} --wait-for 6")
     expect("each message once", sh("holdfast topic subscribe t --from oldest --no-follow"), sh("seq 6"))
     relay.stop()
-    sh.fails(f"holdfast topic reset u relay/t --forget; {forth}", "first offset that is not a copy")
+    sh.fails(f"holdfast topic reset u relay/t --forget; {forth}", "first offset after the last copy")
     sh(f"{forth} --reset 6")
     sh.start("on-purpose", forth)
     sh(f"{forth} --wait-for 6")
@@ -55,7 +55,7 @@ def test_turn_around_with_few_permissions_after_a_restore(lab: Lab) -> None:
     relay = sh.start("forth", forth)
     sh(f"{forth} --wait-for 4")
     relay.stop()
-    sh.fails(f"holdfast topic reset t relay/u --forget; {back}", "first offset that is not a copy")
+    sh.fails(f"holdfast topic reset t relay/u --forget; {back}", "first offset after the last copy")
 
 
 def test_relay_whose_position_was_deleted(lab: Lab) -> None:
@@ -205,15 +205,26 @@ def test_turn_around_after_a_restore_and_a_reset(lab: Lab) -> None:
     sh, forth = start_and_copy(lab)
     save_and_restore(sh)
     sh(f"{forth} --reset next; holdfast topic reset t relay/u --forget")
-    sh.fails(forth.replace("t --into u", "u --into t"), "first offset that is not a copy")
+    sh.fails(forth.replace("t --into u", "u --into t"), "first offset after the last copy")
 
 
-def test_turn_around_after_a_lost_position(lab: Lab) -> None:
+def test_position_that_was_lost_and_reset(lab: Lab) -> None:
     sh, forth = start_and_copy(lab)
+    sh(f"holdfast topic reset t relay/u --forget; holdfast del holdfast/relays/u; {forth} --reset 5")
+    relay = sh.start("idle", forth)
+    sh.until("holdfast topic info t | grep 'relay/u: next offset 5'")
+    relay.stop()
     sh("holdfast topic reset t relay/u --forget")
-    for offset in ["5", "next"]:
-        sh(f"holdfast del holdfast/relays/u; {forth} --reset {offset}")
-        sh.fails(forth.replace("t --into u", "u --into t"), "first offset that is not a copy")
+    sh.fails(forth.replace("t --into u", "u --into t"), "first offset after the last copy")
+    sh("holdfast topic delete u")
+    sh.start("again", forth).wait_for_output("copies was deleted")
+
+
+def test_reset_of_another_relay_rejects_none(lab: Lab) -> None:
+    sh, forth = start_and_copy(lab)
+    sh(f"holdfast topic publish t 5; {forth.replace('t --into u', 'u --into archive')} --reset next")
+    sh.start("again", forth)
+    sh.until("holdfast topic info u | grep '^5 messages'")
 
 
 def test_reset_warns_of_deleted_copies(lab: Lab) -> None:
