@@ -16,13 +16,13 @@ extension TopicRelay {
     func retryingRun(isolation: isolated (any Actor)? = #isolation, _ body: (SourceState) async throws -> Void)
         async throws
     {
-        var (first, isNew) = (SourceState?.none, false)
+        var first: SourceState?
         do {
             try await retrying {
-                if first == nil { (first, isNew) = try await recordStart() }
+                if first == nil { first = try await recordStart() }
                 if let first { try await body(first) }
             }
-        } catch let error as HoldfastError where isNew && Self.rejectsNames(error) && !Task.isCancelled {
+        } catch let error as HoldfastError where Self.rejectsNames(error) && !Task.isCancelled {
             // Such a relay is seldom started again, so it leaves no consumer, unless it has missed a message.
             try? await namingCluster {
                 if try await topic.status().firstOffset <= first?.status.nextOffset ?? 0 { await forgetStart() }
@@ -31,15 +31,15 @@ extension TopicRelay {
         }
     }
 
-    /// Whether the relay needs another name or target. After any other error the same relay may run later.
+    /// Whether the relay needs another name or target, or has a position already. After any other error it needs its start again.
     private static func rejectsNames(_ error: HoldfastError) -> Bool {
-        [.exists, .notOwner, .invalidArgument].contains(error.code) && !error.isLoginFailure
+        [.exists, .failedPrecondition, .notOwner, .invalidArgument].contains(error.code) && !error.isLoginFailure
     }
 
-    private func recordStart() async throws -> (SourceState, isNew: Bool) {
+    private func recordStart() async throws -> SourceState {
         let (status, history) = try await sourceState()
-        if let recorded = atRecordedStart(status) { return ((recorded, history), false) }
-        guard status.position(of: consumer) == nil else { return ((status, history), false) }
+        if let recorded = atRecordedStart(status) { return (recorded, history) }
+        guard status.position(of: consumer) == nil else { return (status, history) }
         do throws(HoldfastError) { try await changeStart(.advance, to: status.nextOffset) } catch {
             // The source may be full, or the name too long. An error that matters comes again with the first report.
             guard error.kind == .limit || !error.isPassing else { throw SourceError(error: error) }
@@ -48,7 +48,7 @@ extension TopicRelay {
                 "the source cannot store where a new relay starts: if it is restarted before it reaches the destination, it skips the messages that were deleted meanwhile",
                 ["relay": name, "reason": error.message])
         }
-        return ((status, history), true)
+        return (status, history)
     }
 
     /// The topic as it was when this relay was first started; nil if the source has no record of that.
