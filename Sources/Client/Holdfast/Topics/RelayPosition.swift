@@ -39,7 +39,7 @@ struct RelayPosition: Equatable, Sendable {
     private var knownEnd: Int64
     /// For a new relay, and after a reset to the oldest message, which the next publish may delete. The first message that takes effect ends it.
     var startsAtOldest = false
-    /// The source's revision at the last reset to an offset. That reset accepts the copies of an opposite relay up to there.
+    /// The source's revision at the last reset, if that has accepted the copies of an opposite relay up to there.
     var resetRevision: Int64?
     /// For one that a reset has made up for a relay that had lost its position. The next run checks it as it would a missing one.
     var isAssumed = false
@@ -48,7 +48,6 @@ struct RelayPosition: Equatable, Sendable {
         (topic, target, self.history) = (Self.escaped(status.name), old?.target ?? "", history)
         (next, knownEnd, dataID) = (offset, status.nextOffset, old?.dataID ?? 0)
         targetStart = old?.targetStart
-        resetRevision = old.flatMap { $0.next <= offset ? $0.resetRevision : nil }
         since = old.flatMap { $0.next == offset ? $0.since : nil } ?? offset
         lastHash = old?.next == offset ? old?.lastHash : nil
         revision = old?.next == offset ? old?.revision : nil
@@ -112,9 +111,9 @@ struct RelayPosition: Equatable, Sendable {
     /// Moves the start to the oldest message, if no message is lost that was published after the relay was created or reset.
     mutating func skipDeleted(in status: TopicStatus, history: UInt64) -> Bool {
         guard startsAtOldest, next < status.firstOffset, status.firstOffset <= knownEnd else { return false }
-        let (end, known, seen) = (knownEnd, bookmark, revision)
+        let (end, known, seen, accepted) = (knownEnd, bookmark, revision, resetRevision)
         self = RelayPosition(at: status.firstOffset, of: status, history: history, after: self)
-        (startsAtOldest, knownEnd, bookmark, revision) = (true, end, known, seen)
+        (startsAtOldest, knownEnd, bookmark, revision, resetRevision) = (true, end, known, seen, accepted)
         return true
     }
 

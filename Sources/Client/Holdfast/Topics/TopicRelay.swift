@@ -131,13 +131,14 @@ public struct TopicRelay: Sendable {
                 }
                 var position = RelayPosition(at: offset, of: status, history: history, after: old)
                 if !keepsApplied { position.forgetApplied() }
+                var acceptsCopies = start == .offset(offset)
                 if let old, let copies = old.targetTopic, try await lacksCopies(of: old) {
                     position.forgetCopies()
-                    // The next run cannot notice it any more.
-                    if start != .oldest { warnOfMissingCopies(in: copies) }
+                    // A new topic is filled with all messages, or else lacks some, which the next run cannot notice any more.
+                    if start == .oldest { acceptsCopies = true } else { warnOfMissingCopies(in: copies) }
                 }
                 position.accept(source)
-                if case .offset = start { position.resetRevision = source.header?.revision }
+                if acceptsCopies { position.resetRevision = source.header?.revision }
                 let skipsDeleted =
                     start == .oldest || (start == nil && (offset != old?.next || old?.startsAtOldest == true))
                 position.startsAtOldest = skipsDeleted && beforeDeleted == nil && status.mayDeleteOldest
