@@ -212,12 +212,52 @@ def test_position_that_was_lost_and_reset(lab: Lab) -> None:
     sh, forth = start_and_copy(lab)
     sh(f"holdfast topic reset t relay/u --forget; holdfast del holdfast/relays/u; {forth} --reset 5")
     relay = sh.start("idle", forth)
-    sh.until("holdfast topic info t | grep 'relay/u: next offset 5'")
+    sh.until("holdfast get holdfast/relays/u | grep into-start")
     relay.stop()
     sh("holdfast topic reset t relay/u --forget")
     sh.fails(forth.replace("t --into u", "u --into t"), "first offset after the last copy")
     sh("holdfast topic delete u")
     sh.start("again", forth).wait_for_output("copies was deleted")
+
+
+def test_deleted_topic_is_filled_again_after_a_turn(lab: Lab) -> None:
+    sh, forth = start_and_copy(lab)
+    back = forth.replace("t --into u", "u --into t")
+    sh(f"holdfast topic reset t relay/u --forget; {back} --reset next; holdfast topic publish u 5")
+    relay = sh.start("back", back)
+    sh(f"{back} --wait-for 5")
+    relay.stop()
+    sh(f"holdfast topic delete t; {back} --reset oldest")
+    sh.start("again", back)
+    sh.until("holdfast topic info t | grep '^5 messages'")
+
+
+def test_only_the_last_reset_accepts_copies(lab: Lab) -> None:
+    """The revision of an earlier one may be from a source that has since been rebuilt."""
+    sh, forth = start_and_copy(lab)
+    back = forth.replace("t --into u", "u --into t")
+    sh(f"holdfast topic reset t relay/u --forget; {back} --reset 1; {back} --reset continue")
+    sh.fails(back, "first offset after the last copy")
+
+
+def test_reset_that_a_restore_has_lost(lab: Lab) -> None:
+    sh, there = start(lab), start(lab)
+    there("holdfast snapshot save before.db")
+    line = relay_line(there)
+    sh(f"{line} --reset oldest; seq 5 12 | holdfast topic publish t --lines; holdfast topic configure t --messages 4")
+    restore(there, "before.db")
+    sh.fails(line, "OFFSET_GONE")
+
+
+def test_name_of_another_relay_leaves_no_start(lab: Lab) -> None:
+    (sh, line), other = start_and_copy(lab), start(lab)
+    other.wait_for_history()
+    other.fails(line, "another --name")
+    sh("holdfast topic configure s")
+    second = line.replace("relay t", "relay s")
+    sh.fails(second.replace("root:pw", "root:wrong"), "destination cluster")
+    sh.fails(second, "another name")
+    expect("no consumer stays", "relay" in other("holdfast topic info t") + sh("holdfast topic info s"), False)
 
 
 def test_reset_of_another_relay_rejects_none(lab: Lab) -> None:

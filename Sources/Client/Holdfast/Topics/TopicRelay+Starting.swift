@@ -82,7 +82,7 @@ extension TopicRelay {
         if try await reportedPosition() != nil, try await hasDeletedMessages(status), try await stored() == nil {
             throw HoldfastError(
                 .offsetGone, .notApplied,
-                "relay \(name) has run before, but this destination has no position, and the source has no messages before offset \(status.firstOffset)"
+                "relay \(name) has run or was reset before, but this destination has no position, and the source has no messages before offset \(status.firstOffset)"
             )
         }
         let continuesStart = [0, history].contains(start.history) && start.status.nextOffset <= status.nextOffset
@@ -155,7 +155,7 @@ extension TopicRelay {
         else { return }
         throw HoldfastError(
             .exists, .notApplied,
-            "relay \(name) has run before, and last reported offset \(reported.offset), but the destination has messages in topic \(target) and no position \(key): reset it to the first offset that the destination lacks. A relay to another destination needs another name"
+            "relay \(name) has run or was reset before, and last reported offset \(reported.offset), but the destination has messages in topic \(target) and no position \(key): reset it to the first offset that the destination lacks. A relay to another destination needs another name"
         )
     }
 }

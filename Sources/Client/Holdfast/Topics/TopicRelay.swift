@@ -153,20 +153,18 @@ public struct TopicRelay: Sendable {
                     "the source was restored, and has also deleted the next messages: to skip them, reset the relay again",
                     ["relay": name, "from": "\(next)", "before": "\(status.firstOffset)"])
             }
-            await forgetStart()
-            // The consumer is then the only record of how far the relay had come.
-            if !stored.isAssumed { await reportReset(to: next) }
+            // With an assumed position, the consumer is the only record of how far the relay had come.
+            if !stored.isAssumed, (try? await reportReset(to: next)) != nil { await forgetStart() }
             return next
         }
     }
 
-    /// Only for the source's metrics.
-    private func reportReset(to offset: Int64) async {
-        guard let known = try? await reportedPosition() else { return }
+    /// The consumer shows the lag, and stops the relay if a restore of the destination loses the reset.
+    private func reportReset(to offset: Int64) async throws {
         var request = CommitRequest()
-        (request.topic, request.consumer, request.token) = (topic.name, consumer, known.token)
-        (request.offset, request.change) = (offset, .reset)
-        _ = try? await topic.client.write(.topicsCommit, request)
+        (request.topic, request.consumer) = (topic.name, consumer)
+        (request.offset, request.change, request.token) = (offset, .reset, try await reportedPosition()?.token ?? 0)
+        _ = try await topic.client.write(.topicsCommit, request)
     }
 
     /// Fails if another history of the source may have had messages before the position that were not applied.
