@@ -260,6 +260,12 @@ def test_name_of_another_relay_leaves_no_start(lab: Lab) -> None:
     expect("no consumer stays", "relay" in other("holdfast topic info t") + sh("holdfast topic info s"), False)
 
 
+def test_reset_that_the_source_does_not_store(lab: Lab) -> None:
+    sh = start(lab)
+    sh.add_user("reader", "read --topic t")
+    expect("it warns", "does not store" in sh(f"{relay_line(sh)} --user reader:pw --reset next 2>&1"))
+
+
 def test_reset_of_another_relay_rejects_none(lab: Lab) -> None:
     sh, forth = start_and_copy(lab)
     sh(f"holdfast topic publish t 5; {forth.replace('t --into u', 'u --into archive')} --reset next")

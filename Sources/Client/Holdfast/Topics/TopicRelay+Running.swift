@@ -79,6 +79,13 @@ extension TopicRelay {
         destination.configuration.log(.warning, Self.missingCopies, ["relay": name, "topic": target])
     }
 
+    func warnOfMissingConsumer(after error: HoldfastError) {
+        destination.configuration.log(
+            .warning,
+            "the source does not store a relay's position, so its alerts do not show the lag, and a relay that loses its position in the destination counts as new",
+            ["relay": name, "reason": error.message])
+    }
+
     private func relay(
         into target: String, since start: SourceState, atMost most: Int, isolation: isolated (any Actor)? = #isolation,
         _ apply: Apply
@@ -312,9 +319,7 @@ extension TopicRelay {
             }
             guard !hasWarned, [.limit, .permissionDenied].contains(error.kind) else { continue }
             hasWarned = true
-            destination.configuration.log(
-                .warning, "the source does not store a relay's position, so its alerts do not show the lag",
-                ["relay": name, "reason": error.message])
+            warnOfMissingConsumer(after: error)
         } while (try? await destination.pause(for: Self.checkInterval)) != nil
         return nil
     }

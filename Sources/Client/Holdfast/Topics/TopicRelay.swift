@@ -154,17 +154,22 @@ public struct TopicRelay: Sendable {
                     ["relay": name, "from": "\(next)", "before": "\(status.firstOffset)"])
             }
             // With an assumed position, the consumer is the only record of how far the relay had come.
-            if !stored.isAssumed, (try? await reportReset(to: next)) != nil { await forgetStart() }
+            if !stored.isAssumed { await reportReset(to: next) }
             return next
         }
     }
 
     /// The consumer shows the lag, and stops the relay if a restore of the destination loses the reset.
-    private func reportReset(to offset: Int64) async throws {
+    private func reportReset(to offset: Int64) async {
         var request = CommitRequest()
-        (request.topic, request.consumer) = (topic.name, consumer)
-        (request.offset, request.change, request.token) = (offset, .reset, try await reportedPosition()?.token ?? 0)
-        _ = try await topic.client.write(.topicsCommit, request)
+        (request.topic, request.consumer, request.offset, request.change) = (topic.name, consumer, offset, .reset)
+        do throws(HoldfastError) {
+            request.token = try await topic.description().consumers.first { $0.consumer == consumer }?.token ?? 0
+            _ = try await topic.client.write(.topicsCommit, request)
+            await forgetStart()
+        } catch {
+            warnOfMissingConsumer(after: error)
+        }
     }
 
     /// Fails if another history of the source may have had messages before the position that were not applied.
