@@ -1,5 +1,7 @@
 """The relay, on three members with authentication."""
 
+import signal
+
 from shell import Shell
 from topics import relay_line, restore, save_and_restore, start
 
@@ -264,6 +266,22 @@ def test_reset_that_the_source_does_not_store(lab: Lab) -> None:
     sh = start(lab)
     sh.add_user("reader", "read --topic t")
     expect("it warns", "does not store" in sh(f"{relay_line(sh)} --user reader:pw --reset next 2>&1"))
+
+
+def test_process_that_was_paused_during_a_turn(lab: Lab) -> None:
+    sh, forth = start_and_copy(lab)
+    back = forth.replace("t --into u", "u --into t")
+    paused = sh.start("paused", forth)
+    sh(f"holdfast topic publish t 5; {forth} --wait-for 5")
+    paused.send_signal(signal.SIGSTOP)
+    sh(f"holdfast topic reset t relay/u --forget; {back} --reset next; holdfast topic publish u 6")
+    relay = sh.start("back", back)
+    sh(f"{back} --wait-for 6")
+    relay.stop()
+    sh("holdfast topic reset u relay/t --forget; sleep 1")
+    paused.send_signal(signal.SIGCONT)
+    expect("it ends", (paused.exit_code(), "may have copies" in paused.output()), (1, True))
+    expect("each message once", sh("holdfast topic subscribe u --from oldest --no-follow"), sh("seq 6"))
 
 
 def test_reset_of_another_relay_rejects_none(lab: Lab) -> None:
