@@ -229,7 +229,7 @@ def test_deleted_topic_is_filled_again_after_a_turn(lab: Lab) -> None:
     relay = sh.start("back", back)
     sh(f"{back} --wait-for 5")
     relay.stop()
-    sh(f"holdfast topic delete t; {back} --reset oldest")
+    sh(f"holdfast topic delete t; holdfast topic configure t; {back} --reset oldest; {back} --reset oldest")
     sh.start("again", back)
     sh.until("holdfast topic info t | grep '^5 messages'")
 

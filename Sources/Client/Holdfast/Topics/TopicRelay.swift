@@ -131,14 +131,14 @@ public struct TopicRelay: Sendable {
                 }
                 var position = RelayPosition(at: offset, of: status, history: history, after: old)
                 if !keepsApplied { position.forgetApplied() }
-                var acceptsCopies = start == .offset(offset)
                 if let old, let copies = old.targetTopic, try await lacksCopies(of: old) {
                     position.forgetCopies()
-                    // A new topic is filled with all messages, or else lacks some, which the next run cannot notice any more.
-                    if start == .oldest { acceptsCopies = true } else { warnOfMissingCopies(in: copies) }
+                    // The next run cannot notice it any more.
+                    if start != .oldest { warnOfMissingCopies(in: copies) }
                 }
                 position.accept(source)
-                if acceptsCopies { position.resetRevision = source.header?.revision }
+                let fillsTarget = start == .oldest ? try await isEmpty(target: old?.targetTopic ?? target) : false
+                if fillsTarget || start == .offset(offset) { position.resetRevision = source.header?.revision }
                 let skipsDeleted =
                     start == .oldest || (start == nil && (offset != old?.next || old?.startsAtOldest == true))
                 position.startsAtOldest = skipsDeleted && beforeDeleted == nil && status.mayDeleteOldest
@@ -156,6 +156,17 @@ public struct TopicRelay: Sendable {
             // With an assumed position, the consumer is the only record of how far the relay had come.
             if !stored.isAssumed { await reportReset(to: next) }
             return next
+        }
+    }
+
+    /// False if that is not known.
+    private func isEmpty(target: String?) async throws(HoldfastError) -> Bool {
+        guard let target else { return false }
+        do throws(HoldfastError) {
+            return try await destination.topic(target).description().messages == 0
+        } catch {
+            guard error.isPassing else { return error.kind == .notFound }
+            throw error
         }
     }
 
