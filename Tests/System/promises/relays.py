@@ -150,12 +150,14 @@ def test_destination_restored_to_before_the_first_reset(lab: Lab) -> None:
 
 
 def test_relays_of_one_name_to_two_destinations(lab: Lab) -> None:
-    sh, other = start(lab), Shell(lab.member().start())
-    for side in [sh, other]:
+    sh, other, third = start(lab), Shell(lab.member().start()), lab.member().start()
+    for side in [sh, other, Shell(third)]:
         side.wait_for_history()
     sh.start("first", relay_line(sh))
     sh.until("holdfast topic info t | grep 'relay/u: next offset 5'")
     sh.start("second", f"holdfast relay t --into u --to {other.member.endpoint}").wait_for_output("another destination")
+    expect("a first reset warns too",
+           "another destination" in sh(f"holdfast relay t --into v --name u --to {third.endpoint} --reset next 2>&1"))
 
 
 def test_relay_that_was_overlooked_in_a_turn(lab: Lab) -> None:

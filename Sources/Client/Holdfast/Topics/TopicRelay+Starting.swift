@@ -120,20 +120,23 @@ extension TopicRelay {
     func checkFirstRun(from status: TopicStatus, into target: String) async throws {
         let reported = try await reportedPosition()
         try await checkNotCopied(reported, into: target)
-        let own = Self.tag(of: target, in: try await destination.history() ?? 0)
         let hasMessages = try await destination.topic(target).status().messages > 0
         guard try await lacksPosition() else { return }
-        if let reported, reported.token != 0, own != 0, reported.token != own {
-            destination.configuration.log(
-                .warning,
-                "a relay of this name has had another destination, or this one was restored. If another is still in use, give this relay another name, or the source shows the lag of only one",
-                ["relay": name])
-        }
+        try await warnOfOtherDestination(reported, than: target)
         if hasMessages, status.messages > 0 {
             destination.configuration.log(
                 .warning, "a new relay adds all stored messages to a topic that has messages",
                 ["relay": name, "topic": target])
         }
+    }
+
+    func warnOfOtherDestination(_ reported: ConsumerPosition?, than target: String) async throws(HoldfastError) {
+        let own = Self.tag(of: target, in: try await destination.history() ?? 0)
+        guard let reported, reported.token != 0, own != 0, reported.token != own else { return }
+        destination.configuration.log(
+            .warning,
+            "a relay of this name has had another destination, or this one was restored. If another is still in use, give this relay another name, or the source shows the lag of only one",
+            ["relay": name])
     }
 
     /// For a reset that continues. Returns whether the next run must check again, because earlier runs may have had another target.

@@ -105,6 +105,9 @@ public struct TopicRelay: Sendable {
         return try await namingCluster {
             let (status, history) = try await sourceState()
             let mayRepeat = start == nil ? try await checkContinuesWithoutPosition(into: target) : false
+            if let target, start != nil, try await lacksPosition() {
+                try await warnOfOtherDestination(try await reportedPosition(), than: target)
+            }
             let stored: RelayPosition = try await destination.transaction { scope in
                 var old = try parse(try await scope.get(key))
                 if let known = old { old = try await followingMove(known, to: history) }
