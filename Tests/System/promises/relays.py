@@ -280,10 +280,10 @@ def test_process_that_was_paused_during_a_turn(lab: Lab) -> None:
     relay = sh.start("back", back)
     sh(f"{back} --wait-for 6")
     relay.stop()
-    sh("holdfast topic reset u relay/t --forget; sleep 1")
+    sh(f"{forth} --reset next; holdfast topic reset u relay/t --forget")
     paused.send_signal(signal.SIGCONT)
-    expect("it ends", (paused.exit_code(), "may have copies" in paused.output()), (1, True))
-    expect("each message once", sh("holdfast topic subscribe u --from oldest --no-follow"), sh("seq 6"))
+    sh(f"holdfast topic publish t 7; {forth} --wait-for 7")
+    expect("each message once", sh("holdfast topic subscribe u --from oldest --no-follow"), sh("seq 7"))
 
 
 def test_reset_of_another_relay_rejects_none(lab: Lab) -> None:

@@ -40,9 +40,9 @@ extension TopicRelay {
     }
 
     /// Fails if the messages ahead have copies of an opposite relay that has ended. Its position was written with the last of them.
-    func checkForCopies(at offset: Int64, from target: String) async throws {
+    func checkForCopies(in status: TopicStatus, from target: String) async throws {
         let (source, own) = (topic.client, try await stored())
-        let start = max(own?.next ?? 0, offset)
+        let start = max(own?.next ?? 0, status.firstOffset)
         let positions = try await atSource {
             try await source.unlessRejected { () throws(HoldfastError) in
                 try await source.readableKeys(beginningWith: Array(Self.keyPrefix.utf8)).content

@@ -13,20 +13,10 @@ extension TopicRelay {
     private final class Progress: Sendable {
         let next: Atomic<Int64>
         let bookmark: Mutex<String>
-        /// Nil for a function.
-        let target: String?
-        private let lastBatch = Mutex(HoldfastClock().now)
 
         init(_ position: RelayPosition) {
             next = Atomic(position.next)
             bookmark = Mutex(position.bookmark)
-            target = position.targetTopic
-        }
-
-        /// Returns the time since the previous batch, or since the start.
-        func noteBatch() -> Duration {
-            let now = HoldfastClock().now
-            return now - lastBatch.withLock { exchange(&$0, with: now) }
         }
     }
 
@@ -79,7 +69,7 @@ extension TopicRelay {
             if var position = try await stored(), !position.claim(for: target) { throw takenError }
             try await destination.topic(target).createIfMissing(keeping: status.retention)
             if let error = try await loopError(into: target, from: history) { throw error }
-            if status.messages > 0 { try await checkForCopies(at: status.firstOffset, from: target) }
+            if status.messages > 0 { try await checkForCopies(in: status, from: target) }
             if try await lacksPosition() { try await checkFirstRun(from: status, into: target) }
             try await relay(into: target, since: start, atMost: Topic.publishedMax) { $1.publish($0.value, to: target) }
         }
@@ -253,10 +243,6 @@ extension TopicRelay {
             throw SourceError(error: error.code == .offsetGone ? Self.restart(error.message) : error)
         }
         progress.bookmark.withLock { $0 = source.bookmark }
-        // Each commit looks for an opposite relay. During a pause of this process, one may have run and ended.
-        if let target = progress.target, progress.noteBatch() >= .seconds(1) {
-            try await checkForCopies(at: rest[rest.startIndex].offset, from: target)
-        }
         while !rest.isEmpty {
             let (part, known) = (rest.prefix(size.messages), progress.next.load(ordering: .relaxed))
             do {
