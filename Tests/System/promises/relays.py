@@ -231,7 +231,8 @@ def test_deleted_topic_is_filled_again_after_a_turn(lab: Lab) -> None:
     relay = sh.start("back", back)
     sh(f"{back} --wait-for 5")
     relay.stop()
-    sh(f"holdfast topic delete t; holdfast topic configure t; {back} --reset oldest; {back} --reset oldest")
+    sh.fails(f"holdfast topic delete t; {back} --reset oldest; {back}", "or to 1 if the destination lacks all")
+    sh(f"{back} --reset 1")
     sh.start("again", back)
     sh.until("holdfast topic info t | grep '^5 messages'")
 

@@ -56,7 +56,7 @@ extension TopicRelay {
             else { continue }
             throw HoldfastError(
                 .exists, .notApplied,
-                "topic \(topic.name) may have copies from topic \(target) of the destination, which would get them again: reset this relay to the first offset after the last copy"
+                "topic \(topic.name) may have copies from topic \(target) of the destination, at offset \(next.offset) or later: reset this relay to the first offset after the last copy, or to \(next.offset) if the destination lacks all messages from there on"
             )
         }
     }

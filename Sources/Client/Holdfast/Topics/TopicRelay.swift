@@ -140,8 +140,7 @@ public struct TopicRelay: Sendable {
                     if start != .oldest { warnOfMissingCopies(in: copies) }
                 }
                 position.accept(source)
-                let fillsTarget = start == .oldest ? try await isEmpty(target: old?.targetTopic ?? target) : false
-                if fillsTarget || start == .offset(offset) { position.resetRevision = source.header?.revision }
+                if case .offset = start { position.resetRevision = source.header?.revision }
                 let skipsDeleted =
                     start == .oldest || (start == nil && (offset != old?.next || old?.startsAtOldest == true))
                 position.startsAtOldest = skipsDeleted && beforeDeleted == nil && status.mayDeleteOldest
@@ -159,17 +158,6 @@ public struct TopicRelay: Sendable {
             // With an assumed position, the consumer is the only record of how far the relay had come.
             if !stored.isAssumed { await reportReset(to: next) }
             return next
-        }
-    }
-
-    /// False if that is not known.
-    private func isEmpty(target: String?) async throws(HoldfastError) -> Bool {
-        guard let target else { return false }
-        do throws(HoldfastError) {
-            return try await destination.topic(target).description().messages == 0
-        } catch {
-            guard error.isPassing else { return error.kind == .notFound }
-            throw error
         }
     }
 
