@@ -287,6 +287,15 @@ def test_process_that_was_paused_during_a_turn(lab: Lab) -> None:
     expect("each message once", sh("holdfast topic subscribe u --from oldest --no-follow"), sh("seq 7"))
 
 
+def test_early_reset_of_the_opposite_relay_is_no_copy(lab: Lab) -> None:
+    sh, forth = start_and_copy(lab)
+    back = forth.replace("t --into u", "u --into t")
+    sh(f"{back} --reset next; holdfast topic reset t relay/u --forget; holdfast topic publish u 5")
+    sh(f"{forth} --reset next; {forth} --reset next")
+    sh.start("back", back)
+    sh.until("holdfast topic info t | grep '^5 messages'")
+
+
 def test_reset_of_another_relay_rejects_none(lab: Lab) -> None:
     sh, forth = start_and_copy(lab)
     sh(f"holdfast topic publish t 5; {forth.replace('t --into u', 'u --into archive')} --reset next")

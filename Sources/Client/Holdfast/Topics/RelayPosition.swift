@@ -41,13 +41,15 @@ struct RelayPosition: Equatable, Sendable {
     var startsAtOldest = false
     /// The source's revision at the last reset, if that has accepted the copies of an opposite relay up to there.
     var resetRevision: Int64?
+    /// The destination's revision of the last copy, if a reset has written the position since then.
+    var lastCopyRevision: Int64?
     /// For one that a reset has made up for a relay that had lost its position. The next run checks it as it would a missing one.
     var isAssumed = false
 
     init(at offset: Int64, of status: TopicStatus, history: UInt64, after old: RelayPosition? = nil) {
         (topic, target, self.history) = (Self.escaped(status.name), old?.target ?? "", history)
         (next, knownEnd, dataID) = (offset, status.nextOffset, old?.dataID ?? 0)
-        targetStart = old?.targetStart
+        (targetStart, lastCopyRevision) = (old?.targetStart, old?.lastCopyRevision)
         since = old.flatMap { $0.next == offset ? $0.since : nil } ?? offset
         lastHash = old?.next == offset ? old?.lastHash : nil
         revision = old?.next == offset ? old?.revision : nil
@@ -75,7 +77,7 @@ struct RelayPosition: Equatable, Sendable {
         if let start = offset("earlier-since"), let end = offset("earlier-next"), start < end { earlier = start..<end }
         dataID = field("data").flatMap { UInt64($0, radix: 16) } ?? 0
         bookmark = TimeRequest.bookmark(field("bookmark") ?? "", of: history)
-        (revision, targetStart) = (offset("revision"), offset("into-start"))
+        (revision, targetStart, lastCopyRevision) = (offset("revision"), offset("into-start"), offset("into-revision"))
         (resetRevision, isAssumed) = (offset("reset"), field("assumed") != nil)
         lastHash = field("last").flatMap { UInt64($0, radix: 16) }
     }
@@ -101,7 +103,7 @@ struct RelayPosition: Equatable, Sendable {
 
     private var destinationWords: String {
         (earlier.map { " earlier-since=\($0.lowerBound) earlier-next=\($0.upperBound)" } ?? "")
-            + (targetStart.map { " into-start=\($0)" } ?? "")
+            + (targetStart.map { " into-start=\($0)" } ?? "") + (lastCopyRevision.map { " into-revision=\($0)" } ?? "")
     }
 
     private var lastApplied: Range<Int64>? { since < next ? since..<next : earlier }
@@ -198,7 +200,7 @@ struct RelayPosition: Equatable, Sendable {
             (earlier, gapStart, since) = (lastApplied, gapStart ?? next, message.offset)
         }
         (next, startsAtOldest, lastHash) = (message.offset + 1, false, Self.hash(of: message))
-        revision = message.revision.number
+        (revision, lastCopyRevision) = (message.revision.number, nil)
         if history == 0 { history = current }
         return true
     }

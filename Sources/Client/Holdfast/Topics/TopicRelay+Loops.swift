@@ -48,11 +48,12 @@ extension TopicRelay {
                 try await source.readableKeys(beginningWith: Array(Self.keyPrefix.utf8)).content
             }
         }
-        for found in positions ?? [] where found.modified.number > own?.resetRevision ?? 0 {
+        for found in positions ?? [] {
             guard let back = RelayPosition(found.value), back.copies(target, into: topic.name),
+                case let lastCopy = back.lastCopyRevision ?? found.modified.number, lastCopy > own?.resetRevision ?? 0,
                 try await destination.timeAndHistory().map(back.isOf(source:)) == true,
                 try await atSource({ try await topic.newestOffset() }) ?? 0 >= start,
-                let next = try await firstMessage(from: start), next.revision <= found.modified
+                let next = try await firstMessage(from: start), next.revision.number <= lastCopy
             else { continue }
             throw HoldfastError(
                 .exists, .notApplied,

@@ -139,6 +139,9 @@ public struct TopicRelay: Sendable {
                     // The next run cannot notice it any more.
                     if start != .oldest { warnOfMissingCopies(in: copies) }
                 }
+                if old?.targetTopic != nil, position.lastCopyRevision == nil {
+                    position.lastCopyRevision = try await destination.get(key).content?.modified.number
+                }
                 position.accept(source)
                 if case .offset = start { position.resetRevision = source.header?.revision }
                 let skipsDeleted =
