@@ -31,7 +31,7 @@ extension TopicRelay {
 
     private func loopError(reverse: ConsumerPosition?) -> HoldfastError {
         let advice = reverse.map {
-            " If the relay back has ended, delete its consumer \($0.consumer) in the destination, and reset this relay to the first offset after the last copy."
+            " If the relay back has ended, reset this relay to the first offset after the last copy, and then delete the consumer \($0.consumer) in the destination."
         }
         return HoldfastError(
             .exists, .notApplied,
