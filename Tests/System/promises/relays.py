@@ -5,7 +5,7 @@ import signal
 from shell import Shell
 from topics import relay_line, restore, save_and_restore, start
 
-from harness import Lab, expect
+from harness import Lab, Process, expect
 
 
 def start_and_copy(lab: Lab) -> tuple[Shell, str]:
@@ -271,20 +271,32 @@ def test_reset_that_the_source_does_not_store(lab: Lab) -> None:
     expect("it warns", "does not store" in sh(f"{relay_line(sh)} --user reader:pw --reset next 2>&1"))
 
 
-def test_process_that_was_paused_during_a_turn(lab: Lab) -> None:
+def pause_during_a_turn(lab: Lab) -> tuple[Shell, Process, Process]:
+    """Returns a paused process of the first relay, and the opposite relay, which has copied message 6."""
     sh, forth = start_and_copy(lab)
     back = forth.replace("t --into u", "u --into t")
     paused = sh.start("paused", forth)
     sh(f"holdfast topic publish t 5; {forth} --wait-for 5")
     paused.send_signal(signal.SIGSTOP)
-    sh(f"holdfast topic reset t relay/u --forget; {back} --reset next; holdfast topic publish u 6")
+    sh(f"{back} --reset next; holdfast topic reset t relay/u --forget; holdfast topic publish u 6")
     relay = sh.start("back", back)
     sh(f"{back} --wait-for 6")
-    relay.stop()
-    sh(f"{forth} --reset next; holdfast topic reset u relay/t --forget")
-    paused.send_signal(signal.SIGCONT)
-    sh(f"holdfast topic publish t 7; {forth} --wait-for 7")
-    expect("each message once", sh("holdfast topic subscribe u --from oldest --no-follow"), sh("seq 7"))
+    return sh, paused, relay
+
+
+def test_process_that_wakes_up_after_two_turns(lab: Lab) -> None:
+    sh, paused, back = pause_during_a_turn(lab)
+    back.stop()
+    sh("holdfast topic reset u relay/t --forget")
+    expect("it ends", (paused.stop(signal.SIGCONT), "may have copies" in paused.output()), (1, True))
+    expect("each message once", sh("holdfast topic subscribe u --from oldest --no-follow"), sh("seq 6"))
+
+
+def test_process_that_was_stopped_during_its_pause(lab: Lab) -> None:
+    sh, paused, _ = pause_during_a_turn(lab)
+    paused.terminate()
+    paused.stop(signal.SIGCONT)
+    expect("its consumer stays deleted", "relay/u" in sh("holdfast topic info t"), False)
 
 
 def test_early_reset_of_the_opposite_relay_is_no_copy(lab: Lab) -> None:

@@ -13,8 +13,11 @@ extension TopicRelay {
     private final class Progress: Sendable {
         let next: Atomic<Int64>
         let bookmark: Mutex<String>
+        /// Whether the source has stored the relay's consumer at the start.
+        let hasConsumer: Bool
 
-        init(_ position: RelayPosition) {
+        init(_ position: RelayPosition, hasConsumer: Bool) {
+            self.hasConsumer = hasConsumer
             next = Atomic(position.next)
             bookmark = Mutex(position.bookmark)
         }
@@ -92,23 +95,25 @@ extension TopicRelay {
     ) async throws {
         try await HoldfastClient.$waitsForRate.withValue(true) {
             let first = try await begin(into: target, since: start)
-            try await announce(first.next, into: target)
+            let progress = Progress(first, hasConsumer: try await announce(first.next, into: target))
             await forgetStart()
-            let progress = Progress(first)
             let result = await destination.run(
                 { try await follow(progress, PartSize(atMost: most), apply) },
                 until: { await supervise(progress, into: target) }
             )
-            if Task.isCancelled { await reportAtEnd(into: target) }
+            if Task.isCancelled { await reportAtEnd(progress, into: target) }
             try result.get()
         }
     }
 
     /// Without it the source would show a lag for as long as the relay is stopped.
-    private func reportAtEnd(into target: String) async {
+    private func reportAtEnd(_ progress: Progress, into target: String) async {
         await withoutCancellation {
             await withTaskGroup(of: Void.self) { race in
-                race.addTask { if let next = try? await position() { _ = await report(next, into: target) } }
+                race.addTask {
+                    guard let next = try? await position(), (try? await wasForgotten(progress)) == false else { return }
+                    _ = await report(next, into: target)
+                }
                 race.addTask { try? await destination.pause(for: Self.checkInterval) }
                 await race.next()
                 race.cancelAll()
@@ -117,13 +122,22 @@ extension TopicRelay {
     }
 
     /// Of two opposite relays that start together, at least one finds the other's consumer before it has copied anything.
-    private func announce(_ offset: Int64, into target: String) async throws {
-        // A source that is full can still be read.
-        if let error = await report(offset, into: target), error.kind != .limit { throw SourceError(error: error) }
-        guard let error = try await loopError(into: target, from: sourceHistory()) else { return }
+    ///
+    /// - Returns: false if the source has no room for the consumer. It can still be read then.
+    private func announce(_ offset: Int64, into target: String) async throws -> Bool {
+        let rejection = await report(offset, into: target)
+        if let rejection, rejection.kind != .limit { throw SourceError(error: rejection) }
+        guard let error = try await loopError(into: target, from: sourceHistory()) else { return rejection == nil }
         _ = try? await topic.reset(consumer, to: nil, forgets: true)
         throw error
     }
+
+    /// A turn deletes the consumer. A process that has missed the turn must not copy or report before it has made the checks of a start.
+    private func wasForgotten(_ progress: Progress) async throws -> Bool {
+        progress.hasConsumer ? try await reportedPosition() == nil : false
+    }
+
+    private static var forgotten: HoldfastError { restart("the source no longer has the relay's consumer") }
 
     /// Makes the relay start again. Only ``begin(into:since:)`` decides whether it can go on.
     private static func restart(_ reason: String) -> HoldfastError { HoldfastError(.conflict, .notApplied, reason) }
@@ -242,6 +256,7 @@ extension TopicRelay {
         do throws(HoldfastError) { try await reader.stream.checkDelivered(before: source) } catch {
             throw SourceError(error: error.code == .offsetGone ? Self.restart(error.message) : error)
         }
+        guard try await !wasForgotten(progress) else { throw Self.forgotten }
         progress.bookmark.withLock { $0 = source.bookmark }
         while !rest.isEmpty {
             let (part, known) = (rest.prefix(size.messages), progress.next.load(ordering: .relaxed))
@@ -313,6 +328,8 @@ extension TopicRelay {
             guard let history = try? await destination.history() ?? 0, (position.next, history) != reported else {
                 continue
             }
+            guard let isForgotten = try? await wasForgotten(progress) else { continue }
+            if isForgotten { return Self.forgotten }
             guard let error = await report(position.next, into: target) else {
                 (reported, hasWarned) = ((position.next, history), false)
                 continue
