@@ -137,7 +137,7 @@ public struct TopicRelay: Sendable {
                 if let old, let copies = old.targetTopic, try await lacksCopies(of: old) {
                     position.forgetCopies()
                     // The next run cannot notice it any more.
-                    if start != .oldest { warnOfMissingCopies(in: copies) }
+                    if start == nil || offset > status.firstOffset { warnOfMissingCopies(in: copies) }
                 }
                 if old?.targetTopic != nil, position.lastCopyRevision == nil {
                     position.lastCopyRevision = try await destination.get(key).content?.modified.number
