@@ -180,6 +180,8 @@ struct RelayPosition: Equatable, Sendable {
             moved.history != 0, moved.continues(history, through: needed)
         else { return }
         (history, bookmark) = (moved.history, moved.bookmark)
+        // The backup may be from before the reset, and later revisions are used again.
+        resetRevision = resetRevision.map { min($0, moved.previousRevision) }
     }
 
     /// Whether the source is known to have another history now.
