@@ -232,8 +232,8 @@ def test_deleted_topic_is_filled_again_after_a_turn(lab: Lab) -> None:
     sh(f"{back} --wait-for 5")
     relay.stop()
     sh.fails(f"holdfast topic delete t; {back} --reset oldest; {back}", "or to 1 if the destination lacks all")
-    expect("no advice against that reset", sh(f"holdfast topic delete t; {back} --reset 1 2>&1"),
-           "relay t: next offset 1")
+    sh("holdfast topic delete t")
+    expect("no advice against that reset", sh(f"{back} --reset 1 2>&1"), "relay t: next offset 1")
     sh.start("again", back)
     sh.until("holdfast topic info t | grep '^5 messages'")
 
