@@ -288,7 +288,7 @@ def pause_during_a_turn(lab: Lab) -> tuple[Shell, Process, Process]:
 def test_process_that_wakes_up_after_two_turns(lab: Lab) -> None:
     sh, paused, back = pause_during_a_turn(lab)
     back.stop()
-    sh("holdfast topic reset u relay/t --forget")
+    sh(f"{relay_line(sh)} --reset continue; holdfast topic reset u relay/t --forget")
     expect("it ends", (paused.stop(signal.SIGCONT), "may have copies" in paused.output()), (1, True))
     expect("each message once", sh("holdfast topic subscribe u --from oldest --no-follow"), sh("seq 6"))
 

@@ -13,11 +13,10 @@ extension TopicRelay {
     private final class Progress: Sendable {
         let next: Atomic<Int64>
         let bookmark: Mutex<String>
-        /// Whether the source has stored the relay's consumer at the start.
-        let hasConsumer: Bool
+        /// Whether this run has stored its consumer with the tag of its target.
+        let hasStoredTag = Atomic(false)
 
-        init(_ position: RelayPosition, hasConsumer: Bool) {
-            self.hasConsumer = hasConsumer
+        init(_ position: RelayPosition) {
             next = Atomic(position.next)
             bookmark = Mutex(position.bookmark)
         }
@@ -95,7 +94,8 @@ extension TopicRelay {
     ) async throws {
         try await HoldfastClient.$waitsForRate.withValue(true) {
             let first = try await begin(into: target, since: start)
-            let progress = Progress(first, hasConsumer: try await announce(first.next, into: target))
+            let progress = Progress(first)
+            try await announce(first.next, of: progress, into: target)
             await forgetStart()
             let result = await destination.run(
                 { try await follow(progress, PartSize(atMost: most), apply) },
@@ -112,7 +112,7 @@ extension TopicRelay {
             await withTaskGroup(of: Void.self) { race in
                 race.addTask {
                     guard let next = try? await position(), (try? await wasForgotten(progress)) == false else { return }
-                    _ = await report(next, into: target)
+                    _ = await report(next, of: progress, into: target)
                 }
                 race.addTask { try? await destination.pause(for: Self.checkInterval) }
                 await race.next()
@@ -122,19 +122,21 @@ extension TopicRelay {
     }
 
     /// Of two opposite relays that start together, at least one finds the other's consumer before it has copied anything.
-    ///
-    /// - Returns: false if the source has no room for the consumer. It can still be read then.
-    private func announce(_ offset: Int64, into target: String) async throws -> Bool {
-        let rejection = await report(offset, into: target)
-        if let rejection, rejection.kind != .limit { throw SourceError(error: rejection) }
-        guard let error = try await loopError(into: target, from: sourceHistory()) else { return rejection == nil }
+    private func announce(_ offset: Int64, of progress: Progress, into target: String) async throws {
+        // A source that is full can still be read.
+        if let error = await report(offset, of: progress, into: target), error.kind != .limit {
+            throw SourceError(error: error)
+        }
+        guard let error = try await loopError(into: target, from: sourceHistory()) else { return }
         _ = try? await topic.reset(consumer, to: nil, forgets: true)
         throw error
     }
 
     /// A turn deletes the consumer. A process that has missed the turn must not copy or report before it has made the checks of a start.
     private func wasForgotten(_ progress: Progress) async throws -> Bool {
-        progress.hasConsumer ? try await reportedPosition() == nil : false
+        guard progress.hasStoredTag.load(ordering: .relaxed) else { return false }
+        // A reset creates the consumer again, but without a tag.
+        return try await reportedPosition()?.token ?? 0 == 0
     }
 
     private static var forgotten: HoldfastError { restart("the source no longer has the relay's consumer") }
@@ -330,7 +332,7 @@ extension TopicRelay {
             }
             guard let isForgotten = try? await wasForgotten(progress) else { continue }
             if isForgotten { return Self.forgotten }
-            guard let error = await report(position.next, into: target) else {
+            guard let error = await report(position.next, of: progress, into: target) else {
                 (reported, hasWarned) = ((position.next, history), false)
                 continue
             }
@@ -341,7 +343,7 @@ extension TopicRelay {
         return nil
     }
 
-    private func report(_ offset: Int64, into target: String) async -> HoldfastError? {
+    private func report(_ offset: Int64, of progress: Progress, into target: String) async -> HoldfastError? {
         var request = CommitRequest()
         (request.topic, request.consumer, request.offset, request.change) = (topic.name, consumer, offset, .reset)
         do throws(HoldfastError) {
@@ -355,6 +357,7 @@ extension TopicRelay {
                 (deletion.change, deletion.token) = (.forget, token)
                 for request in [deletion, request] { _ = try await topic.client.write(.topicsCommit, request) }
             }
+            progress.hasStoredTag.store(request.token != 0, ordering: .relaxed)
             return nil
         } catch {
             return error
