@@ -31,7 +31,7 @@ extension Topic {
             client.configuration.log(
                 .warning,
                 forgets
-                    ? "if the relay still runs, restart it: until its next message the source shows no lag for it"
+                    ? "this stops no relay: one that still runs creates its consumer again at its next message, and until then the source shows no lag for it"
                     : "this moves no relay, whose position is in its destination: use `holdfast relay --reset`")
         }
         let partitions = topic.consumers.filter { Self.division(of: $0.consumer, in: consumer) != nil }
