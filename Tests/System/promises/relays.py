@@ -155,9 +155,9 @@ def test_relays_of_one_name_to_two_destinations(lab: Lab) -> None:
         side.wait_for_history()
     sh.start("first", relay_line(sh))
     sh.until("holdfast topic info t | grep 'relay/u: next offset 5'")
-    sh.start("second", f"holdfast relay t --into u --to {other.member.endpoint}").wait_for_output("another destination")
     expect("a first reset warns too",
            "another destination" in sh(f"holdfast relay t --into v --name u --to {third.endpoint} --reset next 2>&1"))
+    sh.start("second", f"holdfast relay t --into u --to {other.member.endpoint}").wait_for_output("another destination")
 
 
 def test_relay_that_was_overlooked_in_a_turn(lab: Lab) -> None:
