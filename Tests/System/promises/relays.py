@@ -309,6 +309,19 @@ def test_early_reset_of_the_opposite_relay_is_no_copy(lab: Lab) -> None:
     sh.until("holdfast topic info t | grep '^5 messages'")
 
 
+def test_resets_of_a_running_relay_repeat_nothing(lab: Lab) -> None:
+    sh, line = start_and_copy(lab)
+    sh.start("relay", line)
+    publish = "for n in $(seq 5 400); do echo $n; sleep 0.005; done | holdfast topic publish t --lines"
+    publisher = sh.start("publisher", f"bash -c '{publish}'")
+    for _ in range(8):
+        sh(f"{line} --reset next; {line} --reset continue")
+    expect("all are published", publisher.exit_code(), 0)
+    sh(f"holdfast topic publish t 401; {line} --wait-for 401")
+    copies = [int(word) for word in sh("holdfast topic subscribe u --from oldest --no-follow").split()]
+    expect("no message comes twice", copies, sorted(set(copies)))
+
+
 def test_reset_of_another_relay_rejects_none(lab: Lab) -> None:
     sh, forth = start_and_copy(lab)
     sh(f"holdfast topic publish t 5; {forth.replace('t --into u', 'u --into archive')} --reset next")

@@ -103,13 +103,14 @@ public struct TopicRelay: Sendable {
         // The caller's tokens are of one of the two clusters.
         if await destination.staleTokenError() != nil, let error = await topic.client.staleTokenError() { throw error }
         return try await namingCluster {
-            let (status, history) = try await sourceState()
             let mayRepeat = start == nil ? try await checkContinuesWithoutPosition(into: target) : false
             if let target, start != nil, try await lacksPosition() {
                 try await warnOfOtherDestination(try await reportedPosition(), than: target)
             }
-            let stored: RelayPosition = try await destination.transaction { scope in
+            let (stored, oldest): (RelayPosition, Int64) = try await destination.transaction { scope in
                 var old = try parse(try await scope.get(key))
+                // Only now, because a running relay may pass the end that an earlier read has found.
+                let (status, history) = try await sourceState()
                 if let known = old { old = try await followingMove(known, to: history) }
                 let source = try await sourceTime(since: old?.bookmark ?? "")
                 var keepsApplied = !source.setBack && old?.differs(from: history) != true
@@ -149,14 +150,14 @@ public struct TopicRelay: Sendable {
                 position.startsAtOldest = skipsDeleted && beforeDeleted == nil && status.mayDeleteOldest
                 position.isAssumed = mayRepeat && old?.isAssumed ?? true
                 scope.put(key, position.value)
-                return position
+                return (position, status.firstOffset)
             }
             let next = stored.next
-            if next < status.firstOffset {
+            if next < oldest {
                 destination.configuration.log(
                     .warning,
                     "the source was restored, and has also deleted the next messages: to skip them, reset the relay again",
-                    ["relay": name, "from": "\(next)", "before": "\(status.firstOffset)"])
+                    ["relay": name, "from": "\(next)", "before": "\(oldest)"])
             }
             // With an assumed position, the consumer is the only record of how far the relay had come.
             if !stored.isAssumed { await reportReset(to: next) }
