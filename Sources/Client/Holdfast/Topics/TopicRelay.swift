@@ -104,7 +104,7 @@ public struct TopicRelay: Sendable {
         if await destination.staleTokenError() != nil, let error = await topic.client.staleTokenError() { throw error }
         return try await namingCluster {
             let mayRepeat = start == nil ? try await checkContinuesWithoutPosition(into: target) : false
-            if let target, start != nil, try await lacksPosition() {
+            if let target, try await lacksPosition() {
                 try await warnOfOtherDestination(try await reportedPosition(), than: target)
             }
             let (stored, oldest): (RelayPosition, Int64) = try await destination.transaction { scope in
