@@ -322,6 +322,13 @@ def test_resets_of_a_running_relay_repeat_nothing(lab: Lab) -> None:
     expect("no message comes twice", copies, sorted(set(copies)))
 
 
+def test_reset_backwards_forgets_the_later_copies(lab: Lab) -> None:
+    """The source could lose them unnoticed, and use their offsets again."""
+    sh, line = start_and_copy(lab)
+    sh(f"{line} --reset 3; {line} --reset next; {line} --wait-for 2")
+    sh.fails(f"{line} --wait-for 3", "may have skipped")
+
+
 def test_reset_of_another_relay_rejects_none(lab: Lab) -> None:
     sh, forth = start_and_copy(lab)
     sh(f"holdfast topic publish t 5; {forth.replace('t --into u', 'u --into archive')} --reset next")

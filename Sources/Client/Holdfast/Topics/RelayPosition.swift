@@ -53,7 +53,9 @@ struct RelayPosition: Equatable, Sendable {
         since = old.flatMap { $0.next == offset ? $0.since : nil } ?? offset
         lastHash = old?.next == offset ? old?.lastHash : nil
         revision = old?.next == offset ? old?.revision : nil
-        earlier = old.flatMap { $0.next == offset ? $0.earlier : $0.lastApplied }
+        // Later offsets are not compared with the source any more, which may lose them and use them again.
+        let applied: Range<Int64>? = old.flatMap { $0.next == offset ? $0.earlier : $0.lastApplied }
+        earlier = applied.flatMap { $0.lowerBound < offset ? $0.clamped(to: 0..<offset) : nil }
         gapStart = old.flatMap {
             $0.next == offset
                 ? $0.gapStart : $0.next < offset ? $0.gapStart ?? (offset == status.firstOffset ? $0.next : nil) : nil
