@@ -329,6 +329,17 @@ def test_reset_backwards_forgets_the_later_copies(lab: Lab) -> None:
     sh.fails(f"{line} --wait-for 3", "may have skipped")
 
 
+def test_source_shows_a_position_that_has_gone_back(lab: Lab) -> None:
+    sh, there = start(lab), start(lab)
+    line = relay_line(there)
+    sh(f"{line} --reset 1")
+    there("holdfast snapshot save before.db")
+    sh(f"{line} --reset next; holdfast topic configure t --messages 1")
+    restore(there, "before.db")
+    sh.fails(line, "OFFSET_GONE")
+    expect("the consumer is marked", "its next message was deleted" in sh("holdfast topic info t"))
+
+
 def test_reset_of_another_relay_rejects_none(lab: Lab) -> None:
     sh, forth = start_and_copy(lab)
     sh(f"holdfast topic publish t 5; {forth.replace('t --into u', 'u --into archive')} --reset next")

@@ -201,6 +201,8 @@ extension TopicRelay {
                 ["relay": name, "from": "\(start)", "before": "\(status.firstOffset)"])
         } else if position.next < status.firstOffset, try await !isInGap(position.next, status) {
             guard try await stored() == known else { throw Self.restart("another process has moved the position") }
+            // A restore of the destination may have set the position back.
+            await moveConsumer(to: position.next)
             throw HoldfastError(
                 .offsetGone, .notApplied,
                 "the messages of topic \(topic.name) from offset \(position.next) up to \(status.firstOffset) were deleted before relay \(name) had applied them, or the topic was deleted and created again"

@@ -160,13 +160,13 @@ public struct TopicRelay: Sendable {
                     ["relay": name, "from": "\(next)", "before": "\(oldest)"])
             }
             // With an assumed position, the consumer is the only record of how far the relay had come.
-            if !stored.isAssumed { await reportReset(to: next) }
+            if !stored.isAssumed { await moveConsumer(to: next) }
             return next
         }
     }
 
-    /// The consumer shows the lag, and stops the relay if a restore of the destination loses the reset.
-    private func reportReset(to offset: Int64) async {
+    /// The consumer shows the lag, and stops the relay if a restore of the destination loses the position.
+    func moveConsumer(to offset: Int64) async {
         var request = CommitRequest()
         (request.topic, request.consumer, request.offset, request.change) = (topic.name, consumer, offset, .reset)
         do throws(HoldfastError) {
