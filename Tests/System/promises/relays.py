@@ -340,6 +340,21 @@ def test_source_shows_a_position_that_has_gone_back(lab: Lab) -> None:
     expect("the consumer is marked", "its next message was deleted" in sh("holdfast topic info t"))
 
 
+def test_chain_into_a_cluster_that_was_restored_from_the_first(lab: Lab) -> None:
+    first, second, third = start(lab), start(lab), start(lab)
+    first.wait_for_history()
+    first("holdfast snapshot save first.db")
+    restore(third, "first.db")
+    third.wait_for_history()
+    inward, onward = relay_line(second), relay_line(third).replace("t --into u", "u --into t")
+    first.start("inward", inward)
+    first(f"{inward} --wait-for 4")
+    second(f"{onward} --reset 5")
+    first(f"holdfast topic publish t 5; {inward} --wait-for 5")
+    second.start("onward", onward)
+    third.until("holdfast topic info t | grep '^5 messages'")
+
+
 def test_reset_of_another_relay_rejects_none(lab: Lab) -> None:
     sh, forth = start_and_copy(lab)
     sh(f"holdfast topic publish t 5; {forth.replace('t --into u', 'u --into archive')} --reset next")

@@ -41,6 +41,8 @@ struct RelayPosition: Equatable, Sendable {
     var startsAtOldest = false
     /// The source's revision at the last reset, if that has accepted the copies of an opposite relay up to there.
     var resetRevision: Int64?
+    /// The destination's history at that reset; 0 without one.
+    var resetHistory: UInt64 = 0
     /// The destination's revision of the last copy, if a reset has written the position since then.
     var lastCopyRevision: Int64?
     /// For one that a reset has made up for a relay that had lost its position. The next run checks it as it would a missing one.
@@ -81,11 +83,12 @@ struct RelayPosition: Equatable, Sendable {
         bookmark = TimeRequest.bookmark(field("bookmark") ?? "", of: history)
         (revision, targetStart, lastCopyRevision) = (offset("revision"), offset("into-start"), offset("into-revision"))
         (resetRevision, isAssumed) = (offset("reset"), field("assumed") != nil)
+        resetHistory = field("reset-in").flatMap { UInt64($0, radix: 16) } ?? 0
         lastHash = field("last").flatMap { UInt64($0, radix: 16) }
     }
 
     var value: Value {
-        let rest: String = destinationWords + sourceWords + resetWord
+        let rest: String = destinationWords + sourceWords + resetWords
         return Value(
             "next=\(next) since=\(since) known-end=\(knownEnd) history=\(String(history, radix: 16)) topic=\(topic) into=\(target)"
                 + (gapStart.map { " gap=\($0)" } ?? "") + (dataID == 0 ? "" : " data=\(String(dataID, radix: 16))")
@@ -101,7 +104,10 @@ struct RelayPosition: Equatable, Sendable {
             + (revision.map { " revision=\($0)" } ?? "")
     }
 
-    private var resetWord: String { (resetRevision.map { " reset=\($0)" } ?? "") + (isAssumed ? " assumed=1" : "") }
+    private var resetWords: String {
+        let destination = resetHistory == 0 ? "" : " reset-in=\(String(resetHistory, radix: 16))"
+        return (resetRevision.map { " reset=\($0)" } ?? "") + destination + (isAssumed ? " assumed=1" : "")
+    }
 
     private var destinationWords: String {
         (earlier.map { " earlier-since=\($0.lowerBound) earlier-next=\($0.upperBound)" } ?? "")
@@ -115,9 +121,9 @@ struct RelayPosition: Equatable, Sendable {
     /// Moves the start to the oldest message, if no message is lost that was published after the relay was created or reset.
     mutating func skipDeleted(in status: TopicStatus, history: UInt64) -> Bool {
         guard startsAtOldest, next < status.firstOffset, status.firstOffset <= knownEnd else { return false }
-        let (end, known, seen, accepted) = (knownEnd, bookmark, revision, resetRevision)
-        self = RelayPosition(at: status.firstOffset, of: status, history: history, after: self)
-        (startsAtOldest, knownEnd, bookmark, revision, resetRevision) = (true, end, known, seen, accepted)
+        let old = self
+        self = RelayPosition(at: status.firstOffset, of: status, history: history, after: old)
+        (startsAtOldest, knownEnd, bookmark, revision) = (true, old.knownEnd, old.bookmark, old.revision)
         return true
     }
 

@@ -51,7 +51,9 @@ extension TopicRelay {
         for found in positions ?? [] {
             guard let back = RelayPosition(found.value), back.copies(target, into: topic.name),
                 case let lastCopy = back.lastCopyRevision ?? found.modified.number, lastCopy > own?.resetRevision ?? 0,
-                try await destination.timeAndHistory().map(back.isOf(source:)) == true,
+                let there = try await destination.timeAndHistory(), back.isOf(source: there),
+                // The data ID also matches a cluster that was seeded from a backup. A reset there holds for later copies too.
+                !back.differs(from: there.history) || own?.resetHistory != there.history,
                 try await atSource({ try await topic.newestOffset() }) ?? 0 >= start,
                 let next = try await firstMessage(from: start), next.revision.number <= lastCopy
             else { continue }

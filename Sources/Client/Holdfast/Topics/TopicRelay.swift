@@ -144,7 +144,10 @@ public struct TopicRelay: Sendable {
                     position.lastCopyRevision = try await destination.get(key).content?.modified.number
                 }
                 position.accept(source)
-                if case .offset = start { position.resetRevision = source.header?.revision }
+                if case .offset = start {
+                    position.resetRevision = source.header?.revision
+                    position.resetHistory = try await destination.history() ?? 0
+                }
                 let skipsDeleted =
                     start == .oldest || (start == nil && (offset != old?.next || old?.startsAtOldest == true))
                 position.startsAtOldest = skipsDeleted && beforeDeleted == nil && status.mayDeleteOldest
