@@ -345,6 +345,7 @@ def test_chain_into_a_cluster_that_was_restored_from_the_first(lab: Lab) -> None
     first.wait_for_history()
     first("holdfast snapshot save first.db")
     restore(third, "first.db")
+    third.member.log_in("root", "pw")
     third.wait_for_history()
     inward, onward = relay_line(second), relay_line(third).replace("t --into u", "u --into t")
     first.start("inward", inward)
