@@ -356,6 +356,16 @@ def test_chain_into_a_cluster_that_was_restored_from_the_first(lab: Lab) -> None
     third.until("holdfast topic info t | grep '^5 messages'")
 
 
+def test_only_a_message_that_is_rejected_gets_the_blame(lab: Lab) -> None:
+    sh, small = start(lab), lab.member("--max-request-bytes", "100000").start()
+    sh.add_user("writer", "readwrite --topic u", "readwrite holdfast/relays/u")
+    relay = sh.start("relay", line := relay_line(sh).replace("root:pw", "writer:pw"))
+    sh(f"{line} --wait-for 4; echo new | holdfast user passwd writer --interactive=false")
+    sh("head -c 1400000 /dev/zero | holdfast topic publish t")
+    expect("the advice is to log in", (relay.exit_code(), "--dest-user" in relay.output()), (1, True))
+    sh.fails(f"holdfast relay t --to {small.endpoint}", "Raise --max-request-bytes")
+
+
 def test_reset_of_another_relay_rejects_none(lab: Lab) -> None:
     sh, forth = start_and_copy(lab)
     sh(f"holdfast topic publish t 5; {forth.replace('t --into u', 'u --into archive')} --reset next")

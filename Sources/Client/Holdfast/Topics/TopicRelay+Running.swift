@@ -270,7 +270,9 @@ extension TopicRelay {
                 rest = rest.drop { $0.offset < next }
                 size.succeeded()
             } catch {
-                if part.count == 1, var rejection = error as? HoldfastError, rejection.code == .invalidArgument {
+                if part.count == 1, var rejection = error as? HoldfastError, !rejection.isLoginFailure,
+                    rejection.code == .invalidArgument || rejection.message.contains("larger than max")
+                {
                     rejection.message = "the message at offset \(part[part.startIndex].offset): \(rejection.message)"
                     throw rejection
                 }

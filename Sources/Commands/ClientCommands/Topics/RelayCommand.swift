@@ -114,7 +114,7 @@ struct RelayCommand: TwoClusterCommand {
                     "After a restore, run this command once with --reset continue; for a source that was rebuilt empty, with --reset oldest. "
                         + "A relay from another cluster needs another --name."
                 case .exists: "See --name, --into and --reset, and `holdfast topic reset --forget`."
-                case .invalidArgument where error.message.contains("the message at offset"):
+                case _ where error.message.contains("the message at offset"):
                     "Raise --max-request-bytes in the destination, or skip the message: run this command once with --reset and the next offset."
                 case .permissionDenied:
                     "A relay needs `role grant-permission ROLE readwrite --consume \(ShellWord.quoted(topic))` in the source. In the destination it needs readwrite "
