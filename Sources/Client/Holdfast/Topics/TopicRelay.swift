@@ -271,8 +271,8 @@ public struct TopicRelay: Sendable {
     func restoredError(_ position: RelayPosition) -> HoldfastError {
         HoldfastError(
             .failedPrecondition, .notApplied,
-            "the source of relay \(name) was restored, or is another cluster. The messages before offset \(position.next) "
-                + "have taken effect in the destination, and the source may have lost some of them")
+            "the source of relay \(name) was restored, or is another cluster. The relay has come to offset \(position.next), "
+                + "and the source may have lost messages before that which have taken effect in the destination")
     }
 
     // MARK: The two clusters
