@@ -264,6 +264,7 @@ def test_name_of_another_relay_leaves_no_start(lab: Lab) -> None:
     sh.fails(second.replace("root:pw", "root:wrong"), "destination cluster")
     sh.fails(second, "another name")
     expect("no consumer stays", "relay" in other("holdfast topic info t") + sh("holdfast topic info s"), False)
+    expect("a reset says whose position it takes", "from another" in other(f"{line} --reset next 2>&1"))
 
 
 def test_reset_that_the_source_does_not_store(lab: Lab) -> None:

@@ -135,6 +135,12 @@ public struct TopicRelay: Sendable {
                 }
                 var position = RelayPosition(at: offset, of: status, history: history, after: old)
                 if !keepsApplied { position.forgetApplied() }
+                if let old, old.dataID != 0, source.dataID != 0, old.dataID != source.dataID {
+                    destination.configuration.log(
+                        .warning,
+                        "this reset replaces the position of a relay from another or a rebuilt cluster: if that relay is still in use, give this one another name, and reset that one to its offset",
+                        ["relay": name, "offset": "\(old.next)"])
+                }
                 if let old, let copies = old.targetTopic, try await lacksCopies(of: old) {
                     position.forgetCopies()
                     // The next run cannot notice it any more.
