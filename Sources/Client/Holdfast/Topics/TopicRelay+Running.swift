@@ -271,7 +271,7 @@ extension TopicRelay {
                 size.succeeded()
             } catch {
                 if part.count == 1, var rejection = error as? HoldfastError, !rejection.isLoginFailure,
-                    rejection.code == .invalidArgument || rejection.message.contains("larger than max")
+                    rejection.code == .invalidArgument || rejection.isTooLarge
                 {
                     rejection.message = "the message at offset \(part[part.startIndex].offset): \(rejection.message)"
                     throw rejection
