@@ -92,7 +92,7 @@ PARTS = [
     *(Part(f"promises-{area}", tests(f"promises/{area}.py"), GATE, after=RELEASE, needs=needs)
       for area, needs in {"locks": [], "registries": ["curl"], "members": ["etcdctl"], "copies": [*ETCD, "strace"],
                           "users": ["openssl"], "topics": ["curl"], "moves": ETCD, "backups": [], "clients": [],
-                          "positions": [], "relays": []}.items()),
+                          "positions": [], "relays": [], "turns": []}.items()),
     Part("make-mirror", tests("promises/make_mirror.py"), GATE, after=RELEASE, needs=ETCD),
     Part("streams", tests("applications/streams/suite.py"), after=RELEASE, needs=GO),
     Part("kubernetes", tests("applications/kubernetes.py"), after=RELEASE, needs=["kubernetes", "etcdctl", "openssl"]),
