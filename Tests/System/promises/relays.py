@@ -1,9 +1,11 @@
 """The relay, on three members with authentication."""
 
+import signal
+
 from shell import Shell
 from topics import relay_line, restore, save_and_restore, start
 
-from harness import Lab, expect
+from harness import Cluster, Lab, expect
 
 
 def start_and_copy(lab: Lab) -> tuple[Shell, str]:
@@ -139,6 +141,28 @@ def test_first_start_that_fails(lab: Lab) -> None:
     sh("seq 5 12 | holdfast topic publish t --lines; holdfast topic configure t --messages 4")
     for name in ["few", "wrong"]:
         sh.fails(f"{line} --name {name}", "OFFSET_GONE")
+
+
+def start_without_third_member(cluster: Cluster) -> None:
+    """The third member is seen by the others, but dies before the first election. So the feature level stays 1."""
+    first, second, third = cluster
+    third.launch()
+    first.launch().process.wait_for_output(rf"missing={second.name}\n")
+    first.process.send_signal(signal.SIGSTOP)
+    second.launch().process.wait_for_output(rf"missing={first.name}\n")
+    third.kill()
+    first.process.send_signal(signal.SIGCONT)
+    cluster.leader()
+
+
+def test_first_start_at_a_low_feature_level(lab: Lab) -> None:
+    sh, there = start(lab), lab.cluster(3)
+    sh.wait_for_history()
+    start_without_third_member(there)
+    sh.fails(line := f"holdfast relay t --to {there.endpoints}", "needs feature level")
+    sh("seq 5 12 | holdfast topic publish t --lines; holdfast topic configure t --messages 4")
+    Shell(there[2].start()).wait_for_history()
+    sh.fails(line, "OFFSET_GONE")
 
 
 def test_source_restored_before_a_new_relay_reaches_the_destination(lab: Lab) -> None:
