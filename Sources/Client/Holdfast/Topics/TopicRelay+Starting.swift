@@ -33,8 +33,8 @@ extension TopicRelay {
 
     /// Whether the relay needs another name or target, or has a position already. After any other error it needs its start again.
     private static func rejectsNames(_ error: HoldfastError) -> Bool {
-        [.exists, .failedPrecondition, .notOwner, .invalidArgument].contains(error.code) && !error.isLoginFailure
-            && !error.lacksFeatureLevel
+        needsReset(after: error)
+            || ([.exists, .notOwner, .invalidArgument].contains(error.code) && !error.isLoginFailure)
     }
 
     private func recordStart() async throws -> SourceState {

@@ -128,10 +128,9 @@ public struct TopicRelay: Sendable {
                     case .consumer(let name): status.position(of: name) ?? status.firstOffset
                     }
                 guard beforeDeleted != nil || (status.firstOffset...status.nextOffset).contains(offset) else {
-                    throw HoldfastError(
-                        .failedPrecondition, .notApplied,
+                    let reason =
                         "topic \(topic.name) has no offset \(offset): the oldest is \(status.firstOffset), and the next \(status.nextOffset)"
-                    )
+                    throw SourceError(error: HoldfastError(.failedPrecondition, .notApplied, reason))
                 }
                 var position = RelayPosition(at: offset, of: status, history: history, after: old)
                 if !keepsApplied { position.forgetApplied() }
@@ -267,6 +266,11 @@ public struct TopicRelay: Sendable {
         )
     }
 
+    /// Whether the position does not fit the history of the source. Members use the same code for other causes, such as the feature level.
+    package static func needsReset(after error: HoldfastError) -> Bool {
+        error.code == .failedPrecondition && error.message.hasPrefix("the source of relay ")
+    }
+
     package var setBackError: HoldfastError {
         HoldfastError(
             .failedPrecondition, .notApplied,
@@ -314,7 +318,7 @@ public struct TopicRelay: Sendable {
             failure.error.message = "source cluster: \(failure.error.message)"
             throw failure.error
         } catch var error as HoldfastError {
-            if ![.offsetGone, .failedPrecondition, .exists, .cancelled].contains(error.code) {
+            if ![.offsetGone, .exists, .cancelled].contains(error.code), !Self.needsReset(after: error) {
                 error.message = "destination cluster: \(error.message)"
             }
             throw error

@@ -110,7 +110,7 @@ struct RelayCommand: TwoClusterCommand {
                     "To skip them, run this command once with --reset continue. A relay to another destination needs another --name."
                 case .failedPrecondition where error.message == relay.setBackError.message:
                     "For that, run this command once with --reset and the offset."
-                case .failedPrecondition:
+                case _ where TopicRelay.needsReset(after: error):
                     "After a restore, run this command once with --reset continue; for a source that was rebuilt empty, with --reset oldest. "
                         + "A relay from another cluster needs another --name."
                 case .exists: "See --name, --into and --reset, and `holdfast topic reset --forget`."
