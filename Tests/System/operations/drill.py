@@ -49,15 +49,21 @@ def site(lab: Lab, name: str, authority: Authority, disks: contextlib.ExitStack)
 class Holders:
     def __init__(self, lab: Lab, cluster: Cluster) -> None:
         self.lab, self.cluster, self.stop = lab, cluster, threading.Event()
+        self.in_use = [cluster, cluster]
         Path("tokens").touch()
-        for _ in range(2):
-            threading.Thread(target=self.hold, daemon=True).start()
+        for number in range(2):
+            threading.Thread(target=self.hold, args=[number], daemon=True).start()
 
-    def hold(self) -> None:
+    def hold(self, number: int) -> None:
         while not self.stop.wait(0.05):
-            attempt(self.lab.holdfast, "lock", "job", "--ttl", "3s", "--endpoints", self.cluster.endpoints,
-                    "--", "sh", "-c", "echo $HOLDFAST_LOCK_TOKEN >> tokens; sleep 0.1",
-                    environment={**VARIABLES, "HOLDFAST_TIMEOUT": "3s"})
+            cluster = self.in_use[number] = self.cluster
+            line = [self.lab.holdfast, "lock", "job", "--ttl", "3s", "--endpoints", cluster.endpoints,
+                    "--", "sh", "-c", "echo $HOLDFAST_LOCK_TOKEN >> tokens; sleep 0.1"]
+            process = self.lab.start(f"holder-{number}", *line, environment={**VARIABLES, "HOLDFAST_TIMEOUT": "3s"})
+            while process.is_running() and self.cluster is cluster and not self.stop.wait(0.02):
+                pass
+            # A command that waits at a lost site would write to the new cluster there, which must stay empty.
+            process.stop()
 
     @staticmethod
     def tokens() -> list[int]:
@@ -65,6 +71,7 @@ class Holders:
 
     def check(self, step: str, cluster: Cluster) -> None:
         self.cluster, count = cluster, len(self.tokens())
+        wait_until(f"{step}: no client uses the other site", lambda: all(used is cluster for used in self.in_use))
         wait_until(f"{step}: the lock is taken", lambda: len(self.tokens()) > count + 10)
         cluster[0].token = None
         expect(f"{step}: clients must log in", "user name is empty" in rejection(cluster[0].get, "kept"))
