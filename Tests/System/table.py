@@ -39,7 +39,7 @@ PARTS = [
     # The gate has no part that needs `chaos`, and builds `simulate` later, beside `swift test`.
     # It often has work for one processor only, and the debug build gets the other.
     Part("release-build", script("harness/build"), ON_DEMAND, minutes=60, short=["holdfast", "cluster"]),
-    Part("debug-build", ["swift", "build", "--build-tests", *DEBUG], ON_DEMAND, COMPUTES, minutes=90),
+    Part("debug-build", ["swift", "build", "--build-tests", *DEBUG], ON_DEMAND, COMPUTES, minutes=180),
     Part("simulate-build", [*script("harness/build"), "simulate"], ON_DEMAND, COMPUTES, minutes=60),
     # It starts early, because it is the longest of those that get only the processor time that the other parts leave.
     Part("simulation", tests("faults/simulation.py"), load=COMPUTES, after=RELEASE, minutes=180),
