@@ -143,6 +143,17 @@ def test_first_start_that_fails(lab: Lab) -> None:
         sh.fails(f"{line} --name {name}", "OFFSET_GONE")
 
 
+def test_oldest_messages_deleted_after_a_first_start_that_failed(lab: Lab) -> None:
+    sh = start(lab)
+    sh.wait_for_history()
+    wrong = (line := relay_line(sh)).replace("root:pw", "root:wrong")
+    expect("nothing is deleted yet", ["oldest" in sh(f"! {wrong} 2>&1") for _ in range(2)], [False, False])
+    sh("holdfast topic publish t 5; holdfast topic configure t --messages 3")
+    sh.start("relay", line).wait_for_output("deleted its oldest messages.*offset=3")
+    sh(f"{line} --wait-for 5")
+    expect("it copies the others", sh("holdfast topic subscribe u --from oldest --no-follow").split(), ["3", "4", "5"])
+
+
 def start_without_third_member(cluster: Cluster) -> None:
     """The third member is seen by the others, but dies before the first election. So the feature level stays 1."""
     first, second, third = cluster

@@ -39,8 +39,18 @@ extension TopicRelay {
 
     private func recordStart() async throws -> SourceState {
         let (status, history) = try await sourceState()
-        if let recorded = atRecordedStart(status) { return (recorded, history) }
-        guard status.position(of: consumer) == nil else { return (status, history) }
+        let isNew = status.position(of: consumer) == nil
+        if let recorded = atRecordedStart(status) {
+            // The record does not say which message was the oldest then.
+            if isNew, status.firstOffset <= recorded.nextOffset, try await hasDeletedMessages(status) {
+                destination.configuration.log(
+                    .warning,
+                    "the source has deleted its oldest messages, perhaps since this relay was first started: it begins with the oldest that is left",
+                    ["relay": name, "offset": "\(status.firstOffset)"])
+            }
+            return (recorded, history)
+        }
+        guard isNew else { return (status, history) }
         do throws(HoldfastError) { try await changeStart(.advance, to: status.nextOffset) } catch {
             // The source may be full, or the name too long. An error that matters comes again with the first report.
             guard error.kind == .limit || !error.isPassing else { throw SourceError(error: error) }
