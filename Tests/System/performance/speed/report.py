@@ -146,13 +146,11 @@ def single(bench):
 
     with bench.cluster(size=1) as cluster:
         alone = latency(cluster, "put")
-        metrics = cluster.members[0].metrics()
-        disk = sum(1000 * metrics[f"etcd_disk_wal_{name}_duration_seconds_sum"] / metrics[f"etcd_disk_wal_{name}_duration_seconds_count"] for name in ["write", "fsync"])
     with bench.cluster() as cluster:
         whole, local, confirmed = (latency(cluster, method) for method in ["put", "serializable", "range"])
     heading("Part", "ms", "%")
     for part, share in [("client to leader and back: a serializable range", local), ("leader to followers and back: what a linearizable range adds", confirmed - local),
-                        ("write and flush, the mean on a single member", disk), ("log thread and state machine: the rest of a put on a single member", alone - local - disk),
+                        ("log, flush and state machine: what a put on a single member adds", alone - local),
                         ("three members share two cores and a disk: the rest", whole - alone - (confirmed - local)), ("a put", whole)]:
         row(part, share, round(100 * share / whole))
 
