@@ -79,6 +79,8 @@ def count(cluster, members, name):
     kind, method, (connections, streams, measured), request = LOADS[name]
     rounds = kind(members["leader"], f"/{'holdfast.v1' if kind is ClaimRounds else 'etcdserverpb'}.{method}", request, connections, streams)
     rounds.run(4)
+    # A linearizable read waits until the follower has applied the warm-up, which must not be counted.
+    members["follower"].revision()
     for member in members.values():
         run("callgrind_control", "--zero", str(member.process.pid))
     requests = rounds.run(measured)
@@ -129,6 +131,7 @@ def measure(lab):
     for name in LOADS:
         if name == "put with a user":
             leader.enable_authentication("writer", "secret")
+            members["follower"].token = leader.token
         if name == "audited compare and put":
             for prefix in ["budget/", "deleted/"]:
                 for words in [("audit", "configure", prefix), ("quota", "set", "prefix", prefix, "--keys", "100000")]:
