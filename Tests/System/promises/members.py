@@ -134,9 +134,11 @@ def test_errors_name_the_member(lab: Lab) -> None:
     Shell(lab.member().start()).fails("holdfast member remove m0", "The last voter cannot be removed")
     cluster = lab.cluster().start()
     sh = Shell(cluster[1])
+    # A member counts as not started until it has published its name and URLs.
+    sh.until("holdfast check")
     sh.until("holdfast move-leader m1")
     cluster[0].stop()
-    sh.until("holdfast top --once | grep unreachable")
+    sh.until("holdfast top --once | grep 'm0 .*unreachable'")
     sh.fails("holdfast move-leader m0", "m0 is unreachable")
 
 
