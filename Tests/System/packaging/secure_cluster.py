@@ -75,6 +75,11 @@ def is_healthy() -> bool:
     return attempt("bash", "-c", ". prod/operator/env; holdfast check").returncode == 0
 
 
+def fetch_backups() -> list[Path]:
+    shell("for i in 1 2 3; do rsync -a --exclude '*.tmp' root@10.9.0.$i:/var/backups/holdfast/ fetched; done")
+    return list(Path("fetched").rglob("*.backup.age"))
+
+
 def follow_page() -> None:
     steps = [block(text) for text in ["m1=", "apt install", "auth enable", "cert issue"]]
     for step in steps:
@@ -85,11 +90,13 @@ def follow_page() -> None:
     expect("the user has no other keys", "permission denied" in shell("! holdfast get other 2>&1", "users/shop"))
     wait_until("`check` finds no problem", is_healthy)
 
+    # No revision before the first backup can be restored.
+    wait_until("the first scheduled backup", fetch_backups)
     revision = json.loads(shell("holdfast get shop/key -w json"))["header"]["revision"]
     shell("holdfast put shop/key later")
 
     def restores() -> bool:
-        shell("for i in 1 2 3; do rsync -a --exclude '*.tmp' root@10.9.0.$i:/var/backups/holdfast/ fetched; done")
+        fetch_backups()
         return attempt("holdfast", "snapshot", "restore", "fetched", "--to-revision", revision, "--single-member",
                        "--identity", "prod/authority/backup.key").returncode == 0
 
