@@ -28,9 +28,13 @@ def test_hot_key(lab: Lab) -> None:
         workers.report()
         return sum("unused" not in row for row in json.loads(workers.command("table", "-w", "json"))["partitions"])
 
-    split = count()
+    expect("partitions were split", count() > 24)
     workers.loads[7] = 1
-    wait_until("cold neighbours are merged", lambda: count() < split and workers.are_balanced())
+    wait_until("the load is balanced without the hot key", workers.are_balanced)
+    # Neighbours with different owners are merged only if one of these has room, which depends on the noise.
+    for name in "bcd":
+        workers.processes.pop(name).stop()
+    wait_until("all cold neighbours are merged", lambda: count() == 24 and workers.are_balanced())
     workers.stop()
 
 
