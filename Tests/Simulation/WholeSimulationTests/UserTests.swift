@@ -72,9 +72,16 @@ import Testing
             case .detached: Task.detached {}
             case .mainActor: await MainActor.run {}
             case .thread:
+                // The child runs once this task has suspended. Resuming it before that would not leave the simulation.
+                let suspended = DispatchSemaphore(value: 0)
+                async let child = suspended.signal()
                 await withCheckedContinuation { continuation in
-                    DispatchQueue.global().asyncAfter(deadline: .now() + 0.05) { continuation.resume() }
+                    Thread.detachNewThread {
+                        suspended.wait()
+                        continuation.resume()
+                    }
                 }
+                _ = await child
             case .sleepingLoop: while true { try? await Task.sleep(for: .seconds(1)) }
             case .endlessLoop: while true { try? await client.clock.sleep(for: .seconds(1)) }
             case .busyLoop: while !Task.isCancelled { await Task.yield() }

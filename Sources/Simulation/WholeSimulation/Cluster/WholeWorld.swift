@@ -121,6 +121,8 @@ package final class WholeWorld: @unchecked Sendable {
         if let left = processes.first(where: \.isRunning) {
             kernel.violate(.h6, "\(left.machine.name): \(Escape.endlessWait.advice)")
         }
+        // Another thread may have ended the last task since the kernel's last step.
+        kernel.checkUseFromOutside()
         kernel.dissolve()
         (members, extras, clients, secondSite, faults, processes) = ([], [], [], nil, nil, [])
     }

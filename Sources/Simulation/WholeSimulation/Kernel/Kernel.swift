@@ -115,7 +115,7 @@ final class Kernel: @unchecked Sendable {
     func run(until isDone: () -> Bool) -> Bool {
         var jobsAtThisInstant = 0
         while !isDone() {
-            if wasUsedFromOutside.load(ordering: .relaxed) { violate(.h6, Escape.otherThread.advice) }
+            checkUseFromOutside()
             if !jobs.isEmpty {
                 jobs.swapAt(random.draw(below: jobs.count), jobs.count - 1)
                 let job = jobs.removeLast()
@@ -136,6 +136,11 @@ final class Kernel: @unchecked Sendable {
             }
         }
         return true
+    }
+
+    /// Fails the run if another thread has resumed a task or used a client.
+    func checkUseFromOutside() {
+        if wasUsedFromOutside.load(ordering: .relaxed) { violate(.h6, Escape.otherThread.advice) }
     }
 
     private func run(_ ready: ReadyJob) {
