@@ -149,6 +149,19 @@ public struct HTTP1Connection: ~Copyable {
         return reject(HTTP1Error(408, "the request took too long"))
     }
 
+    /// Drops the request that is arriving, and ends the connection with this response to it.
+    ///
+    /// While an earlier request has no response, the client would take it for that one's. So nothing is written then, and that response is the last.
+    public mutating func refuse(with response: HTTP1Response) -> Step {
+        guard phase != .closed else { return Step(closes: true) }
+        guard !isResponding else {
+            stopReading()
+            return Step()
+        }
+        close()
+        return Step(write: response.lastOnConnection, closes: true)
+    }
+
     mutating func enter(_ next: Phase, now: UInt64) {
         phase = next
         since = now
@@ -156,6 +169,8 @@ public struct HTTP1Connection: ~Copyable {
 
     mutating func close() {
         phase = .closed
+        // The socket may stay open for seconds.
+        draft.body = []
         input = []
         offset = 0
         scanned = 0

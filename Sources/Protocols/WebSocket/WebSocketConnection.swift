@@ -64,6 +64,13 @@ public struct WebSocketConnection: ~Copyable {
         return Self.closeFrame(code, reason)
     }
 
+    /// Ends the connection without a handshake (RFC 6455 §7.1.7), and drops the message that is arriving. Returns what ``close(_:_:)`` does.
+    public mutating func fail(_ code: WebSocketCloseCode, _ reason: String) -> [UInt8] {
+        let frame = close(code, reason)
+        (state, message) = (.closed, [])
+        return frame
+    }
+
     private static func closeFrame(_ code: WebSocketCloseCode, _ reason: String) -> [UInt8] {
         var payload = [UInt8(code.rawValue >> 8), UInt8(code.rawValue & 0xFF)]
         // Truncates the reason to the frame's limit, at a character boundary.
@@ -83,8 +90,7 @@ public struct WebSocketConnection: ~Copyable {
         do throws(Violation) {
             while !rest.isEmpty, state != .closed { try advance(&rest, &step) }
         } catch {
-            if state == .open { step.write += Self.closeFrame(error.code, error.reason) }
-            state = .closed
+            step.write += fail(error.code, error.reason)
         }
         step.isOver = state == .closed
         return step

@@ -7,6 +7,7 @@ final class ConnectionUnderTest {
     var deadline: UInt64? { connection.deadline }
     var wantsBytes: Bool { connection.wantsBytes }
     var inputBytes: Int { connection.input.count }
+    var bodyCapacity: Int { connection.draft.body.capacity }
 
     func receive(_ text: String, now: UInt64 = 0) -> HTTP1Connection.Step {
         connection.receive(Array(text.utf8), now: now)
@@ -15,5 +16,6 @@ final class ConnectionUnderTest {
     func respond(_ response: HTTP1Response, date: String? = nil, now: UInt64 = 0) -> HTTP1Connection.Step {
         connection.respond(response, date: date, now: now)
     }
+    func refuse(with response: HTTP1Response) -> HTTP1Connection.Step { connection.refuse(with: response) }
     func expire(now: UInt64) -> HTTP1Connection.Step { connection.expire(now: now) }
 }

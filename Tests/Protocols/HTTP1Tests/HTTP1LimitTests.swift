@@ -106,6 +106,25 @@ import Testing
         #expect(connection.deadline == 69 * second)
     }
 
+    @Test("a request that is refused or too slow keeps no memory", arguments: [true, false])
+    func dropped(isRefused: Bool) {
+        let connection = ConnectionUnderTest()
+        _ = connection.receive("PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: 40960\r\n\r\n\(Self.bytes(32_768))")
+        let step = isRefused ? connection.refuse(with: .text(503, "")) : connection.expire(now: .max)
+        #expect(step.closes && step.write.starts(with: "HTTP/1.1 \(isRefused ? 503 : 408)".utf8))
+        #expect(connection.bodyCapacity == 0 && connection.inputBytes == 0 && connection.deadline == nil)
+    }
+
+    @Test("the refusal of a pipelined request does not replace the response to the one before")
+    func refusedInPipeline() {
+        let request = "GET / HTTP/1.1\r\nHost: a\r\n\r\n"
+        let connection = ConnectionUnderTest()
+        #expect(connection.receive(request + request).request != nil)
+        #expect(connection.refuse(with: .text(503, "")) == .init() && connection.inputBytes == 0)
+        let last = connection.respond(.text(200, ""))
+        #expect(last.write.starts(with: "HTTP/1.1 200".utf8) && last.closes && last.request == nil)
+    }
+
     @Test("a client that stops sending still gets the response it waits for, and nothing else")
     func halfClose() {
         let request = "GET / HTTP/1.1\r\nHost: a\r\n\r\n"

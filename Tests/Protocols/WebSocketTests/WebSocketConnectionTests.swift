@@ -136,6 +136,15 @@ import Testing
         #expect(step(ClientFrame.bytes(2, [0xFF])).messages == [[0xFF]], "binary messages are any bytes")
     }
 
+    @Test("a failed connection says why, and drops the message that is arriving")
+    func failure() {
+        var connection = WebSocketConnection()
+        _ = connection.receive(ClientFrame.text("Hel", isLast: false))
+        let frame = connection.fail(.tryAgainLater, "no memory")
+        let (held, later) = (connection.heldBytes, connection.receive(ClientFrame.bytes(0, Array("lo".utf8))))
+        #expect(code(frame) == 1013 && held == 0 && later.isOver && later.messages.isEmpty)
+    }
+
     @Test("control frames come between fragments; of several pings the last gets a pong")
     func controls() {
         let seen = step(

@@ -1,3 +1,4 @@
+internal import HTTP1
 internal import Services
 
 /// The bytes of a request that is arriving and is not gRPC. They count against the member's memory until it has arrived or its client has gone.
@@ -7,7 +8,8 @@ final class BufferedRequest {
         fileprivate var bytes = 0
     }
 
-    static let refusal = "holdfast: this member has no memory for the request now; it was not applied\n"
+    static let refusal = "holdfast: this member has no memory for the request now; it was not applied"
+    static var response: HTTP1Response { .text(503, refusal + "\n") }
     /// A request of up to this size is always accepted.
     private static let smallBytes = 16 << 10
 

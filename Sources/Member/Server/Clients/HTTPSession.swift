@@ -76,18 +76,25 @@ final class HTTPSession: ConnectionHandler, JSONClient {
     }
 
     func received(_ bytes: UnsafeRawBufferPointer, on connection: Connection) {
-        guard buffered.grow(by: bytes.count, within: &member.host.memory) else {
-            if socket == nil {
-                connection.write(HTTP1Response.text(503, BufferedRequest.refusal).lastOnConnection)
-            }
-            endLink()
-            return connection.closeAfterLinger()
-        }
+        guard buffered.grow(by: bytes.count, within: &member.host.memory) else { return refuse(on: connection) }
         if let socket {
             socket.received(bytes)
             return buffered.shrink(to: socket.heldBytes)
         }
         carryOut(machine.receive(bytes, now: member.loop.now.nanoseconds))
+    }
+
+    /// The member has no memory for what is arriving. Its bytes no longer count, so they must be freed before the connection has closed.
+    private func refuse(on connection: Connection) {
+        if let socket {
+            socket.refuse()
+        } else {
+            let step = machine.refuse(with: BufferedRequest.response)
+            guard step.closes else { return carryOut(step) }
+            connection.write(step.write)
+        }
+        endLink()
+        connection.closeAfterLinger()
     }
 
     func peerFinished(_ connection: Connection) {

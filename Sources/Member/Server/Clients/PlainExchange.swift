@@ -64,7 +64,7 @@ final class PlainExchange {
         }
         guard buffered.grow(by: bytes.count, within: &session.member.host.memory) else {
             request.body = []
-            respond(.text(503, BufferedRequest.refusal))
+            respond(BufferedRequest.response)
             return nil
         }
         request.body.append(contentsOf: bytes)

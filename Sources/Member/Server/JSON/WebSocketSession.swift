@@ -74,6 +74,12 @@ final class WebSocketSession: JSONClient {
         messageBegan = heldBytes == 0 ? nil : step.messages.isEmpty ? messageBegan ?? member.loop.now : member.loop.now
     }
 
+    /// The member has no memory for the message that is arriving.
+    func refuse() {
+        send(machine.fail(.tryAgainLater, BufferedRequest.refusal))
+        link.close()
+    }
+
     private func take(_ message: [UInt8]) {
         guard method.streaming == .bidirectional else {
             // Messages after the only request of a call are ignored.
