@@ -100,6 +100,52 @@ import Testing
     }
 
     @Test(
+        "a full process raises NOSPACE only if it stays full without its history, or is near the limit",
+        arguments: [(39, true, false), (39, false, true), (40, true, true)])
+    func fullOfHistory(mebibytes: Int, compacts: Bool, raisesAlarm: Bool) throws {
+        let member = try member(["--quota-compaction=\(compacts)"])
+        for _ in 0..<30 { try #require(try put(1, on: member) == nil) }
+        member.host.measureMemory(resident: mebibytes << 20)
+        let call = try member.request(.kvPut, PutRequest(key: [2], value: [1]))
+        member.settle()
+        #expect(call.error == RequestError(raisesAlarm ? EtcdError.noSpace : EtcdError.tooManyRequests))
+        #expect(member.host.node.state.alarms.isRaised(.noSpace) == raisesAlarm)
+        // The compaction has freed nothing.
+        try member.pass(.seconds(1))
+        member.host.measureMemory(resident: mebibytes << 20)
+        member.settle()
+        #expect(member.host.node.state.alarms.isRaised(.noSpace) == true)
+    }
+
+    @Test("the history is compacted before the process is full")
+    func historyInCriticalProcess() throws {
+        let member = try member()
+        for _ in 0..<30 { try #require(try put(1, on: member) == nil) }
+        #expect(member.host.node.state.view.compacted <= .initial)
+        member.host.measureMemory(resident: 35 << 20)
+        member.settle()
+        #expect(member.host.node.state.view.compacted > .initial)
+    }
+
+    @Test("the alarm waits for a snapshot to end, except near the limit")
+    func snapshot() {
+        var memory = MemoryBudget(limit: 100 << 20)
+        for (mebibytes, isWriting, expected) in [(96, true, false), (96, false, true), (99, true, true)] {
+            memory.measured(resident: mebibytes << 20, state: StateMemory())
+            memory.keepsOldState = isWriting
+            #expect(memory.admission(ofGrowth: 1, compacts: true) == (expected ? .noSpace : .later))
+        }
+    }
+
+    @Test("memory that is only estimated puts writes off, and raises no alarm")
+    func estimated() throws {
+        let member = try member()
+        member.host.memory.add(40 << 20)
+        #expect(try put(1, on: member) == RequestError(EtcdError.tooManyRequests))
+        #expect(try put(1, on: member) == nil)
+    }
+
+    @Test(
         "sizes are read as people and Kubernetes write them",
         arguments: [
             ("2GiB", MemoryLimit?.some(.bytes(2 << 30))), ("512Mi", .bytes(512 << 20)),

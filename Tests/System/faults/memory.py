@@ -302,17 +302,31 @@ def test_large_leader(lab: Lab) -> None:
         expect("a client that reads gets the leader", min(read_all(reader, 10)) > 1_000_000)
 
 
+def put_large_values(cluster: Cluster) -> list[str]:
+    """200 clients rewrite one key as JSON, through all members."""
+    members = list(cluster)
+
+    def put(number: int) -> str:
+        with contextlib.suppress(OSError):
+            return rejection(members[number % len(members)].put, "k", b"v" * 1_400_000)
+        return "closed"
+
+    with ThreadPoolExecutor(200) as pool:
+        results = list(pool.map(put, range(400)))
+    expect("some are applied", "accepted" in results)
+    return results
+
+
 def test_large_requests_as_json(lab: Lab) -> None:
     with limited(lab, 1) as cluster:
-        def put(_: int) -> str:
-            with contextlib.suppress(OSError):
-                return rejection(cluster[0].put, "k", b"v" * 1_400_000)
-            return "closed"
+        expect("none raises NOSPACE", [result for result in put_large_values(cluster) if NO_SPACE in result], [])
 
-        with ThreadPoolExecutor(200) as pool:
-            results = list(pool.map(put, range(400)))
-        expect("some are applied", "accepted" in results)
-        expect("none raises NOSPACE", [result for result in results if NO_SPACE in result], [])
+
+def test_large_requests_to_three_members(lab: Lab) -> None:
+    """A member with a slow disk may need NOSPACE here, to stop the writes that come through the others."""
+    with limited(lab) as cluster:
+        put_large_values(cluster)
+        wait_until("writes work again", lambda: rejection(cluster[0].put, "k", "v") == "accepted")
 
 
 def unread_ranges(lab: Lab, threads: str) -> None:

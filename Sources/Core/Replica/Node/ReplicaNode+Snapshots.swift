@@ -126,6 +126,9 @@ extension ReplicaNode {
         }
     }
 
+    /// Whether the state of an earlier index is kept for a snapshot that is being written.
+    public var isWritingSnapshot: Bool { snapshots.writing != nil }
+
     // MARK: Installing snapshots
 
     /// Whether a second state is being built from a received snapshot.

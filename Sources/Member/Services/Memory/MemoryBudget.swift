@@ -6,7 +6,7 @@ internal import MVCC
 /// Two figures decide. The *resident* memory is measured, so it has everything, at its real size. The memory of the *state* follows from counts,
 /// so it falls as soon as keys are gone, and is nearly the same on all members.
 ///
-///     resident:  80 % responses wait, history is compacted, stalled streams end ── 85 % no new connections ── 95 % NOSPACE
+///     resident:  80 % responses wait, history is compacted, stalled streams end ── 85 % no new connections ── 95 % no writes; NOSPACE if it lasts
 ///     state:     80 % of its share: history is compacted ── 100 %: NOSPACE
 public struct MemoryBudget: Sendable {
     public let limit: Int
@@ -18,6 +18,8 @@ public struct MemoryBudget: Sendable {
     var reserved = 0
     /// What the writes that wait for the log will add to ``storeBytes``.
     private(set) var writesInFlight = 0
+    /// Whether a snapshot keeps keys and revisions that the state may have lost.
+    var keepsOldState = false
     /// What the process and ``storeBytes`` have grown by since the last measurement, as far as that is known.
     private var grown = 0
     private var written = 0
@@ -130,12 +132,21 @@ public struct MemoryBudget: Sendable {
 
     /// - Parameter compacts: whether the history gives way to new data.
     func admission(ofGrowth growth: Int, compacts: Bool) -> Admission {
-        // Stalled streams end before writes fail.
-        guard used < percent(95) else { return responseBytes > limit / 8 ? .later : .noSpace }
-        if storeBytes + writesInFlight + growth <= storeBytesMax { return .admitted }
+        let isProcessFull = used >= percent(95)
+        if !isProcessFull, storeBytes + writesInFlight + growth <= storeBytesMax { return .admitted }
         let history = compacts && isWorthCompacting(state.store.history) ? state.store.history : 0
+        if isProcessFull, staysFull(without: history) { return .noSpace }
         let lasting = Self.storeBytes(state.total - history, deletion: state.store.deletion)
         return lasting + growth <= storeBytesMax ? .later : .noSpace
+    }
+
+    /// Whether the process is full even after what ends by itself. The alarm stops all users, so only measured memory counts here.
+    private func staysFull(without history: Int) -> Bool {
+        // Stalled streams end before writes fail.
+        guard responseBytes <= limit / 8 else { return false }
+        // Only the alarm stops the writes that come through other members, so near the limit it cannot wait.
+        if resident >= percent(98) { return true }
+        return !keepsOldState && resident + state.store.deletion - history - writesInFlight >= percent(95)
     }
 
     /// Whether the workers of queues may still add this to a full store.
@@ -148,6 +159,6 @@ public struct MemoryBudget: Sendable {
     /// Whether a history of this size is worth a compaction now.
     func wantsCompaction(of bytes: Int, writeWaits: Bool, responsesWait: Bool) -> Bool {
         if level >= .tight || writeWaits { return isWorthCompacting(bytes) }
-        return responsesWait && bytes > limit / 16
+        return (responsesWait || isCritical) && bytes > limit / 16
     }
 }

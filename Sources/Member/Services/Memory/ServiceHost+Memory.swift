@@ -14,10 +14,11 @@ extension ServiceHost {
     /// - Parameter trim: returns free memory to the kernel, so that it raises no alarm.
     public func measureMemory(resident: Int, trim: (inout MemoryBudget) -> Void = { _ in }) {
         memory.measured(resident: resident, state: node.state.memory)
+        memory.keepsOldState = node.isWritingSnapshot
         trim(&memory)
         guard node.raft.leader != nil, !isMigrating else { return }
         evictClientIDs()
-        guard memory.level > .comfortable || responsesWaitForMemory else { return }
+        guard memory.level > .comfortable || memory.isCritical || responsesWaitForMemory else { return }
         compactForMemory(writeWaits: false)
         // A member that has no clients of its own must stop the writes of the others.
         if memory.admission(ofGrowth: 0, compacts: mayFreeHistory) == .noSpace { raiseNoSpaceForMemory() }
