@@ -17,6 +17,7 @@ extension MemberServer {
     /// Call this at each tick, and when the budget asks for it.
     func measureMemory() {
         host.measureMemory(resident: ResidentMemory.bytes, trim: process.keep)
+        reporter.reportIfOutOfMemory()
         let (memory, held) = (host.memory, clientConnections.heldBytes)
         clientConnections.heldBytesAllowed = held + memory.room(beside: held)
         clientConnections.perAddressAllowed = memory.limit / Self.connectionBytes / 4 * 3

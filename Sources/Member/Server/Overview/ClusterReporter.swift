@@ -23,6 +23,8 @@ final class ClusterReporter: MemberPart {
     /// Measures it. A file system that hangs must not stop the event loop.
     private var thread: WorkerThread?
 
+    private var hasReportedOutOfMemory = false
+
     private let began: Instant
     private var unheardSince: [MemberID: Instant] = [:]
 
@@ -41,19 +43,33 @@ final class ClusterReporter: MemberPart {
         let node = host.node
         measureResources()
         member.addressSearch.tryNewURLs()
-        host.isPeerOutOfMemory = links.peers.contains { observer.report(of: $0)?.outOfMemory == true }
+        updatePeerMemory()
         updateQuota()
         var report = ownReport(node)
         unheardSince = Dictionary(
             uniqueKeysWithValues: report.unheard.map { (MemberID($0), unheardSince[MemberID($0)] ?? loop.now) })
         let counts = member.metrics.calls.takeTraffic()
         (report.durations, report.failures) = (counts.durations, counts.failures)
+        broadcast(report)
+        observer.take(report, from: id, at: loop.now)
+        observer.advance(to: loop.now, unixSeconds: Clocks.realtime() / 1_000_000_000)
+    }
+
+    /// Call this after each measurement. The leader must know that this member is full before its alarm arrives, or it would clear the alarm.
+    func reportIfOutOfMemory() {
+        if !hasReportedOutOfMemory, host.isOutOfMemory { broadcast(ownReport(host.node)) }
+    }
+
+    private func broadcast(_ report: MemberReport) {
+        hasReportedOutOfMemory = report.outOfMemory
         let payload = report.encoded()
         for peer in links.peers where links.isLinked(to: peer) && readsReports(peer) {
             links.send(payload, kind: Self.reportFrame, group: MemberServer.group, to: peer)
         }
-        observer.take(report, from: id, at: loop.now)
-        observer.advance(to: loop.now, unixSeconds: Clocks.realtime() / 1_000_000_000)
+    }
+
+    private func updatePeerMemory() {
+        host.isPeerOutOfMemory = links.peers.contains { observer.report(of: $0)?.outOfMemory == true }
     }
 
     /// Returns true if the frame was a report.
@@ -64,6 +80,7 @@ final class ClusterReporter: MemberPart {
         observer.take(report, from: member, at: loop.now)
         if !links.isLinked(to: member) { self.member.addressSearch.note(report.peerURLs, of: member) }
         self.member.addressSearch.note(formerURLsInUse: report.formerURLs)
+        updatePeerMemory()
         updateQuota()
         committedAtReport[member] = node.raft.commitIndex.position
         return true
