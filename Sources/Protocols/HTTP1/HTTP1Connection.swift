@@ -79,7 +79,7 @@ public struct HTTP1Connection: ~Copyable {
         case .requestLine, .fields:
             Self.later(since, limits.headNanoseconds)
         case .fixedBody, .chunkSize, .chunkData, .chunkEnd, .trailers:
-            Self.later(since, Self.later(limits.bodyNanoseconds, bodyAllowance))
+            Self.later(since, limits.nanoseconds(forBody: draft.body.count))
         case .responding, .streaming, .upgraded, .closed:
             nil
         }
@@ -188,12 +188,6 @@ public struct HTTP1Connection: ~Copyable {
         close()
         let response = rejection.response.serialized(.close, withoutBody: false, date: nil)
         return Step(write: response, closes: true, isRejection: true)
-    }
-
-    private var bodyAllowance: UInt64 {
-        let received = UInt64(draft.body.count)
-        let (product, overflow) = received.multipliedReportingOverflow(by: 1_000_000_000)
-        return overflow ? .max : product / max(limits.bodyBytesPerSecondMin, 1)
     }
 
     private static func later(_ time: UInt64, _ span: UInt64) -> UInt64 {

@@ -24,4 +24,11 @@ public struct HTTP1Limits: Hashable, Sendable {
     public var bodyBytesPerSecondMin: UInt64 = 16_384
 
     public init() {}
+
+    /// How long a body may have taken when this many of its bytes have arrived.
+    public func nanoseconds(forBody received: Int) -> UInt64 {
+        let (product, overflow) = UInt64(received).multipliedReportingOverflow(by: 1_000_000_000)
+        let (sum, isHuge) = bodyNanoseconds.addingReportingOverflow(product / max(bodyBytesPerSecondMin, 1))
+        return overflow || isHuge ? .max : sum
+    }
 }

@@ -129,7 +129,10 @@ final class HTTPSession: ConnectionHandler, JSONClient {
         }
         if let socket { return socket.checkDeadlines(now: now) }
         if hasLink { link.checkDeadlines() }
-        if case .connection = carrier { carryOut(machine.expire(now: now.nanoseconds)) }
+        switch carrier {
+        case .connection: carryOut(machine.expire(now: now.nanoseconds))
+        case .exchange(let exchange): exchange.expire(now: now)
+        }
     }
 
     // MARK: A request over HTTP/2

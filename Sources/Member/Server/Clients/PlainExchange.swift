@@ -1,7 +1,9 @@
+internal import Determinism
 internal import GRPC
 internal import HPACK
 internal import HTTP1
 internal import HTTP2
+internal import Reactor
 internal import Services
 
 /// A request over HTTP/2 that is not gRPC, and its response: one stream of a connection that may carry gRPC calls too.
@@ -19,6 +21,8 @@ final class PlainExchange {
     private(set) var isCongested = false
 
     private let buffered: BufferedRequest
+    /// When the first part of the body arrived; nil unless the body is incomplete.
+    private var bodyBegan: Instant?
 
     init(_ session: GRPCSession, _ call: CallID, _ fields: HeaderList, _ limits: HTTP1Limits) {
         self.session = session
@@ -68,10 +72,18 @@ final class PlainExchange {
             return nil
         }
         request.body.append(contentsOf: bytes)
+        bodyBegan = isLast ? nil : bodyBegan ?? session.member.loop.now
         guard isLast else { return nil }
         buffered.end()
         defer { request.body = [] }
         return request
+    }
+
+    /// A body has as long as over HTTP/1.1. One that never ends would keep memory that all JSON requests share.
+    func expire(now: Instant) {
+        guard let bodyBegan, now.nanoseconds - bodyBegan.nanoseconds >= limits.nanoseconds(forBody: request.body.count)
+        else { return }
+        respond(.text(408, "holdfast: the request took too long; it was not applied\n"))
     }
 
     // MARK: The response
