@@ -9,7 +9,12 @@ final class BufferedRequest {
     }
 
     static let refusal = "holdfast: this member has no memory for the request now; it was not applied"
-    static var response: HTTP1Response { .text(503, refusal + "\n") }
+    static var response: HTTP1Response {
+        var response = HTTP1Response.text(503, refusal + "\n")
+        response.fields.append(HTTP1Field("Holdfast-Outcome", "not-applied"))
+        return response
+    }
+
     /// A request of up to this size is always accepted.
     private static let smallBytes = 16 << 10
 

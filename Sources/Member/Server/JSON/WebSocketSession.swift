@@ -76,7 +76,8 @@ final class WebSocketSession: JSONClient {
 
     /// The member has no memory for the message that is arriving.
     func refuse() {
-        send(machine.fail(.tryAgainLater, BufferedRequest.refusal))
+        let later = "holdfast: this member has no memory for a further message now; the outcome of the call is unknown"
+        send(machine.fail(.tryAgainLater, hasBegun ? later : BufferedRequest.refusal))
         link.close()
     }
 
@@ -149,7 +150,7 @@ final class WebSocketSession: JSONClient {
 
     func respond(_ rejection: JSONAPIError) {
         write(rejection.body)
-        end(rejection.closeCode)
+        end(rejection.closeCode, outcome: rejection.outcome)
     }
 
     func beginStream() {}
@@ -161,12 +162,13 @@ final class WebSocketSession: JSONClient {
 
     func endStream(_ rejection: JSONAPIError?) {
         if let rejection { write(rejection.line) }
-        end(rejection?.closeCode ?? .normal)
+        end(rejection?.closeCode ?? .normal, outcome: rejection?.outcome)
     }
 
-    private func end(_ code: WebSocketCloseCode) {
+    /// The reason of the close frame has what `Holdfast-Outcome` has over HTTP.
+    private func end(_ code: WebSocketCloseCode, outcome: String? = nil) {
         guard machine.isOpen else { return }
-        send(machine.close(code))
+        send(machine.close(code, outcome ?? ""))
         // If an invalid request has ended the call, it is still open in the member.
         link.close()
         connection.resumeReading()

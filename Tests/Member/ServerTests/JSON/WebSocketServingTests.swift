@@ -56,6 +56,16 @@ struct WebSocketServingTests {
         mutating func text() throws -> String { try next().text ?? "closed" }
     }
 
+    @Test("the close frame after an error has its outcome")
+    func outcome() throws {
+        try ServedMember.with { member in
+            var client = try Client(member, "/v3/kv/put", ahead: [#"{"key":"Zm9v","lease":"7"}"#])
+            #expect(try client.text().contains("lease not found"))
+            let last = try client.web.frame()
+            #expect(last.opcode == 0x88 && last.payload.dropFirst(2).elementsEqual("not-applied".utf8))
+        }
+    }
+
     @Test("a watch: several watchers on one stream, changes as they come, and its end when the client closes")
     func watch() throws {
         try ServedMember.with { member in
