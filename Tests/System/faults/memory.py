@@ -289,6 +289,37 @@ def test_kept_values(lab: Lab) -> None:
         expect("only one version more fits", sum(size > 0 for size in transact(cluster[0], [nested(puts, 30)] * 10)), 1)
 
 
+def test_kept_values_through_three_members(lab: Lab) -> None:
+    with limited(lab, 3, "--quota-compaction=false") as cluster:
+        write(cluster, 5, large_value)
+        puts = [{"put": {"key": large_value(key)[0][0], "ignore_value": 1}} for key in range(5)]
+        wires = [connect(member, 1 << 20) for member in cluster]
+        for wire in wires:
+            wire.send(calls("/etcdserverpb.KV/Txn", {"success": puts}, 15))
+        applied = sum(size > 0 for wire in wires for size in read_all(wire, 15))
+        expect(f"{applied} of 45 transactions of 5 MB are applied, where 15 fit", 0 < applied <= 17)
+
+
+def test_full_follower(lab: Lab) -> None:
+    cluster = lab.cluster(3, flags=["--election-timeout", 5000, "--memory-limit", "1GiB"]).start()
+    leader = cluster.leader()
+    follower = next(member for member in cluster if member is not leader)
+    follower.stop()
+    follower.start("--memory-limit", "256MiB")
+    keys = itertools.count()
+    wait_until("the follower stops the writes", lambda: NO_SPACE in rejection(leader.put_all, large_value(next(keys))))
+    # The leader looks at the alarms once a second.
+    time.sleep(3)
+    expect("the leader does not clear its alarm", "clearing the NOSPACE" not in leader.process.output())
+
+
+def test_stalled_upload_over_http2(lab: Lab) -> None:
+    wire = connect(lab.cluster(1).start()[0], 1 << 20)
+    head = h2.request_block("/v3/kv/put", content_type="application/json")
+    wire.send(h2.frame(h2.HEADERS, h2.END_HEADERS, 1, head) + h2.frame(h2.DATA, 0, 1, b" " * 16_000))
+    expect("it ends", wire.answer(1, 120), ("answer", b"holdfast: the request took too long; it was not applied\n"))
+
+
 def test_large_leader(lab: Lab) -> None:
     with limited(lab, 1) as cluster:
         lease = cluster[0].call("lease/grant", TTL=1000)["ID"]

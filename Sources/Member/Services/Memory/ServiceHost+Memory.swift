@@ -44,8 +44,10 @@ extension ServiceHost {
     /// Rejects a write that would take the store beyond its share of the memory. Returns about what it adds.
     func checkMemory(for command: Command, bytes: Int, _ call: Call) throws(RequestError) -> Int {
         guard command.needsRoom else { return 0 }
-        let growth = MemoryBudget.growth(
-            bytes: bytes + valueBytesRepeated(by: command), keys: Self.keysWritten(by: command, bytes: bytes))
+        var repeated = valueBytesRepeated(by: command)
+        // Each member admits writes by itself, and the limits of the log do not see these bytes. So it takes only its part of the room.
+        if repeated > 0 { repeated *= max(node.raft.configuration.members.count, 1) }
+        let growth = MemoryBudget.growth(bytes: bytes + repeated, keys: Self.keysWritten(by: command, bytes: bytes))
         switch memory.admission(ofGrowth: growth, compacts: mayFreeHistory) {
         case .admitted: return growth
         case .later:
