@@ -36,6 +36,7 @@ public struct HTTP1Connection: ~Copyable {
     }
 
     let limits: HTTP1Limits
+    private let rejectionFields: [HTTP1Field]
     var phase = Phase.requestLine
     /// When the phase began, in monotonic nanoseconds.
     var since: UInt64
@@ -54,9 +55,11 @@ public struct HTTP1Connection: ~Copyable {
     var watchesForEnd = false
     var droppedBytes = 0
 
-    /// - Parameter now: monotonic nanoseconds, as in all other calls.
-    public init(limits: HTTP1Limits = HTTP1Limits(), now: UInt64) {
-        self.limits = limits
+    /// - Parameters:
+    ///   - rejectionFields: added to the response to an invalid or slow request.
+    ///   - now: monotonic nanoseconds, as in all other calls.
+    public init(limits: HTTP1Limits = HTTP1Limits(), rejectionFields: [HTTP1Field] = [], now: UInt64) {
+        (self.limits, self.rejectionFields) = (limits, rejectionFields)
         since = now
     }
 
@@ -186,8 +189,9 @@ public struct HTTP1Connection: ~Copyable {
 
     mutating func reject(_ rejection: HTTP1Error) -> Step {
         close()
-        let response = rejection.response.serialized(.close, withoutBody: false, date: nil)
-        return Step(write: response, closes: true, isRejection: true)
+        var response = rejection.response
+        response.fields += rejectionFields
+        return Step(write: response.lastOnConnection, closes: true, isRejection: true)
     }
 
     private static func later(_ time: UInt64, _ span: UInt64) -> UInt64 {

@@ -8,13 +8,8 @@ final class BufferedRequest {
         fileprivate var bytes = 0
     }
 
-    static let refusal = "holdfast: this member has no memory for the request now; it was not applied"
-    static var response: HTTP1Response {
-        var response = HTTP1Response.text(503, refusal + "\n")
-        response.fields.append(HTTP1Field("Holdfast-Outcome", "not-applied"))
-        return response
-    }
-
+    static let refusal = "holdfast: this member has no memory for the request now"
+    static var response: HTTP1Response { .notApplied(503, refusal + "; it was not applied\n") }
     /// A request of up to this size is always accepted.
     private static let smallBytes = 16 << 10
 
@@ -45,4 +40,17 @@ final class BufferedRequest {
     }
 
     func end() { shrink(to: 0) }
+}
+
+extension HTTP1Response {
+    /// For a request that is rejected before it has arrived whole.
+    static func notApplied(_ status: Int, _ message: String) -> HTTP1Response {
+        var response = text(status, message)
+        response.fields.append(.notApplied)
+        return response
+    }
+}
+
+extension HTTP1Field {
+    static var notApplied: HTTP1Field { HTTP1Field("Holdfast-Outcome", "not-applied") }
 }

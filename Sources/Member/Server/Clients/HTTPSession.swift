@@ -66,7 +66,8 @@ final class HTTPSession: ConnectionHandler, JSONClient {
         self.peer = peer
         self.scope = scope
         self.member = member
-        machine = HTTP1Connection(limits: member.httpLimits, now: member.loop.now.nanoseconds)
+        machine = HTTP1Connection(
+            limits: member.httpLimits, rejectionFields: [.notApplied], now: member.loop.now.nanoseconds)
     }
 
     // MARK: The connection

@@ -21,7 +21,7 @@ final class PlainExchange {
     private(set) var isCongested = false
 
     private let buffered: BufferedRequest
-    /// When the first part of the body arrived; nil unless the body is incomplete.
+    /// When the header arrived; nil once the body is complete.
     private var bodyBegan: Instant?
 
     init(_ session: GRPCSession, _ call: CallID, _ fields: HeaderList, _ limits: HTTP1Limits) {
@@ -30,6 +30,7 @@ final class PlainExchange {
         self.limits = limits
         request = Self.request(of: fields)
         buffered = BufferedRequest(of: session.member.bufferedRequests)
+        bodyBegan = session.member.loop.now
     }
 
     /// Bytes that the client has not read.
@@ -63,7 +64,7 @@ final class PlainExchange {
     func receive(_ bytes: UnsafeRawBufferPointer, isLast: Bool) -> HTTP1Request? {
         guard !hasEnded, !hasBegun else { return nil }
         guard request.body.count + bytes.count <= limits.bodyBytesMax else {
-            respond(.text(413, "holdfast: the request is larger than \(limits.bodyBytesMax) bytes\n"))
+            respond(.notApplied(413, "holdfast: the request is larger than \(limits.bodyBytesMax) bytes\n"))
             return nil
         }
         guard buffered.grow(by: bytes.count, within: &session.member.host.memory) else {
@@ -72,8 +73,8 @@ final class PlainExchange {
             return nil
         }
         request.body.append(contentsOf: bytes)
-        bodyBegan = isLast ? nil : bodyBegan ?? session.member.loop.now
         guard isLast else { return nil }
+        bodyBegan = nil
         buffered.end()
         defer { request.body = [] }
         return request
@@ -83,7 +84,7 @@ final class PlainExchange {
     func expire(now: Instant) {
         guard let bodyBegan, now.nanoseconds - bodyBegan.nanoseconds >= limits.nanoseconds(forBody: request.body.count)
         else { return }
-        respond(.text(408, "holdfast: the request took too long; it was not applied\n"))
+        respond(.notApplied(408, "holdfast: the request took too long; it was not applied\n"))
     }
 
     // MARK: The response

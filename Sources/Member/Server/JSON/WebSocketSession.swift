@@ -75,10 +75,13 @@ final class WebSocketSession: JSONClient {
     }
 
     /// The member has no memory for the message that is arriving.
-    func refuse() {
-        let later = "holdfast: this member has no memory for a further message now; the outcome of the call is unknown"
-        send(machine.fail(.tryAgainLater, hasBegun ? later : BufferedRequest.refusal))
+    func refuse() { fail(.tryAgainLater, BufferedRequest.refusal) }
+
+    /// Drops the message that is arriving, and ends the call.
+    private func fail(_ code: WebSocketCloseCode, _ cause: String) {
+        send(machine.fail(code, cause + (hasBegun ? "; the outcome of the call is unknown" : "; it was not applied")))
         link.close()
+        closesAt = member.loop.now + Self.closeTimeout
     }
 
     private func take(_ message: [UInt8]) {
@@ -125,7 +128,11 @@ final class WebSocketSession: JSONClient {
     func checkDeadlines(now: Instant) {
         link.checkDeadlines()
         if let closesAt, closesAt <= now { return connection.close() }
-        if let messageBegan, messageBegan + Self.messageTimeout <= now { return connection.close() }
+        if let messageBegan, messageBegan + Self.messageTimeout <= now {
+            self.messageBegan = nil
+            fail(.policyViolation, "holdfast: a message took too long")
+            return connection.closeAfterFlush()
+        }
         if machine.isOpen, !connection.isCongested, lastSentAt + Self.pingInterval <= now {
             send(WebSocketConnection.pingFrame)
         }
