@@ -61,6 +61,21 @@ struct ManyCallsTests {
         #expect(server.log == ["call 1 method 1"] && client.log[3]?.first?.contains("grpc-status: 8,") == true)
     }
 
+    @Test("Calls with one request get only a little beyond the owner's capacity, and get it back") func ownerOfUnary() {
+        let (client, server) = (RawClient(), ServerHarness())
+        client.connect(to: server)
+        server.connection.bytesAllowed = GRPC.Limits.callBytes
+        _ = client.connection.open(watch, endStream: false)
+        for _ in 0..<50 { _ = client.request("/etcdserverpb.KV/Range", message: [65]) }
+        client.exchange(with: server)
+        let admitted = server.callCount - 1
+        #expect(admitted > 10 && admitted <= 32)
+        server.respond(3, [])
+        _ = client.request("/etcdserverpb.KV/Range", message: [65])
+        client.exchange(with: server)
+        #expect(server.callCount - 1 == admitted)
+    }
+
     @Test("Requests that begin and do not end are rejected beyond a number, and then their connection")
     func unfinished() {
         var limits = GRPC.Limits()

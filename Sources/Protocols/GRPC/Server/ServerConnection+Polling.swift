@@ -84,6 +84,7 @@ extension ServerConnection {
         }
         calls[slot].bytes = bytes
         callBytes &+= bytes
+        if kind.hasOneRequest { unaryBytes &+= bytes }
         if let kept { calls[slot].fields = kept } else { http.swapFields(with: &calls[slot].fields) }
         table.insert(stream.number, slot: slot)
         guard kind.hasOneRequest else {
@@ -106,7 +107,8 @@ extension ServerConnection {
     }
 
     private mutating func beginPlain(_ stream: StreamID, endStream: Bool) -> ServerEvent? {
-        let bytes = Limits.callBytes &+ http.fields.accountedBytes
+        // The owner keeps its own copy of the request.
+        let bytes = 2 &* (Limits.callBytes &+ http.fields.accountedBytes)
         guard hasRoom(for: bytes, .unary) else {
             http.reset(stream, .refusedStream)
             return nil
@@ -116,6 +118,7 @@ extension ServerConnection {
         calls[slot].isPlain = true
         calls[slot].bytes = bytes
         callBytes &+= bytes
+        unaryBytes &+= bytes
         http.swapFields(with: &calls[slot].fields)
         table.insert(stream.number, slot: slot)
         return .plainRequest(CallID(number: stream.number), endStream: endStream)
@@ -132,9 +135,13 @@ extension ServerConnection {
 
     private func hasRoom(for bytes: Int, _ kind: MethodTable.Kind) -> Bool {
         let reserve = kind.hasOneRequest ? limits.unaryBytesReserved : 0
-        let wanted = callBytes &+ bytes &- reserve
-        return wanted <= limits.callBytesMax && wanted &+ heldBytes <= bytesAllowed
+        guard callBytes &+ bytes &- reserve <= limits.callBytesMax else { return false }
+        if callBytes &+ bytes &+ heldBytes <= bytesAllowed { return true }
+        return kind.hasOneRequest && unaryBytes &+ bytes <= Self.unaryBytesAlways
     }
+
+    /// Calls with one request may take this much beyond ``bytesAllowed``, so that a client can make the calls that end its streams.
+    private static let unaryBytesAlways = 32 << 10
 
     private mutating func addCall() -> Int {
         if let free = freeSlots.popLast() { return free }
@@ -183,6 +190,7 @@ extension ServerConnection {
         dropMessage(slot)
         table.remove(calls[slot].number)
         callBytes &-= calls[slot].bytes
+        if calls[slot].kind.hasOneRequest || calls[slot].isPlain { unaryBytes &-= calls[slot].bytes }
         // Reuses the memory of ordinary header lists. Frees the memory that large fields or thousands of calls needed.
         if calls[slot].bytes <= 2 &* Limits.callBytes {
             calls[slot].fields.removeAll()

@@ -40,6 +40,8 @@ public struct ServerConnection: ~Copyable {
     var receiving: [UInt32] = []
     /// The memory that open calls use, in bytes.
     public internal(set) var callBytes = 0
+    /// The part of it for calls with one request, and requests that are not gRPC.
+    var unaryBytes = 0
     /// The memory that the owner allows for the calls and incomplete messages of this connection together, in bytes.
     /// Responses that wait may take as much again before new calls are refused.
     public var bytesAllowed = Int.max {
