@@ -316,8 +316,33 @@ def test_full_follower(lab: Lab) -> None:
 def test_stalled_upload_over_http2(lab: Lab) -> None:
     wire = connect(lab.cluster(1).start()[0], 1 << 20)
     head = h2.request_block("/v3/kv/put", content_type="application/json")
-    wire.send(h2.frame(h2.HEADERS, h2.END_HEADERS, 1, head) + h2.frame(h2.DATA, 0, 1, b" " * 16_000))
-    expect("it ends", wire.answer(1, 120), ("answer", b"holdfast: the request took too long; it was not applied\n"))
+    wire.send(h2.frame(h2.HEADERS, h2.END_HEADERS, 1, head) + h2.frame(h2.HEADERS, h2.END_HEADERS, 3, head)
+              + h2.frame(h2.DATA, 0, 3, b" " * 16_000))
+    for stream, what in [(1, "without a body"), (3, "with a part of its body")]:
+        expect(f"a request {what} ends", wire.answer(stream, 120),
+               ("answer", b"holdfast: the request took too long; it was not applied\n"))
+
+
+def test_unfinished_requests(lab: Lab) -> None:
+    for content_type, path in [("application/grpc", "/etcdserverpb.KV/Put"), ("application/json", "/v3/kv/put")]:
+        with limited(lab, 1) as cluster:
+            head = h2.request_block(path, [("x-pad", "p" * 7000)], content_type)
+            wires = [connect(cluster[0], 65_535) for _ in range(60)]
+            for wire in wires:
+                wire.send(b"".join(h2.frame(h2.HEADERS, h2.END_HEADERS, 2 * call + 1, head) for call in range(900)))
+            wait_until("writes work", lambda: rejection(cluster[0].put, "k") == "accepted")
+
+
+def test_watchers_of_many_connections(lab: Lab) -> None:
+    with limited(lab, 1) as cluster:
+        body = b'{"create_request":{"key":"%s"}}' % encode(b"k" * 1000).encode() * 1400
+        sockets = [h2.connect(cluster[0].endpoint, 60) for _ in range(600)]
+        for client in sockets:
+            with contextlib.suppress(OSError):
+                client.sendall(b"POST /v3/watch HTTP/1.1\r\nHost: a\r\nContent-Length: %d\r\n\r\n" % len(body) + body)
+                client.recv(1)
+        wait_until("writes work", lambda: rejection(cluster[0].put, "k") == "accepted")
+        expect("the largest connections are closed", "closing the connection" in cluster[0].process.output())
 
 
 def test_large_leader(lab: Lab) -> None:

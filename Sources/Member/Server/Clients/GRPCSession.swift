@@ -57,6 +57,8 @@ final class GRPCSession: ConnectionHandler, CallConnection {
         member.metrics.clientBytesReceived &+= UInt64(bytes.count)
         var input = bytes
         poll(&input)
+        // Calls that have only begun cause no output, and the next connection must not get their memory too.
+        if !hasEnded { countHeld() }
     }
 
     func writable(_ connection: Reactor.Connection) { markDirty() }
@@ -66,6 +68,14 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     func jsonClientIsGone() { end() }
 
     func closed(_ connection: Reactor.Connection, _ reason: CloseReason) { end() }
+
+    /// Ends the connection, because the member needs the memory of its calls.
+    func evict() {
+        guard !hasEnded else { return }
+        guard isOfJSONClient else { return transport.disconnect() }
+        jsonLink?.sessionIsEnding()
+        end()
+    }
 
     /// Cancels the remaining calls. The connection may linger, but its calls no longer hold memory.
     private func end() {

@@ -244,7 +244,8 @@ final class JSONLink {
         }
         if session?.hasEnded == true, input.isEmpty {
             session = nil
-            let text = "holdfast: the call was ended, because its client did not read it, or the member stops"
+            let text =
+                "holdfast: the call was ended, because its client did not read it, or the member stops or is short of memory"
             if let call = current?.call { finished(Status(.unavailable, text), call) }
         }
         isAdvancing = false

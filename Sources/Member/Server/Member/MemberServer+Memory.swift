@@ -18,6 +18,7 @@ extension MemberServer {
     func measureMemory() {
         host.measureMemory(resident: ResidentMemory.bytes, trim: process.keep)
         reporter.reportIfOutOfMemory()
+        if clientConnections.heldBytes > host.memory.callBytesKept { evictLargestConnections() }
         let (memory, held) = (host.memory, clientConnections.heldBytes)
         clientConnections.heldBytesAllowed = held + memory.room(beside: held)
         clientConnections.perAddressAllowed = memory.limit / Self.connectionBytes / 4 * 3
@@ -25,5 +26,19 @@ extension MemberServer {
             memory.isCritical
             ? min(clientConnections.totalAllowed, clientConnections.count + Self.connectionsWhenCritical)
             : memory.limit / Self.connectionBytes
+    }
+
+    /// Otherwise the clients that hold the most would raise NOSPACE for all.
+    private func evictLargestConnections() {
+        var excess = clientConnections.heldBytes - host.memory.callBytesKept
+        for session in sessions.grpc.values.sorted(by: { ($0.heldBytes, $0.number) > ($1.heldBytes, $1.number) }) {
+            guard excess > 0 else { return }
+            excess -= session.heldBytes
+            guard !session.hasEnded else { continue }
+            log.warn(
+                "memory is short: closing the connection whose calls and watchers take the most",
+                ["peer": .text("\(session.peer)"), "bytes": .count(session.heldBytes)])
+            session.evict()
+        }
     }
 }

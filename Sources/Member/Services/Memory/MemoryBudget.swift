@@ -111,6 +111,9 @@ public struct MemoryBudget: Sendable {
     /// Whether new connections are refused, and calls end that keep an old state of the store.
     public var isCritical: Bool { resident + grown >= percent(85) }
 
+    /// What open calls and watchers may keep. Each connection may take a little even when memory is short, and many would fill the process.
+    public var callBytesKept: Int { resident >= percent(92) ? limit / 4 : .max }
+
     // MARK: The store
 
     /// The state, and as much again: a member that installs a snapshot has two states. If a deletion of all keys needs more, that counts instead.
