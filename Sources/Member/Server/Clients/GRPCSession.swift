@@ -30,6 +30,8 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     private(set) var backlogBytes = 0
     /// This session's part of the memory in ``ClientConnections``, and what its watchers take of that.
     private(set) var heldBytes = 0
+    /// The arriving bodies of its requests that are not gRPC.
+    private(set) lazy var bufferedRequests = BufferedRequest.Total()
     var watcherBytes = 0
     var postponed = PostponedResponses()
     /// When a call was last ended because the client did not read it.

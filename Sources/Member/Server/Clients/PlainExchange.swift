@@ -29,7 +29,7 @@ final class PlainExchange {
         self.call = call
         self.limits = limits
         request = Self.request(of: fields)
-        buffered = BufferedRequest(of: session.member.bufferedRequests)
+        buffered = BufferedRequest(of: session.member.bufferedRequests, on: session.bufferedRequests)
         bodyBegan = session.member.loop.now
     }
 
