@@ -6,6 +6,7 @@ The limit is 256 MiB, or `MEMORY_MIB`. `MEMORY_SCALE=10` makes the load ten time
 import contextlib
 import itertools
 import os
+import re
 import struct
 import threading
 import time
@@ -13,6 +14,7 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
+from socket import socket
 
 from harness import (
     Cluster,
@@ -333,16 +335,52 @@ def test_unfinished_requests(lab: Lab) -> None:
             wait_until("writes work", lambda: rejection(cluster[0].put, "k") == "accepted")
 
 
-def test_watchers_of_many_connections(lab: Lab) -> None:
+def test_small_bodies_of_many_streams(lab: Lab) -> None:
     with limited(lab, 1) as cluster:
-        body = b'{"create_request":{"key":"%s"}}' % encode(b"k" * 1000).encode() * 1400
-        sockets = [h2.connect(cluster[0].endpoint, 60) for _ in range(600)]
-        for client in sockets:
+        head = h2.request_block("/v3/kv/put", content_type="application/json")
+        wires = [connect(cluster[0], 65_535) for _ in range(22)]
+        for kind, flags, payload in [(h2.HEADERS, h2.END_HEADERS, head), (h2.DATA, 0, b" " * 16_000)]:
+            for wire in wires:
+                wire.send(b"".join(h2.frame(kind, flags, 2 * call + 1, payload) for call in range(900)))
+        expect("writes work", rejection(cluster[0].put, "k"), "accepted")
+
+
+def counts_no_calls(member: Member) -> bool:
+    with contextlib.suppress(OSError):
+        return bool(member.metrics()['holdfast_memory_bytes{use="calls"}'] < 65_536)
+    return False
+
+
+def watchers_of_many_connections(lab: Lab, threads: str, request: bytes, begin: Callable[[Member], socket]) -> None:
+    with limited(lab, 1, "--connection-threads", threads) as cluster:
+        clients = [begin(cluster[0]) for _ in range(800)]
+        for client in clients:
             with contextlib.suppress(OSError):
-                client.sendall(b"POST /v3/watch HTTP/1.1\r\nHost: a\r\nContent-Length: %d\r\n\r\n" % len(body) + body)
+                client.sendall(request)
                 client.recv(1)
-        wait_until("writes work", lambda: rejection(cluster[0].put, "k") == "accepted")
-        expect("the largest connections are closed", "closing the connection" in cluster[0].process.output())
+        member = cluster[0].process
+        wait_until("the largest connections are closed", lambda: "closing the connection" in member.output())
+        for client in clients:
+            client.close()
+        wait_until("no call is counted", partial(counts_no_calls, cluster[0]))
+        peers = re.findall(r"closing the connection.*peer=(\S+)", member.output())
+        expect("each is logged once", len(peers), len(set(peers)))
+        expect("nothing raises NOSPACE", "NOSPACE" not in member.output())
+
+
+def test_watchers_of_many_json_connections(lab: Lab) -> None:
+    body = b'{"create_request":{"key":"%s"}}' % encode(b"k" * 1000).encode() * 1400
+    request = b"POST /v3/watch HTTP/1.1\r\nHost: a\r\nContent-Length: %d\r\n\r\n" % len(body) + body
+    watchers_of_many_connections(lab, "0", request, lambda member: h2.connect(member.endpoint, 60))
+
+
+def test_watchers_of_many_grpc_connections(lab: Lab) -> None:
+    path = "/etcdserverpb.Watch/Watch"
+    create = h2.message(messages.encode(messages.METHODS[path][0], {"create": {"key": b"k" * 1000}}))
+    request = h2.frame(h2.HEADERS, h2.END_HEADERS, 1, h2.request_block(path))
+    request += h2.frame(h2.DATA, 0, 1, create * 15) * 60
+    for threads in ["0", "2"]:
+        watchers_of_many_connections(lab, threads, request, lambda member: connect(member, 65_535).socket)
 
 
 def test_large_leader(lab: Lab) -> None:

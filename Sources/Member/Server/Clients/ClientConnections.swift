@@ -1,3 +1,4 @@
+internal import Determinism
 internal import LinuxSystem
 
 /// Counts client connections, in total and for each address, and the memory that they hold.
@@ -23,6 +24,9 @@ struct ClientConnections {
     var heldBytesAllowed = Int.max
     /// Every connection may hold this much even then.
     private static let heldBytesWhenShort = 64 << 10
+
+    /// When connections were last closed for their memory.
+    var evictedAt: Instant?
 
     private let descriptorsAllowed: Int
 

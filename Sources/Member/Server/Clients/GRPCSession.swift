@@ -60,7 +60,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
         var input = bytes
         poll(&input)
         // Calls that have only begun cause no output, and the next connection must not get their memory too.
-        if !hasEnded { countHeld() }
+        countHeld()
     }
 
     func writable(_ connection: Reactor.Connection) { markDirty() }
@@ -71,10 +71,9 @@ final class GRPCSession: ConnectionHandler, CallConnection {
 
     func closed(_ connection: Reactor.Connection, _ reason: CloseReason) { end() }
 
-    /// Ends the connection, because the member needs the memory of its calls.
+    /// Ends the connection and its calls at once, because the member needs their memory.
     func evict() {
-        guard !hasEnded else { return }
-        guard isOfJSONClient else { return transport.disconnect() }
+        transport.disconnect()
         jsonLink?.sessionIsEnding()
         end()
     }
@@ -417,6 +416,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     }
 
     func countBacklog() {
+        guard !hasLeft else { return }
         let bytes = transport.unsentBytes
         member.backlog.replace(backlogBytes, with: bytes)
         member.host.memory.replaceResponses(backlogBytes, with: bytes)
@@ -425,6 +425,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
 
     /// Updates the memory that the calls hold, and the connection's limit.
     func countHeld() {
+        guard !hasLeft else { return }
         let own = transport.heldBytes + watcherBytes
         if own != heldBytes {
             member.clientConnections.replace(heldBytes, with: own)

@@ -303,7 +303,9 @@ final class ThreadedTransport: CallTransport {
 
     func end(now: UInt64) -> Misuse? {
         cancelling = calls.keys { _, _ in true }.reversed()
+        // If the member ends the connection, the thread has not reported its end, and requests may still wait.
+        (inbox, current) = (Queue(), nil)
         thread.ended(key)
-        return misuse
+        return misuse ?? Misuse()
     }
 }

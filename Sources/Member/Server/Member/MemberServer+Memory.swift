@@ -13,12 +13,17 @@ extension MemberServer {
     private static let connectionBytes = 128 << 10
     /// So many connections are accepted even when memory is critical, so that probes and operators get through.
     private static let connectionsWhenCritical = 16
+    /// How long it may take until the memory of closed connections is returned to the kernel.
+    private static let evictionTime: Duration = .seconds(5)
 
     /// Call this at each tick, and when the budget asks for it.
     func measureMemory() {
-        host.measureMemory(resident: ResidentMemory.bytes, trim: process.keep)
+        let resident = ResidentMemory.bytes
+        let excess = clientConnections.heldBytes - host.memory.callBytesKept(atResident: resident)
+        if excess > 0 { evictLargestConnections(holding: excess) }
+        host.memory.hasEvicted = clientConnections.evictedAt.map { loop.now < $0 + Self.evictionTime } ?? false
+        host.measureMemory(resident: resident, trim: process.keep)
         reporter.reportIfOutOfMemory()
-        if clientConnections.heldBytes > host.memory.callBytesKept { evictLargestConnections() }
         let (memory, held) = (host.memory, clientConnections.heldBytes)
         clientConnections.heldBytesAllowed = held + memory.room(beside: held)
         clientConnections.perAddressAllowed = memory.limit / Self.connectionBytes / 4 * 3
@@ -29,8 +34,9 @@ extension MemberServer {
     }
 
     /// Otherwise the clients that hold the most would raise NOSPACE for all.
-    private func evictLargestConnections() {
-        var excess = clientConnections.heldBytes - host.memory.callBytesKept
+    private func evictLargestConnections(holding bytes: Int) {
+        clientConnections.evictedAt = loop.now
+        var excess = bytes
         for session in sessions.grpc.values.sorted(by: { ($0.heldBytes, $0.number) > ($1.heldBytes, $1.number) }) {
             guard excess > 0 else { return }
             excess -= session.heldBytes

@@ -20,6 +20,8 @@ public struct MemoryBudget: Sendable {
     private(set) var writesInFlight = 0
     /// Whether a snapshot keeps keys and revisions that the state may have lost.
     var keepsOldState = false
+    /// Whether connections were just closed for their memory, which the measurement may not show yet.
+    public var hasEvicted = false
     /// What the process and ``storeBytes`` have grown by since the last measurement, as far as that is known.
     private var grown = 0
     private var written = 0
@@ -112,7 +114,7 @@ public struct MemoryBudget: Sendable {
     public var isCritical: Bool { resident + grown >= percent(85) }
 
     /// What open calls and watchers may keep. Each connection may take a little even when memory is short, and many would fill the process.
-    public var callBytesKept: Int { resident >= percent(92) ? limit / 4 : .max }
+    public func callBytesKept(atResident bytes: Int) -> Int { bytes >= percent(92) ? limit / 4 : .max }
 
     // MARK: The store
 
@@ -145,8 +147,8 @@ public struct MemoryBudget: Sendable {
 
     /// Whether the process is full even after what ends by itself. The alarm stops all users, so only measured memory counts here.
     private func staysFull(without history: Int) -> Bool {
-        // Stalled streams end before writes fail.
-        guard responseBytes <= limit / 8 else { return false }
+        // Stalled streams and the largest connections end before writes fail.
+        guard responseBytes <= limit / 8, !hasEvicted else { return false }
         // Only the alarm stops the writes that come through other members, so near the limit it cannot wait.
         if resident >= percent(98) { return true }
         return !keepsOldState && resident + state.store.deletion - history - writesInFlight >= percent(95)
