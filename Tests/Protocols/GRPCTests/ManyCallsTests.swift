@@ -76,6 +76,17 @@ struct ManyCallsTests {
         #expect(server.callCount - 1 == admitted)
     }
 
+    @Test("An arriving request has its own room, and without it is told so", arguments: [0, 1 << 20])
+    func arriving(bytesAllowed: Int) {
+        let (client, server) = (RawClient(), ServerHarness())
+        client.connect(to: server)
+        (server.connection.bytesAllowed, server.connection.arrivingBytesAllowed) = (0, bytesAllowed)
+        _ = client.request("/etcdserverpb.KV/Range", message: [UInt8](repeating: 65, count: 300_000))
+        client.exchange(with: server)
+        let isRejected = client.log[1]?.first?.contains("no memory for the request") == true
+        #expect(isRejected == (bytesAllowed == 0) && server.callCount == (isRejected ? 0 : 1))
+    }
+
     @Test("Requests that begin and do not end are rejected beyond a number, and then their connection")
     func unfinished() {
         var limits = GRPC.Limits()

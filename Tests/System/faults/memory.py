@@ -345,6 +345,18 @@ def test_small_bodies_of_many_streams(lab: Lab) -> None:
         expect("writes work", rejection(cluster[0].put, "k"), "accepted")
 
 
+def test_large_write_beside_open_streams(lab: Lab) -> None:
+    for threads in ["0", "2"]:
+        with limited(lab, 1, "--connection-threads", threads) as cluster:
+            head = h2.request_block("/etcdserverpb.Watch/Watch", [("x-pad", "p" * 3000)])
+            wires = [connect(cluster[0], 65_535) for _ in range(60)]
+            for wire in wires:
+                wire.send(b"".join(h2.frame(h2.HEADERS, h2.END_HEADERS, 2 * call + 1, head) for call in range(900)))
+            expect("the last streams are rejected", wires[-1].answer(1799, 120), ("answer", b""))
+            puts: list[dict[str, object]] = [{"put": {"key": b"k", "value": b"v" * 200_000}}]
+            expect("a large write of another client is applied", transact(cluster[0], [nested(puts, 1)])[0] > 0)
+
+
 def counts_no_calls(member: Member) -> bool:
     with contextlib.suppress(OSError):
         return bool(member.metrics()['holdfast_memory_bytes{use="calls"}'] < 65_536)

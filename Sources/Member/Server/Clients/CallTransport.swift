@@ -41,9 +41,9 @@ protocol CallTransport: AnyObject {
     /// All bytes of responses that the client has not read, as far as they take the member's memory.
     var unsentBytes: Int { get }
     /// The memory of calls and of requests that the session has not taken yet.
-    var heldBytes: Int { get }
-    /// Sets the limit for ``heldBytes``.
-    func allow(bytes: Int)
+    var held: CallMemory { get }
+    /// Sets the limit for ``held``.
+    func allow(_ memory: CallMemory)
     func queuedBytes(of call: CallID) -> Int
     func queuedBytesBesideLargest() -> Int
     func hasRoom(for call: CallID, messageBytes: Int) -> Bool

@@ -16,12 +16,12 @@ struct ClientConnections {
     /// Every connection may hold this much.
     static let heldBytesAlways = 1 << 20
 
-    private(set) var heldBytes = 0
+    private(set) var held = CallMemory()
     private var total = 0
     /// What the member's memory allows, if that is less than ``totalMax``, ``perAddressMax`` and ``heldBytesMax``.
     var totalAllowed = Int.max
     var perAddressAllowed = Int.max
-    var heldBytesAllowed = Int.max
+    var heldAllowed = CallMemory(all: .max)
     /// Every connection may hold this much even then.
     private static let heldBytesWhenShort = 64 << 10
 
@@ -49,14 +49,19 @@ struct ClientConnections {
         return true
     }
 
-    /// Changes the memory that is counted for a connection from `before` to `after` bytes.
-    mutating func replace(_ before: Int, with after: Int) { heldBytes += after - before }
+    /// Changes the memory that is counted for a connection from `before` to `after`.
+    mutating func replace(_ before: CallMemory, with after: CallMemory) {
+        held.all += after.all - before.all
+        held.arriving += after.arriving - before.arriving
+    }
 
-    /// The maximum number of bytes for a connection that holds `own` bytes now.
-    func bytesAllowed(holding own: Int) -> Int {
-        min(
-            Self.heldBytesOfOneMax, max(Self.heldBytesAlways, own + max(0, Self.heldBytesMax - heldBytes)),
-            max(Self.heldBytesWhenShort, own + max(0, heldBytesAllowed - heldBytes)))
+    /// The maximum for a connection that holds `own` now.
+    func allowed(holding own: CallMemory) -> CallMemory {
+        let all = min(
+            Self.heldBytesOfOneMax, max(Self.heldBytesAlways, own.all + max(0, Self.heldBytesMax - held.all)),
+            max(Self.heldBytesWhenShort, own.all + max(0, heldAllowed.all - held.all)))
+        let arrivingMax = min(heldAllowed.arriving, Self.heldBytesMax)
+        return CallMemory(all: all, arriving: own.arriving + max(0, arrivingMax - held.arriving))
     }
 
     mutating func ended(_ peer: SocketAddress) {

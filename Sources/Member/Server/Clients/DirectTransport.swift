@@ -92,8 +92,10 @@ final class DirectTransport: CallTransport {
 
     var queuedBytes: Int { server.queuedBytes }
     var unsentBytes: Int { server.queuedBytes + server.pendingOutputBytes + carrier.ownedBytes }
-    var heldBytes: Int { server.heldBytesInAll }
-    func allow(bytes: Int) { server.bytesAllowed = bytes }
+    var held: CallMemory { CallMemory(all: server.heldBytesInAll, arriving: server.heldBytes) }
+    func allow(_ memory: CallMemory) {
+        (server.bytesAllowed, server.arrivingBytesAllowed) = (memory.all, memory.arriving)
+    }
     func queuedBytes(of call: CallID) -> Int { server.queuedBytes(of: call) }
     func queuedBytesBesideLargest() -> Int { server.queuedBytesBesideLargest() }
     func hasRoom(for call: CallID, messageBytes: Int) -> Bool { server.hasRoom(for: call, messageBytes: messageBytes) }

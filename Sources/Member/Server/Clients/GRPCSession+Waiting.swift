@@ -59,7 +59,7 @@ extension GRPCSession {
     /// Whether the client has memory left for another watcher.
     func hasRoom(forWatcherOf range: KeyRange) -> Bool {
         countHeld()
-        return heldBytes + WatchFilter(range).byteCount <= member.clientConnections.bytesAllowed(holding: heldBytes)
+        return held.all + WatchFilter(range).byteCount <= member.clientConnections.allowed(holding: held).all
     }
 
     /// Whether a watch stream may read old revisions now. If not, it is resumed later.

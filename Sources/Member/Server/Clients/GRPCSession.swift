@@ -29,7 +29,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     /// This session's part of the member's ``ResponseBackpressure``.
     private(set) var backlogBytes = 0
     /// This session's part of the memory in ``ClientConnections``, and what its watchers take of that.
-    private(set) var heldBytes = 0
+    private(set) var held = CallMemory()
     /// The arriving bodies of its requests that are not gRPC.
     private(set) lazy var bufferedRequests = BufferedRequest.Total()
     var watcherBytes = 0
@@ -108,8 +108,8 @@ final class GRPCSession: ConnectionHandler, CallConnection {
         hasLeft = true
         member.backlog.replace(backlogBytes, with: 0)
         member.host.memory.replaceResponses(backlogBytes, with: 0)
-        member.clientConnections.replace(heldBytes, with: 0)
-        (backlogBytes, heldBytes) = (0, 0)
+        member.clientConnections.replace(held, with: CallMemory())
+        (backlogBytes, held) = (0, CallMemory())
         member.ended(self)
     }
 
@@ -269,6 +269,8 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     func checkDeadlines(now: Instant) {
         guard !hasEnded else { return }
         transport.checkDeadlines(now: now.nanoseconds)
+        // A connection thread rejects calls by the last limit that it was given.
+        countHeld()
         for call in exchanges.keys.sorted() { exchanges[call]?.checkDeadlines(now: now) }
         endStalledCalls()
         pollWithoutInput()
@@ -426,13 +428,16 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     /// Updates the memory that the calls hold, and the connection's limit.
     func countHeld() {
         guard !hasLeft else { return }
-        let own = transport.heldBytes + watcherBytes
-        if own != heldBytes {
-            member.clientConnections.replace(heldBytes, with: own)
-            if own > heldBytes { member.host.memory.add(own - heldBytes) }
+        var own = transport.held
+        own.all += watcherBytes
+        if own != held {
+            member.clientConnections.replace(held, with: own)
+            if own.all > held.all { member.host.memory.add(own.all - held.all) }
         }
-        heldBytes = own
-        transport.allow(bytes: member.clientConnections.bytesAllowed(holding: own) - watcherBytes)
+        held = own
+        var allowed = member.clientConnections.allowed(holding: own)
+        allowed.all -= watcherBytes
+        transport.allow(allowed)
     }
 
     func markDirty() {

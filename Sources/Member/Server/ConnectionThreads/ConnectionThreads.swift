@@ -5,6 +5,7 @@ internal import LinuxSystem
 internal import Observability
 internal import Reactor
 internal import ServerConfiguration
+internal import Services
 internal import Synchronization
 
 /// The connection threads of a member, as its loop sees them.
@@ -30,7 +31,7 @@ final class ConnectionThreads {
         self.member = member
         for number in 1...count {
             do throws(SystemError) {
-                threads.append(try ConnectionThread(number, for: member))
+                threads.append(try ConnectionThread(number, of: count, for: member))
             } catch {
                 stop()
                 throw StartError("--connection-threads: cannot start thread \(number): \(error)", code: 1)
@@ -44,7 +45,7 @@ final class ConnectionThreads {
     func serve(_ connection: DetachedConnection) {
         guard let thread = threads.min(by: { $0.connectionCount < $1.connectionCount }) else { return }
         thread.connectionCount += 1
-        thread.batch.connections.append((connection, member.clientConnections.bytesAllowed(holding: 0)))
+        thread.batch.connections.append((connection, member.clientConnections.allowed(holding: CallMemory())))
     }
 
     /// Passes the threads' events to the sessions, each session in turn, within the loop's time limit for input.
@@ -119,9 +120,11 @@ final class ConnectionThread {
     fileprivate var connectionCount = 0
     private var thread: SystemThread?
 
-    fileprivate init(_ number: Int, for member: MemberServer) throws(SystemError) {
+    fileprivate init(_ number: Int, of count: Int, for member: MemberServer) throws(SystemError) {
         let worker = try ConnectionWorker(
-            methods: member.methods, limits: member.grpcLimits, member: member.loop.handle, log: member.log)
+            methods: member.methods, limits: member.grpcLimits,
+            sentBytesMax: min(member.host.memory.limit / 32 / count, 64 << 20), member: member.loop.handle,
+            log: member.log)
         channel = worker.channel
         thread = try SystemThread(name: "connections-\(number)") { worker.run() }
     }

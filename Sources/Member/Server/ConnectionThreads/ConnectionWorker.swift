@@ -37,9 +37,15 @@ final class ConnectionWorker: @unchecked Sendable {
     private var lastKey: InboundBatch.Key = 0
     private var dirty: [ThreadedConnection] = []
     private var returning: [ReturningConnection] = []
+    private let sent = InboundBatch.Total()
+    private let sentBytesMax: Int
+    /// The connections that are not read until the member's loop has freed batches.
+    private var throttled: Set<InboundBatch.Key> = []
 
-    init(methods: MethodTable, limits: GRPC.Limits, member: LoopHandle, log: Logger) throws(SystemError) {
-        self.methods = methods
+    init(
+        methods: MethodTable, limits: GRPC.Limits, sentBytesMax: Int, member: LoopHandle, log: Logger
+    ) throws(SystemError) {
+        (self.methods, self.sentBytesMax) = (methods, sentBytesMax)
         self.limits = limits
         // `ThreadedTransport` has accepted a message before it arrives here.
         self.limits.transport.rejectsData = false
@@ -65,6 +71,24 @@ final class ConnectionWorker: @unchecked Sendable {
 
     func ended(_ connection: ThreadedConnection) { _ = connections.remove(connection.key) }
 
+    private var isMemberBehind: Bool { sent.bytes.load(ordering: .relaxed) > sentBytesMax }
+
+    /// Whether a connection that has just been read must pause. Its own credit does not bound the sum of many connections.
+    func throttles(_ connection: ThreadedConnection) -> Bool {
+        guard isMemberBehind else { return false }
+        if throttled.isEmpty { resumeWhenCaughtUp() }
+        throttled.insert(connection.key)
+        return true
+    }
+
+    private func resumeWhenCaughtUp() {
+        loop.schedule(after: .milliseconds(1)) { [unowned self] in
+            guard !isMemberBehind else { return resumeWhenCaughtUp() }
+            for key in throttled.sorted() { connections[key]?.endThrottling() }
+            throttled = []
+        }
+    }
+
     private func endTurn() {
         for commands in channel.outbound.take() { carryOut(commands) }
         var flushed: [ThreadedConnection] = []
@@ -74,12 +98,13 @@ final class ConnectionWorker: @unchecked Sendable {
         returning = []
         if !dirty.isEmpty { loop.requestTurn() }
         guard !batch.isEmpty else { return }
+        batch.count(in: sent)
         channel.inbound.send(batch)
         batch = InboundBatch()
     }
 
     private func carryOut(_ commands: OutboundBatch) {
-        for (connection, bytesAllowed) in commands.connections { adopt(connection, bytesAllowed) }
+        for (connection, allowed) in commands.connections { adopt(connection, allowed) }
         commands.bytes.withUnsafeBytes { bytes in
             // Commands for a connection that has ended are dropped: the member is about to learn of its end.
             for (key, command) in commands.commands { connections[key]?.carryOut(command, bytes) }
@@ -87,7 +112,7 @@ final class ConnectionWorker: @unchecked Sendable {
         if commands.isLast { loop.stop() }
     }
 
-    private func adopt(_ detached: DetachedConnection, _ bytesAllowed: Int) {
+    private func adopt(_ detached: DetachedConnection, _ allowed: CallMemory) {
         let connection: Reactor.Connection
         do throws(SystemError) {
             connection = try loop.adopt(detached)
@@ -96,17 +121,17 @@ final class ConnectionWorker: @unchecked Sendable {
         }
         let time = limits.transport.handshakeNanoseconds
         connection.handler = SniffingSession(connection, within: time) { [unowned self] version, connection in
-            version == .two ? open(connection, bytesAllowed) : handBack(connection)
+            version == .two ? open(connection, allowed) : handBack(connection)
         } ended: { [unowned self] in
             batch.arrivals.append(.unserved($0))
         }
     }
 
-    private func open(_ connection: Reactor.Connection, _ bytesAllowed: Int) -> any ConnectionHandler {
+    private func open(_ connection: Reactor.Connection, _ allowed: CallMemory) -> any ConnectionHandler {
         lastKey += 1
         let transport = DirectTransport(
             .socket(connection), methods: methods, limits: limits, now: loop.now.nanoseconds)
-        transport.allow(bytes: bytesAllowed)
+        transport.allow(allowed)
         let opened = ThreadedConnection(lastKey, transport, on: self)
         connections.set(opened, for: lastKey)
         batch.arrivals.append(.http2(lastKey, connection.peer, certifiedName: connection.peerName))

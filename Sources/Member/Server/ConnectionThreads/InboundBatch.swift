@@ -2,6 +2,7 @@ internal import GRPC
 internal import HPACK
 internal import LinuxSystem
 internal import Reactor
+internal import Synchronization
 
 /// What one turn of a connection thread has for the member's loop. The bytes of all messages share one allocation.
 ///
@@ -69,8 +70,25 @@ final class InboundBatch: @unchecked Sendable {
     private(set) var runs: [Run] = []
     private var storage = UnsafeMutableRawBufferPointer(start: nil, count: 0)
     private var used = 0
+    private var total: Total?
 
-    deinit { storage.deallocate() }
+    /// The memory of the batches that a thread has sent, and that the member's loop has not freed.
+    final class Total: Sendable {
+        let bytes = Atomic(0)
+    }
+
+    deinit {
+        total?.bytes.subtract(memoryBytes, ordering: .relaxed)
+        storage.deallocate()
+    }
+
+    private var memoryBytes: Int { storage.count + events.count * MemoryLayout<Event>.stride }
+
+    /// Counts the batch until it is freed. Call this when it is complete.
+    func count(in total: Total) {
+        total.bytes.add(memoryBytes, ordering: .relaxed)
+        self.total = total
+    }
 
     var isEmpty: Bool { events.isEmpty && arrivals.isEmpty }
 
@@ -108,11 +126,11 @@ struct ConnectionLoad: Equatable {
     var queued = 0
     var queuedBesideLargest = 0
     var unsent = 0
-    var held = 0
+    var held = CallMemory()
 
     /// Whether the member must learn of this change now. Smaller changes are reported once a second: a report wakes the member's loop.
     func differsMuch(from reported: ConnectionLoad) -> Bool {
         received - reported.received >= 4 << 10 || abs(unsent - reported.unsent) >= 4 << 10
-            || abs(held - reported.held) >= 64 << 10
+            || abs(held.all - reported.held.all) >= 64 << 10
     }
 }

@@ -20,7 +20,7 @@ struct OutboundBatch: Sendable {
         case cutShort(CallID, Status, trailing: Metadata)
         case pause(CallID)
         case resume(CallID)
-        case allow(bytes: Int)
+        case allow(CallMemory)
         case shutDown
         case disconnect
         /// Asks for an event when everything that was sent on the call has left its queue.
@@ -44,7 +44,7 @@ struct OutboundBatch: Sendable {
     static let copiedBytesMax = 2 << 10
 
     /// New connections, each with the memory that its calls may take at first.
-    var connections: [(connection: DetachedConnection, bytesAllowed: Int)] = []
+    var connections: [(connection: DetachedConnection, allowed: CallMemory)] = []
     var commands: [(key: InboundBatch.Key, command: Command)] = []
     var bytes: [UInt8] = []
     /// The thread writes its output once more, closes all connections and ends.

@@ -16,6 +16,7 @@ final class ThreadedConnection: ConnectionHandler {
     private unowned let worker: ConnectionWorker
     private var isDirty = false
     private var hasEnded = false
+    private var isThrottled = false
     /// The cost of the events that the member has not credited yet.
     private var forwarded = 0
     private var responseBytes = 0
@@ -37,6 +38,12 @@ final class ThreadedConnection: ConnectionHandler {
     func received(_ bytes: UnsafeRawBufferPointer, on connection: Reactor.Connection) {
         worker.channel.bytesReceived.wrappingAdd(UInt64(bytes.count), ordering: .relaxed)
         poll(bytes)
+        isThrottled = worker.throttles(self)
+        markDirty()
+    }
+
+    func endThrottling() {
+        isThrottled = false
         markDirty()
     }
 
@@ -117,7 +124,7 @@ final class ThreadedConnection: ConnectionHandler {
             transport.cutShort(call, status, trailing: trailing)
         case .pause(let call): transport.pause(call)
         case .resume(let call): transport.resume(call)
-        case .allow(let bytes): transport.allow(bytes: bytes)
+        case .allow(let memory): transport.allow(memory)
         case .shutDown: transport.shutDown()
         case .disconnect: transport.disconnect()
         case .confirm(let call):
@@ -138,7 +145,7 @@ final class ThreadedConnection: ConnectionHandler {
         if transport.hasMoreOutput { markDirty() }
         let load = load
         if load.differsMuch(from: reported) { report(load) }
-        transport.isOwnerBehind = forwarded >= Self.creditBytes
+        transport.isOwnerBehind = forwarded >= Self.creditBytes || isThrottled
         if transport.endTurn() { end() }
     }
 
@@ -158,7 +165,7 @@ final class ThreadedConnection: ConnectionHandler {
         ConnectionLoad(
             received: responseBytes, queued: transport.queuedBytes,
             queuedBesideLargest: transport.queuedBytesBesideLargest(), unsent: transport.unsentBytes,
-            held: transport.heldBytes)
+            held: transport.held)
     }
 
     private func report(_ load: ConnectionLoad) {

@@ -44,7 +44,7 @@ final class ThreadedTransport: CallTransport {
     private var responseBytes = 0
     /// The largest of the responses that the thread has not reported yet.
     private var largestInTransit = 0
-    private var bytesAllowed = 0
+    private var allowed = CallMemory()
     /// Set when the thread has reported the end of the connection.
     private var misuse: Misuse?
     /// After the end: the calls that are still to be cancelled, the first one last.
@@ -249,13 +249,14 @@ final class ThreadedTransport: CallTransport {
 
     var queuedBytes: Int { load.queued + inTransit }
     var unsentBytes: Int { load.unsent + inTransit }
-    var heldBytes: Int { load.held + waitingCost }
+    var held: CallMemory { CallMemory(all: load.held.all + waitingCost, arriving: load.held.arriving) }
 
     /// Small changes are not sent: the limit changes with every call.
-    func allow(bytes: Int) {
-        guard abs(bytes - bytesAllowed) > abs(bytesAllowed) / 16 else { return }
-        bytesAllowed = bytes
-        send(.allow(bytes: bytes))
+    func allow(_ memory: CallMemory) {
+        func differs(_ new: Int, _ old: Int) -> Bool { abs(new - old) > abs(old) / 16 }
+        guard differs(memory.all, allowed.all) || differs(memory.arriving, allowed.arriving) else { return }
+        allowed = memory
+        send(.allow(memory))
     }
 
     func queuedBytes(of call: CallID) -> Int { min(self[call]?.unconfirmed ?? 0, queuedBytes) }

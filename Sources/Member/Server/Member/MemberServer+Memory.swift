@@ -19,13 +19,14 @@ extension MemberServer {
     /// Call this at each tick, and when the budget asks for it.
     func measureMemory() {
         let resident = ResidentMemory.bytes
-        let excess = clientConnections.heldBytes - host.memory.callBytesKept(atResident: resident)
+        let excess = clientConnections.held.all - host.memory.callBytesKept(atResident: resident)
         if excess > 0 { evictLargestConnections(holding: excess) }
         host.memory.hasEvicted = clientConnections.evictedAt.map { loop.now < $0 + Self.evictionTime } ?? false
         host.measureMemory(resident: resident, trim: process.keep)
         reporter.reportIfOutOfMemory()
-        let (memory, held) = (host.memory, clientConnections.heldBytes)
-        clientConnections.heldBytesAllowed = held + memory.room(beside: held)
+        let (memory, held) = (host.memory, clientConnections.held)
+        clientConnections.heldAllowed = CallMemory(
+            all: held.all + memory.room(beside: held.all), arriving: held.arriving + memory.room(beside: held.arriving))
         clientConnections.perAddressAllowed = memory.limit / Self.connectionBytes / 4 * 3
         clientConnections.totalAllowed =
             memory.isCritical
@@ -37,13 +38,13 @@ extension MemberServer {
     private func evictLargestConnections(holding bytes: Int) {
         clientConnections.evictedAt = loop.now
         var excess = bytes
-        for session in sessions.grpc.values.sorted(by: { ($0.heldBytes, $0.number) > ($1.heldBytes, $1.number) }) {
+        for session in sessions.grpc.values.sorted(by: { ($0.held.all, $0.number) > ($1.held.all, $1.number) }) {
             guard excess > 0 else { return }
-            excess -= session.heldBytes
+            excess -= session.held.all
             guard !session.hasEnded else { continue }
             log.warn(
                 "memory is short: closing the connection whose calls and watchers take the most",
-                ["peer": .text("\(session.peer)"), "bytes": .count(session.heldBytes)])
+                ["peer": .text("\(session.peer)"), "bytes": .count(session.held.all)])
             session.evict()
         }
     }

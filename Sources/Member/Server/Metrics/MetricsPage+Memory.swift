@@ -23,7 +23,7 @@ extension MetricsPage {
             ("keys", state.store.current), ("history", state.store.history + state.store.registryHistory),
             ("leases", state.leases), ("client_ids", state.clientIDs), ("request_ids", state.requestIDs),
             ("audit", state.audit), ("auth", state.auth), ("responses", memory.responseBytes),
-            ("calls", member.clientConnections.heldBytes),
+            ("calls", member.clientConnections.held.all),
         ]
         for (use, bytes) in uses { text.sample(bytes, [.init("use", use)]) }
         text.single(

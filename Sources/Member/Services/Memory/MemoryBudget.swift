@@ -114,7 +114,7 @@ public struct MemoryBudget: Sendable {
     public var isCritical: Bool { resident + grown >= percent(85) }
 
     /// What open calls and watchers may keep. Each connection may take a little even when memory is short, and many would fill the process.
-    public func callBytesKept(atResident bytes: Int) -> Int { bytes >= percent(92) ? limit / 4 : .max }
+    public func callBytesKept(atResident bytes: Int) -> Int { bytes >= percent(88) ? limit / 4 : .max }
 
     // MARK: The store
 

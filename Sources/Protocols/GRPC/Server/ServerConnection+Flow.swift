@@ -45,13 +45,19 @@ extension ServerConnection {
     }
 
     /// Whether incomplete requests are within their limits: the limit of the connection, and the memory that the owner allows.
-    var mayHoldMore: Bool { heldBytes <= min(limits.assembledBytesMax, max(bytesAllowed, Self.heldBytesAlways)) }
+    var mayHoldMore: Bool {
+        heldBytes <= min(limits.assembledBytesMax, max(bytesAllowed, arrivingBytesAllowed, Self.heldBytesAlways))
+    }
 
     /// Always allowed, so that a client with few calls can continue when other clients have exhausted the member's memory.
     private static let heldBytesAlways = 64 << 10
 
     mutating func rejectToHold(_ slot: Int) {
-        abort(slot, Status(.resourceExhausted, "too many bytes of unfinished requests on this connection"))
+        let text =
+            heldBytes > limits.assembledBytesMax
+            ? "too many bytes of unfinished requests on this connection"
+            : "the server has no memory for the request now; retry later"
+        abort(slot, Status(.resourceExhausted, text))
     }
 
     /// Reserves memory for waiting large messages, in their order.

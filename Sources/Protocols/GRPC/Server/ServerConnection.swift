@@ -32,7 +32,7 @@ public struct ServerConnection: ~Copyable {
     var events = Queue<ServerEvent>()
 
     /// The bytes of incomplete messages, the memory reserved for large ones, and the calls that wait for such memory.
-    var heldBytes = 0
+    public internal(set) var heldBytes = 0
     var reservedBytes = 0
     var waiting: [CallID] = []
     /// The number of calls with a message deadline, and their numbers. `receiving` may also contain calls without one.
@@ -47,6 +47,8 @@ public struct ServerConnection: ~Copyable {
     public var bytesAllowed = Int.max {
         didSet { http.queueMemoryAllowed = max(bytesAllowed, 1) }
     }
+    /// Incomplete messages may take this much even if ``bytesAllowed`` is less.
+    public var arrivingBytesAllowed = 0
     var checkedAt: UInt64
 
     var responseHeaders: PreparedFields
