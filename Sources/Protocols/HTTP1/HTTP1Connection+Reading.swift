@@ -12,6 +12,8 @@ extension HTTP1Connection {
         input.removeFirst(offset)
         scanned -= offset
         offset = 0
+        // An idle connection should not keep the memory that a large request needed.
+        if isResponding, input.isEmpty, input.capacity > 4_096 { input = [] }
         if isResponding, input.count > limits.pipelinedBytesMax { stopReading() }
         return step
     }

@@ -357,6 +357,20 @@ def test_large_write_beside_open_streams(lab: Lab) -> None:
             expect("a large write of another client is applied", transact(cluster[0], [nested(puts, 1)])[0] > 0)
 
 
+def test_idle_pool(lab: Lab) -> None:
+    for threads in ["0", "2"]:
+        with limited(lab, 1, "--connection-threads", threads) as cluster:
+            cluster[0].put("big", b"v" * 200_000)
+            pool = [connect(cluster[0], 1 << 20) for _ in range(800)]
+            for wire in pool:
+                wire.send(calls("/etcdserverpb.KV/Range", {"key": b"big"}, 1))
+                read_all(wire, 1)
+            peak = peak_mebibytes(cluster[0])
+            expect(f"800 connections that have read 200 KB each take little: {peak} MiB", peak < 100)
+            for wire in pool:
+                wire.close()
+
+
 def counts_no_calls(member: Member) -> bool:
     with contextlib.suppress(OSError):
         return bool(member.metrics()['holdfast_memory_bytes{use="calls"}'] < 65_536)

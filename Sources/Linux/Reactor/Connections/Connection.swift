@@ -82,6 +82,12 @@ public final class Connection {
     /// Output that the kernel has not yet accepted.
     public var pendingOutputBytes: Int { output.count + sealed.count }
 
+    /// The capacity that an empty buffer of this connection may keep.
+    public var outputBytesKept: Int {
+        let isLarge = isPriority || FileDescriptor.index(of: raw) < loop.limits.descriptorsWithLargeBuffers
+        return isLarge ? loop.limits.outputBytesKept : min(loop.limits.outputBytesKept, LoopLimits.smallBytesKept)
+    }
+
     /// The common name in the peer's certificate; nil without TLS or without a certificate.
     public var peerName: String? { tls?.peerName }
 
@@ -177,7 +183,7 @@ extension Connection {
             }.get()
             guard case .done(let count) = result else { return false }
             loop.statistics.bytesWritten &+= UInt64(count)
-            queue.drop(count, keeping: loop.limits.outputBytesKept)
+            queue.drop(count, keeping: outputBytesKept)
             return queue.isEmpty
         } catch {
             throw .failed(error)
@@ -363,7 +369,7 @@ extension Connection {
                 try output.withFirst(count) { bytes in
                     Result { () throws(TLSError) in try tls.seal(bytes) }
                 }.get()
-                output.drop(count, keeping: loop.limits.outputBytesKept)
+                output.drop(count, keeping: outputBytesKept)
             }
         } catch {
             throw .insecure(error)

@@ -28,6 +28,10 @@ public struct LoopLimits: Sendable {
     public var restingMax = 256
     /// The capacity that a connection's output buffer keeps when it is empty.
     public var outputBytesKept = 256 << 10
+    /// That holds for priority connections and for descriptors below this number; others keep ``smallBytesKept``.
+    /// A new socket gets the lowest free descriptor, so this bounds the large buffers of all loops of a process.
+    public var descriptorsWithLargeBuffers = Int.max
+    public static let smallBytesKept = 4 << 10
 
     public init() {}
 }

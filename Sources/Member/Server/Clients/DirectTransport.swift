@@ -20,6 +20,7 @@ final class DirectTransport: CallTransport {
     init(_ carrier: SessionCarrier, methods: MethodTable, limits: GRPC.Limits, now: UInt64) {
         self.carrier = carrier
         var limits = limits
+        limits.transport.outputBytesKept = min(limits.transport.outputBytesKept, carrier.outputBytesKept)
         (rejectsMessages, limits.transport.rejectsData) = (limits.transport.rejectsData, false)
         server = ServerConnection(
             methods: methods, limits: limits, decompression: .system, rejectionTrailers: Self.outcome,

@@ -30,6 +30,14 @@ enum SessionCarrier {
         }
     }
 
+    /// The capacity that an empty buffer of the session may keep.
+    var outputBytesKept: Int {
+        switch self {
+        case .socket(let connection): connection.outputBytesKept
+        case .json: LoopLimits.smallBytesKept
+        }
+    }
+
     /// Lends the output buffer to an encoder, which may only append to it.
     func withOutput(_ body: (inout [UInt8]) -> Void) {
         switch self {

@@ -123,8 +123,7 @@ final class ConnectionThread {
     fileprivate init(_ number: Int, of count: Int, for member: MemberServer) throws(SystemError) {
         let worker = try ConnectionWorker(
             methods: member.methods, limits: member.grpcLimits,
-            sentBytesMax: min(member.host.memory.limit / 32 / count, 64 << 20), member: member.loop.handle,
-            log: member.log)
+            sentBytesMax: min(member.host.memory.limit / 32 / count, 64 << 20), member: member.loop, log: member.log)
         channel = worker.channel
         thread = try SystemThread(name: "connections-\(number)") { worker.run() }
     }

@@ -43,14 +43,16 @@ final class ConnectionWorker: @unchecked Sendable {
     private var throttled: Set<InboundBatch.Key> = []
 
     init(
-        methods: MethodTable, limits: GRPC.Limits, sentBytesMax: Int, member: LoopHandle, log: Logger
+        methods: MethodTable, limits: GRPC.Limits, sentBytesMax: Int, member: EventLoop, log: Logger
     ) throws(SystemError) {
         (self.methods, self.sentBytesMax) = (methods, sentBytesMax)
         self.limits = limits
         // `ThreadedTransport` has accepted a message before it arrives here.
         self.limits.transport.rejectsData = false
-        loop = try EventLoop(log: { log.warn("event loop error", ["what": .text($0)]) })
-        channel = ThreadChannel(member: member, thread: loop.handle)
+        var loopLimits = LoopLimits()
+        loopLimits.descriptorsWithLargeBuffers = member.limits.descriptorsWithLargeBuffers
+        loop = try EventLoop(limits: loopLimits, log: { log.warn("event loop error", ["what": .text($0)]) })
+        channel = ThreadChannel(member: member.handle, thread: loop.handle)
     }
 
     func run() {

@@ -75,6 +75,7 @@ final class JSONLink {
         // Every response of the member is passed on, whatever its size.
         limits.messageBytesMax = Int(Int32.max)
         limits.largeMessageBytesMax = Int(Int32.max)
+        limits.transport.outputBytesKept = LoopLimits.smallBytesKept
         return ClientConnection(authority: "gateway", userAgent: "holdfast-gateway", limits: limits, now: now)
     }
 

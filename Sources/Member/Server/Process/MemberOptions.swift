@@ -36,6 +36,9 @@ struct MemberOptions {
         return limits
     }
 
+    /// One connection for each 4 MiB, beside the member's own descriptors. Idle connections of a large pool would otherwise fill the process.
+    static func descriptorsWithLargeBuffers(memory: Int) -> Int { 32 + memory / (4 << 20) }
+
     /// Ticks per heartbeat interval. Several of them give randomized election timeouts a fine resolution.
     private static let ticksPerHeartbeat = 10
 

@@ -51,7 +51,9 @@ final class MemberProcess {
         grpcLimits = MemberOptions.grpcLimits(settings, waitsForClients: waitsForClients)
         certificates = try Certificates(settings, self.log)
 
+        let memoryLimit = settings.memoryLimit.bytes(available: resources.memoryBytes)
         var loopLimits = LoopLimits()
+        loopLimits.descriptorsWithLargeBuffers = MemberOptions.descriptorsWithLargeBuffers(memory: memoryLimit)
         loopLimits.lateAfter = .milliseconds(settings.electionMilliseconds / 2)
         let loopLog = self.log
         do throws(SystemError) {
@@ -61,8 +63,7 @@ final class MemberProcess {
         }
         manager = ServiceManagerLink(settings.serviceManager, self.log)
         var setup = try ServiceSetup(
-            settings, loop, self.log, responseBytesMax: grpcLimits.sentMessageBytesMax,
-            memoryLimit: settings.memoryLimit.bytes(available: resources.memoryBytes))
+            settings, loop, self.log, responseBytesMax: grpcLimits.sentMessageBytesMax, memoryLimit: memoryLimit)
         setup.sliceMax = changes.sliceMax
         options = MemberOptions(settings: settings, memory: setup.memory.limit, limitChanges: changes)
         folder = try MemberFolder.path(in: settings.dataDirectory)

@@ -23,7 +23,7 @@ extension Connection {
         }
         if written == output.count {
             // An idle connection should not keep the memory that a burst needed.
-            output.removeAll(keepingCapacity: output.capacity <= 65_536)
+            output.removeAll(keepingCapacity: output.capacity <= limits.outputBytesKept)
             written = 0
         } else if written >= 262_144 {
             output.removeFirst(written)

@@ -39,6 +39,8 @@ public struct Limits: Sendable {
     /// The limit for the largest queue, and for all other queues together. Beyond it, messages are rejected and new streams get
     /// REFUSED_STREAM. The largest queue is counted separately so that one long download does not block everything else.
     public var sendQueueBytesMax = 8 << 20
+    /// The capacity that the output buffer keeps when it is empty.
+    public var outputBytesKept = 65_536
     /// Whether messages beyond ``sendQueueBytesMax`` are rejected. False for an owner that has applied the limit before it sends.
     public var rejectsData = true
 
