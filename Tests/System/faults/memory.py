@@ -357,6 +357,27 @@ def test_large_write_beside_open_streams(lab: Lab) -> None:
             expect("a large write of another client is applied", transact(cluster[0], [nested(puts, 1)])[0] > 0)
 
 
+def test_json_streams_of_many_connections(lab: Lab) -> None:
+    key = encode("small").encode()
+    for path, body in [("kv/range", b'{"key":"%s"}' % key), ("watch", b'{"create_request":{"key":"%s"}}' % key)]:
+        with limited(lab, 1) as cluster:
+            cluster[0].put("small", b"v" * 2500)
+            head = h2.request_block(f"/v3/{path}", content_type="application/json")
+            requests = b"".join(h2.frame(h2.HEADERS, h2.END_HEADERS, stream, head)
+                                + h2.frame(h2.DATA, h2.END_STREAM, stream, body) for stream in range(1, 1800, 2))
+            wires = [connect(cluster[0], 65_535) for _ in range(400)]
+            for wire in wires:
+                wire.send(requests)
+            # Each connection answers this ping, or is closed, only after its requests were read.
+            for wire in wires:
+                wire.send(h2.frame(h2.PING, 0, 0, bytes(8)))
+            for wire in wires:
+                wire.wait_for([h2.PING], 120)
+                wire.close()
+            wait_until("no call is counted", partial(counts_no_calls, cluster[0]))
+            expect("nothing raises NOSPACE", "NOSPACE" not in cluster[0].process.output())
+
+
 def test_idle_pool(lab: Lab) -> None:
     for threads in ["0", "2"]:
         with limited(lab, 1, "--connection-threads", threads) as cluster:

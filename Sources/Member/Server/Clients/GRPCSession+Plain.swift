@@ -1,10 +1,14 @@
 internal import GRPC
+internal import HTTP2
 internal import Reactor
+internal import Services
 
 /// Requests over HTTP/2 that are not gRPC: health, metrics, and calls as JSON.
 extension GRPCSession {
     func beginExchange(_ call: CallID, endStream: Bool) {
         guard let fields = transport.fields(of: call) else { return }
+        // gRPC calls are postponed instead. A refused stream was not applied (RFC 9113 §8.7).
+        if member.host.memory.isShort, postponement != nil { return transport.reset(call, .refusedStream) }
         let exchange = HTTPSession(
             PlainExchange(self, call, fields, member.httpLimits), of: self, scope: scope, member: member)
         exchanges[call] = exchange

@@ -19,8 +19,9 @@ extension MemberServer {
     /// Call this at each tick, and when the budget asks for it.
     func measureMemory() {
         let resident = ResidentMemory.bytes
-        let excess = clientConnections.held.all - host.memory.callBytesKept(atResident: resident)
-        if excess > 0 { evictLargestConnections(holding: excess) }
+        if let kept = host.memory.connectionsKeep(atResident: resident) {
+            evictLargestConnections(keeping: kept.bytes, withResponses: kept.withResponses)
+        }
         host.memory.hasEvicted = clientConnections.evictedAt.map { loop.now < $0 + Self.evictionTime } ?? false
         host.measureMemory(resident: resident, trim: process.keep)
         reporter.reportIfOutOfMemory()
@@ -35,16 +36,19 @@ extension MemberServer {
     }
 
     /// Otherwise the clients that hold the most would raise NOSPACE for all.
-    private func evictLargestConnections(holding bytes: Int) {
+    private func evictLargestConnections(keeping kept: Int, withResponses: Bool) {
+        var excess = clientConnections.held.all + (withResponses ? host.memory.responseBytes : 0) - kept
+        guard excess > 0 else { return }
         clientConnections.evictedAt = loop.now
-        var excess = bytes
-        for session in sessions.grpc.values.sorted(by: { ($0.held.all, $0.number) > ($1.held.all, $1.number) }) {
+        // Taken before, because a connection ends the sessions of its JSON calls with it.
+        let sizes = sessions.grpc.values.map { ($0, $0.held.all + (withResponses ? $0.backlogBytes : 0)) }
+        for (session, bytes) in sizes.sorted(by: { ($0.1, $0.0.number) > ($1.1, $1.0.number) }) {
             guard excess > 0 else { return }
-            excess -= session.held.all
+            excess -= bytes
             guard !session.hasEnded else { continue }
             log.warn(
-                "memory is short: closing the connection whose calls and watchers take the most",
-                ["peer": .text("\(session.peer)"), "bytes": .count(session.held.all)])
+                "memory is short: closing the connection that takes the most",
+                ["peer": .text("\(session.peer)"), "bytes": .count(bytes)])
             session.evict()
         }
     }

@@ -25,6 +25,8 @@ struct MemberOptions {
         limits.messageBytesMax = settings.requestBytesMax + requestOverheadBytes
         limits.assembledBytesMax = max(
             limits.assembledBytesMax, limits.messageBytesMax + assembledBytesBesideLargest)
+        // A JSON call has its own ``JSONLink``, with both ends of a gRPC connection.
+        limits.plainRequestBytes = 24 << 10
         if settings.streamsMax > 0 { limits.transport.streamsMax = settings.streamsMax }
         // `GRPCSession` handles stalled clients instead, depending on the memory that is available.
         limits.transport.streamStallNanoseconds = 0

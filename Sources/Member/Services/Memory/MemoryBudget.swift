@@ -113,8 +113,12 @@ public struct MemoryBudget: Sendable {
     /// Whether new connections are refused, and calls end that keep an old state of the store.
     public var isCritical: Bool { resident + grown >= percent(85) }
 
-    /// What open calls and watchers may keep. Each connection may take a little even when memory is short, and many would fill the process.
-    public func callBytesKept(atResident bytes: Int) -> Int { bytes >= percent(88) ? limit / 4 : .max }
+    /// What connections may keep for their calls and watchers, and whether their unread responses count too; nil if there is no such limit.
+    ///
+    /// Each connection may take a little even when memory is short, and many would fill the process. In a full one the counts have missed memory.
+    public func connectionsKeep(atResident bytes: Int) -> (bytes: Int, withResponses: Bool)? {
+        bytes >= percent(95) ? (limit / 16, true) : bytes >= percent(88) ? (limit / 4, false) : nil
+    }
 
     // MARK: The store
 

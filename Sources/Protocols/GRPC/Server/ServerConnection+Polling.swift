@@ -108,7 +108,7 @@ extension ServerConnection {
 
     private mutating func beginPlain(_ stream: StreamID, endStream: Bool) -> ServerEvent? {
         // The owner keeps its own copy of the request.
-        let bytes = 2 &* (Limits.callBytes &+ http.fields.accountedBytes)
+        let bytes = limits.plainRequestBytes &+ 2 &* http.fields.accountedBytes
         guard hasRoom(for: bytes, .unary) else {
             http.reset(stream, .refusedStream)
             return nil
