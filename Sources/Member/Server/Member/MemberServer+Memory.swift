@@ -13,7 +13,7 @@ extension MemberServer {
     private static let connectionBytes = 128 << 10
     /// So many connections are accepted even when memory is critical, so that probes and operators get through.
     private static let connectionsWhenCritical = 16
-    /// How long it may take until the memory of closed connections is returned to the kernel.
+    /// How long it may take until the memory of closed connections is free. A measurement shows that only after a later trim.
     private static let evictionTime: Duration = .seconds(5)
 
     /// Call this at each tick, and when the budget asks for it.
@@ -22,7 +22,7 @@ extension MemberServer {
         if let kept = host.memory.connectionsKeep(atResident: resident) {
             evictLargestConnections(keeping: kept.bytes, withResponses: kept.withResponses)
         }
-        host.memory.hasEvicted = clientConnections.evictedAt.map { loop.now < $0 + Self.evictionTime } ?? false
+        host.memory.hasEvicted = clientConnections.evictedAt.map { process.trimmedAt < $0 + Self.evictionTime } ?? false
         host.measureMemory(resident: resident, trim: process.keep)
         reporter.reportIfOutOfMemory()
         let (memory, held) = (host.memory, clientConnections.held)

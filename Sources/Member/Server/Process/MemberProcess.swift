@@ -39,6 +39,8 @@ final class MemberProcess {
     private var hasServed = false
     /// Free memory is not returned to the kernel before this time.
     private var nextTrim = Instant(nanoseconds: 0)
+    /// When free memory was last returned to the kernel.
+    private(set) var trimmedAt = Instant(nanoseconds: 0)
 
     /// - Parameter waitsForClients: whether a gRPC client may take any time to read and to write, as in a test on a busy machine.
     @_optimize(none)
@@ -192,11 +194,13 @@ final class MemberProcess {
     /// Call this after each measurement. Returns free memory to the kernel, and stops a member whose data does not fit.
     func keep(within memory: inout MemoryBudget) {
         if loop.now >= nextTrim, memory.wantsTrim || (memory.isHigh && loop.now >= nextTrim + .seconds(3)) {
+            // Not the start of the turn, which is long when memory is short.
+            trimmedAt = loop.readClock()
             ResidentMemory.trim()
             memory.trimmed(to: ResidentMemory.bytes)
             // At most a twentieth of the time.
             let now = loop.readClock()
-            nextTrim = now + .nanoseconds(Int64(20 * (now.nanoseconds - loop.now.nanoseconds)))
+            nextTrim = now + .nanoseconds(Int64(20 * (now.nanoseconds - trimmedAt.nanoseconds)))
         }
         if !hasServed, memory.resident > memory.limit { stopForMemory(limit: memory.limit) }
     }
