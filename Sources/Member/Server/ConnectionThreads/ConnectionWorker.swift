@@ -40,7 +40,8 @@ final class ConnectionWorker: @unchecked Sendable {
     private let sent = InboundBatch.Total()
     private let sentBytesMax: Int
     /// The connections that are not read until the member's loop has freed batches.
-    private var throttled: Set<InboundBatch.Key> = []
+    private var withInput = Queue<InboundBatch.Key>()
+    private var withoutInput = Queue<InboundBatch.Key>()
 
     init(
         methods: MethodTable, limits: GRPC.Limits, sentBytesMax: Int, member: EventLoop, log: Logger
@@ -73,21 +74,23 @@ final class ConnectionWorker: @unchecked Sendable {
 
     func ended(_ connection: ThreadedConnection) { _ = connections.remove(connection.key) }
 
-    private var isMemberBehind: Bool { sent.bytes.load(ordering: .relaxed) > sentBytesMax }
+    private var isMemberBehind: Bool { sent.bytes.load(ordering: .relaxed) + batch.memoryBytes > sentBytesMax }
 
     /// Whether a connection that has just been read must pause. Its own credit does not bound the sum of many connections.
-    func throttles(_ connection: ThreadedConnection) -> Bool {
-        guard isMemberBehind else { return false }
-        if throttled.isEmpty { resumeWhenCaughtUp() }
-        throttled.insert(connection.key)
-        return true
+    var throttles: Bool { isMemberBehind || !withInput.isEmpty }
+
+    /// Calls ``ThreadedConnection/endThrottling()`` later: in turn if the connection has input, else as soon as there is room.
+    func throttle(_ connection: ThreadedConnection, hasInput: Bool) {
+        if withInput.isEmpty, withoutInput.isEmpty { resumeWhenCaughtUp() }
+        if hasInput { withInput.append(connection.key) } else { withoutInput.append(connection.key) }
     }
 
     private func resumeWhenCaughtUp() {
         loop.schedule(after: .milliseconds(1)) { [unowned self] in
-            guard !isMemberBehind else { return resumeWhenCaughtUp() }
-            for key in throttled.sorted() { connections[key]?.endThrottling() }
-            throttled = []
+            while !isMemberBehind, let key = withoutInput.popFirst() ?? withInput.popFirst() {
+                connections[key]?.endThrottling()
+            }
+            if !withInput.isEmpty || !withoutInput.isEmpty { resumeWhenCaughtUp() }
         }
     }
 

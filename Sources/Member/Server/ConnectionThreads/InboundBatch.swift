@@ -82,7 +82,8 @@ final class InboundBatch: @unchecked Sendable {
         storage.deallocate()
     }
 
-    private var memoryBytes: Int { storage.count + events.count * MemoryLayout<Event>.stride }
+    /// With the calls that its events may have begun, which the member's loop has not counted yet.
+    var memoryBytes: Int { storage.count + events.count * GRPC.Limits.callBytes }
 
     /// Counts the batch until it is freed. Call this when it is complete.
     func count(in total: Total) {

@@ -10,6 +10,8 @@ internal import Synchronization
 final class ThreadedConnection: ConnectionHandler {
     /// The connection is not read while the member has not handled events of this cost: about a thousand small requests.
     static let creditBytes = 256 << 10
+    /// A read of up to this size is handled even while the member is behind, so that light clients hardly wait.
+    private static let lightReadBytes = 1 << 10
 
     let key: InboundBatch.Key
     private let transport: DirectTransport
@@ -17,6 +19,8 @@ final class ThreadedConnection: ConnectionHandler {
     private var isDirty = false
     private var hasEnded = false
     private var isThrottled = false
+    /// What was read last before the connection was throttled. As calls it would take many times its size.
+    private var unparsed: [UInt8] = []
     /// The cost of the events that the member has not credited yet.
     private var forwarded = 0
     private var responseBytes = 0
@@ -37,13 +41,19 @@ final class ThreadedConnection: ConnectionHandler {
 
     func received(_ bytes: UnsafeRawBufferPointer, on connection: Reactor.Connection) {
         worker.channel.bytesReceived.wrappingAdd(UInt64(bytes.count), ordering: .relaxed)
-        poll(bytes)
-        isThrottled = worker.throttles(self)
+        let waits = isThrottled || worker.throttles
+        if waits, !unparsed.isEmpty || bytes.count > Self.lightReadBytes { unparsed += bytes } else { poll(bytes) }
+        if waits, !isThrottled {
+            isThrottled = true
+            worker.throttle(self, hasInput: !unparsed.isEmpty)
+        }
         markDirty()
     }
 
     func endThrottling() {
         isThrottled = false
+        unparsed.withUnsafeBytes { poll($0) }
+        unparsed = []
         markDirty()
     }
 
