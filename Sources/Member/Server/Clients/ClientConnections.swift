@@ -56,6 +56,7 @@ struct ClientConnections {
     }
 
     /// The maximum for a connection that holds `own` now.
+    @inline(__always)
     func allowed(holding own: CallMemory) -> CallMemory {
         let all = min(
             Self.heldBytesOfOneMax, max(Self.heldBytesAlways, own.all + max(0, Self.heldBytesMax - held.all)),

@@ -418,8 +418,8 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     }
 
     func countBacklog() {
-        guard !hasLeft else { return }
         let bytes = transport.unsentBytes
+        guard bytes != backlogBytes, !hasLeft else { return }
         member.backlog.replace(backlogBytes, with: bytes)
         member.host.memory.replaceResponses(backlogBytes, with: bytes)
         backlogBytes = bytes
