@@ -378,6 +378,19 @@ def test_json_streams_of_many_connections(lab: Lab) -> None:
             expect("nothing raises NOSPACE", "NOSPACE" not in cluster[0].process.output())
 
 
+def test_json_calls_that_wait(lab: Lab) -> None:
+    with limited(lab, 1, "--max-concurrent-streams", "1") as cluster:
+        watch = cluster[0].request("POST", "/v3/watch", '{"create_request":{"key":"YQ=="}}')
+        watch.getresponse().readline()
+        body = b'{"key":"YQ==","value":"%s"}' % encode(b"v" * 1_400_000).encode()
+        clients = [h2.connect(cluster[0].endpoint, 60) for _ in range(150)]
+        for client in clients:
+            with contextlib.suppress(OSError):
+                client.sendall(b"POST /v3/kv/put HTTP/1.1\r\nHost: a\r\nContent-Length: %d\r\n\r\n" % len(body) + body)
+        expect("the last is refused", clients[-1].recv(12), b"HTTP/1.1 503")
+        expect("those that wait take little", peak_mebibytes(cluster[0]) < 128)
+
+
 def test_idle_pool(lab: Lab) -> None:
     for threads in ["0", "2"]:
         with limited(lab, 1, "--connection-threads", threads) as cluster:

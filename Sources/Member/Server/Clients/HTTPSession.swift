@@ -270,7 +270,6 @@ final class HTTPSession: ConnectionHandler, JSONClient {
         }
         if let request = step.request {
             hasRequested = true
-            buffered.end()
             if connection.isCongested { held = request } else { begin(request) }
         }
         let mustPause = !machine.wantsBytes
@@ -280,6 +279,7 @@ final class HTTPSession: ConnectionHandler, JSONClient {
     }
 
     private func begin(_ request: HTTP1Request) {
+        if case .connection = carrier { buffered.end() }
         // As in etcd, the port for health and metrics does not check the host.
         if scope != .probes, let rejection = member.settings.hosts.rejection(of: request) {
             commonFields = []

@@ -57,6 +57,7 @@ final class JSONLink {
         var request: JSONRequest
         var ticket: UInt64
         var since: Instant
+        let buffered: BufferedRequest
 
         func isOverdue(at now: Instant) -> Bool {
             request.timeoutNanoseconds.map { since + .nanoseconds(Int64(clamping: $0)) <= now } ?? false
@@ -92,9 +93,25 @@ final class JSONLink {
     func start(_ request: JSONRequest) {
         switch member.json.calls.begin(self, limit: member.settings.streamsMax) {
         case .open: begin(request)
-        case .waiting(let ticket): held = Held(request: request, ticket: ticket, since: member.loop.now)
+        case .waiting(let ticket):
+            let buffered = BufferedRequest(of: member.bufferedRequests)
+            guard count(request.messages, in: buffered) else {
+                member.json.calls.leave(ticket)
+                var rejection = JSONAPIError(code: StatusCode.unavailable.rawValue, message: BufferedRequest.refusal)
+                rejection.outcome = RequestError.Outcome.notApplied.rawValue
+                owner?.respond(rejection)
+                return
+            }
+            held = Held(request: request, ticket: ticket, since: member.loop.now, buffered: buffered)
         }
     }
+
+    /// The requests of a call that waits count as if they were still arriving. Returns false if there is no memory for them.
+    private func count(_ messages: [[UInt8]], in buffered: BufferedRequest) -> Bool {
+        buffered.grow(by: messages.reduce(0) { $0 + $1.count + Self.messageOverheadBytes }, within: &member.host.memory)
+    }
+
+    private static let messageOverheadBytes = 64
 
     /// A call has ended: the next one in the queue begins in the event loop's next turn.
     private func letNextBegin() {
@@ -140,7 +157,8 @@ final class JSONLink {
 
     /// Sends more requests of a call that stays open.
     func emit(_ messages: [[UInt8]]) -> Room {
-        if held != nil {
+        if let buffered = held?.buffered {
+            guard count(messages, in: buffered) else { return .isOver }
             held?.request.messages += messages
             return .isFull
         }

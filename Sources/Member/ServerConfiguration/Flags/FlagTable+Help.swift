@@ -63,7 +63,8 @@ extension FlagTable {
             "maximum number of operations in a branch of a transaction, up to \(SettingsLimits.transactionOperations.upperBound)",
             default: .value("128")),
         .init(
-            .maxConcurrentStreams, "N", "maximum number of open streams per client connection; 0 removes the limit",
+            .maxConcurrentStreams, "N",
+            "maximum number of open streams per client connection, and of all JSON clients together; 0 removes the limit",
             default: .value("0")),
         .init(
             .connectionThreads, "N",
