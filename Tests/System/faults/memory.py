@@ -7,6 +7,7 @@ import contextlib
 import itertools
 import os
 import re
+import select
 import struct
 import threading
 import time
@@ -381,14 +382,32 @@ def test_json_streams_of_many_connections(lab: Lab) -> None:
 def test_json_calls_that_wait(lab: Lab) -> None:
     with limited(lab, 1, "--max-concurrent-streams", "1") as cluster:
         watch = cluster[0].request("POST", "/v3/watch", '{"create_request":{"key":"YQ=="}}')
-        watch.getresponse().readline()
+        events = watch.getresponse()
+        events.readline()
         body = b'{"key":"YQ==","value":"%s"}' % encode(b"v" * 1_400_000).encode()
         clients = [h2.connect(cluster[0].endpoint, 60) for _ in range(150)]
         for client in clients:
             with contextlib.suppress(OSError):
                 client.sendall(b"POST /v3/kv/put HTTP/1.1\r\nHost: a\r\nContent-Length: %d\r\n\r\n" % len(body) + body)
-        expect("the last is refused", clients[-1].recv(12), b"HTTP/1.1 503")
+            # One after the other, so that the limit for arriving requests does not refuse them.
+            time.sleep(0.02)
+        wait_until("most are refused", lambda: len(select.select(clients, [], [], 0)[0]) > 100)
         expect("those that wait take little", peak_mebibytes(cluster[0]) < 128)
+        events.close()
+        watch.close()
+        wait_until("calls go on", lambda: rejection(cluster[0].put, "k") == "accepted")
+
+
+def test_unread_metrics(lab: Lab) -> None:
+    with limited(lab, 1) as cluster:
+        clients = [h2.connect(cluster[0].endpoint, 60) for _ in range(20)]
+        for client in clients:
+            client.sendall(b"GET /metrics HTTP/1.1\r\nHost: a\r\n\r\n" * 100)
+        name = 'holdfast_memory_bytes{use="responses"}'
+        wait_until("they count as responses", lambda: cluster[0].metrics()[name] > 20 * 100_000)
+        for client in clients:
+            client.close()
+        wait_until("they count no longer", lambda: cluster[0].metrics()[name] < 1_000_000)
 
 
 def test_idle_pool(lab: Lab) -> None:

@@ -39,6 +39,8 @@ final class HTTPSession: ConnectionHandler, JSONClient {
     private var isRejected = false
     private lazy var buffered = BufferedRequest(of: member.bufferedRequests)
     private var stall = SocketStall()
+    /// Bytes that the client has not read of a response that is no JSON call, such as the metrics. Those of calls count for their session.
+    private(set) var backlogBytes = 0
     /// A request that waits until the client has read the earlier responses.
     private var held: HTTP1Request?
     /// Fields for every response to the current request: those of CORS, or those of the web page.
@@ -46,6 +48,8 @@ final class HTTPSession: ConnectionHandler, JSONClient {
     /// Created on demand: most connections never use it.
     private(set) lazy var link = JSONLink(member: member, owner: self)
     private var hasLink = false
+    /// Whether the current request is a JSON call.
+    private var isCall = false
     /// Whether the response is the web page's stream of events, which lasts until the client disconnects.
     private var isPage = false
     /// Set when the client has switched to WebSocket. From then on it handles everything on the connection.
@@ -108,6 +112,7 @@ final class HTTPSession: ConnectionHandler, JSONClient {
     }
 
     func writable(_ connection: Connection) {
+        countBacklog(min(backlogBytes, connection.pendingOutputBytes))
         if let socket { return socket.writable() }
         isWritable()
     }
@@ -116,13 +121,26 @@ final class HTTPSession: ConnectionHandler, JSONClient {
         if !isRejected { member.ports.recordAbuse(.end(percentUsed: 0, hasRequested: hasRequested), of: connection) }
         endLink()
         buffered.end()
+        countBacklog(0)
         socket?.closed()
         member.clientConnections.ended(connection.peer)
         member.ended(self)
     }
 
+    private func countBacklog(_ bytes: Int) {
+        member.host.memory.replaceResponses(backlogBytes, with: bytes)
+        backlogBytes = bytes
+    }
+
+    /// Closes the connection, because the member needs the memory of its responses.
+    func evict() {
+        if case .connection(let connection) = carrier { connection.close() }
+        countBacklog(0)
+    }
+
     func checkDeadlines(now: Instant) {
         if case .connection(let connection) = carrier {
+            countBacklog(min(backlogBytes, connection.pendingOutputBytes))
             stall.note(pendingBytes: connection.pendingOutputBytes)
             if stall.isStalled, member.host.responsesWaitForMemory || member.host.memory.isCritical {
                 return connection.close()
@@ -258,6 +276,9 @@ final class HTTPSession: ConnectionHandler, JSONClient {
         if !step.write.isEmpty {
             connection.write(step.write)
             member.host.memory.add(step.write.count)
+            if !isCall, connection.pendingOutputBytes > SocketStall.bytesMin {
+                countBacklog(connection.pendingOutputBytes)
+            }
         }
         if step.isRejection {
             isRejected = true
@@ -280,6 +301,7 @@ final class HTTPSession: ConnectionHandler, JSONClient {
 
     private func begin(_ request: HTTP1Request) {
         if case .connection = carrier { buffered.end() }
+        isCall = false
         // As in etcd, the port for health and metrics does not check the host.
         if scope != .probes, let rejection = member.settings.hosts.rejection(of: request) {
             commonFields = []
@@ -289,11 +311,12 @@ final class HTTPSession: ConnectionHandler, JSONClient {
             let route = PageRoute(request.path, member.json.routes)
         {
             commonFields = member.page.fields
-            if case .call = route { hasLink = true }
+            if case .call = route { (hasLink, isCall) = (true, true) }
             return member.page.serve(route, request, of: self)
         }
         commonFields = member.settings.origins.fields(for: request)
-        hasLink = hasLink || JSONRoutes.claims(request.path)
+        isCall = JSONRoutes.claims(request.path)
+        hasLink = hasLink || isCall
         if hasLink { machine.watchForEnd() }
         member.respond(request, of: self)
     }

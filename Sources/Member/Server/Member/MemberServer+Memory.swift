@@ -40,16 +40,32 @@ extension MemberServer {
         var excess = clientConnections.held.all + (withResponses ? host.memory.responseBytes : 0) - kept
         guard excess > 0 else { return }
         clientConnections.evictedAt = loop.now
-        // Taken before, because a connection ends the sessions of its JSON calls with it.
-        let sizes = sessions.grpc.values.map { ($0, $0.held.all + (withResponses ? $0.backlogBytes : 0)) }
-        for (session, bytes) in sizes.sorted(by: { ($0.1, $0.0.number) > ($1.1, $1.0.number) }) {
+        // The sizes are taken before, because a connection ends the sessions of its JSON calls with it.
+        var holders = sessions.grpc.values.map { session in
+            Holder(
+                bytes: session.held.all + (withResponses ? session.backlogBytes : 0), number: session.number,
+                peer: session.peer, evict: session.hasEnded ? nil : session.evict)
+        }
+        for session in sessions.web.values where withResponses && session.backlogBytes > 0 {
+            holders.append(
+                Holder(bytes: session.backlogBytes, number: session.number, peer: session.peer, evict: session.evict))
+        }
+        for holder in holders.sorted(by: { ($0.bytes, $0.number) > ($1.bytes, $1.number) }) {
             guard excess > 0 else { return }
-            excess -= bytes
-            guard !session.hasEnded else { continue }
+            excess -= holder.bytes
+            guard let evict = holder.evict else { continue }
             log.warn(
                 "memory is short: closing the connection that takes the most",
-                ["peer": .text("\(session.peer)"), "bytes": .count(bytes)])
-            session.evict()
+                ["peer": .text("\(holder.peer)"), "bytes": .count(holder.bytes)])
+            evict()
         }
+    }
+
+    private struct Holder {
+        var bytes: Int
+        var number: UInt32
+        var peer: SocketAddress
+        /// Nil if the connection has ended, and its memory is being freed.
+        var evict: (() -> Void)?
     }
 }
