@@ -97,10 +97,7 @@ final class JSONLink {
             let buffered = BufferedRequest(of: member.bufferedRequests)
             guard count(request.messages, in: buffered) else {
                 member.json.calls.leave(ticket)
-                var rejection = JSONAPIError(code: StatusCode.unavailable.rawValue, message: BufferedRequest.refusal)
-                rejection.outcome = RequestError.Outcome.notApplied.rawValue
-                owner?.respond(rejection)
-                return
+                return reject(.unavailable, BufferedRequest.refusal)
             }
             held = Held(request: request, ticket: ticket, since: member.loop.now, buffered: buffered)
         }
@@ -122,8 +119,23 @@ final class JSONLink {
     private func beginHeld() {
         // The client may have disconnected meanwhile.
         guard let held = held.take() else { return letNextBegin() }
-        begin(held.request)
+        guard !held.isOverdue(at: member.loop.now) else {
+            letNextBegin()
+            return rejectOverdue()
+        }
+        var request = held.request
+        request.timeoutNanoseconds? -= member.loop.now.nanoseconds - held.since.nanoseconds
+        begin(request)
         owner?.maySendMore()
+    }
+
+    private func rejectOverdue() { reject(.deadlineExceeded, "context deadline exceeded") }
+
+    /// For a call that has not begun.
+    private func reject(_ code: StatusCode, _ message: String) {
+        var rejection = JSONAPIError(code: code.rawValue, message: message)
+        rejection.outcome = RequestError.Outcome.notApplied.rawValue
+        owner?.respond(rejection)
     }
 
     private func begin(_ request: JSONRequest) {
@@ -135,8 +147,7 @@ final class JSONLink {
                 method, metadata: request.metadata, timeoutNanoseconds: request.timeoutNanoseconds, now: now)
         else {
             letNextBegin()
-            owner?.respond(JSONAPIError(code: StatusCode.unavailable.rawValue, message: "too many concurrent calls"))
-            return
+            return reject(.unavailable, "too many concurrent calls")
         }
         let hasOnlyCertificate =
             !request.hasToken && member.host.node.state.auth.isEnabled && owner?.certifiedName != nil
@@ -193,8 +204,7 @@ final class JSONLink {
         if let held, held.isOverdue(at: member.loop.now) {
             self.held = nil
             member.json.calls.leave(held.ticket)
-            owner?.respond(
-                JSONAPIError(code: StatusCode.deadlineExceeded.rawValue, message: "context deadline exceeded"))
+            rejectOverdue()
         }
         client.checkDeadlines(now: member.loop.now.nanoseconds)
         advance()

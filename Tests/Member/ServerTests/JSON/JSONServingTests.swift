@@ -80,6 +80,7 @@ struct JSONServingTests {
             var late = try WebCaller(member.address)
             let rejected = try late.call("/v3/kv/range", #"{"key":"Zm9v"}"#, fields: ["Grpc-Timeout: 100m"])
             #expect(rejected.status == 504 && rejected.body.contains("deadline exceeded"))
+            #expect(rejected.fields["holdfast-outcome"] == "not-applied")
             // A client that disconnects while it waits must not block others.
             do {
                 var gone = try WebCaller(member.address)
