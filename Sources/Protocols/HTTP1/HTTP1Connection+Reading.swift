@@ -18,6 +18,14 @@ extension HTTP1Connection {
         return step
     }
 
+    /// Parses these bytes up to the end of the header fields, for a request that will not be returned.
+    mutating func readFields(in bytes: UnsafeRawBufferPointer) {
+        guard !hasAllFields else { return }
+        input.append(contentsOf: bytes)
+        var ignored = Step()
+        while !hasAllFields, (try? advanceOnce(&ignored, now: since)) == true {}
+    }
+
     /// Parses one line or a part of the body. Returns false if more bytes are needed, or if the request is complete.
     private mutating func advanceOnce(_ step: inout Step, now: UInt64) throws(HTTP1Error) -> Bool {
         switch phase {
@@ -88,6 +96,7 @@ extension HTTP1Connection {
     /// Handles the empty line after the header fields, or after the trailers.
     private mutating func finishFields(_ step: inout Step, now: UInt64) throws(HTTP1Error) -> Bool {
         guard phase == .fields else { return complete(&step, now: now) }
+        hasAllFields = true
         let framing = try HTTP1Framing(of: draft, bodyBytesMax: limits.bodyBytesMax)
         keepsAlive = framing.keepsAlive
         if framing.expectsContinue, offset == input.count { step.write += Array("HTTP/1.1 100 Continue\r\n\r\n".utf8) }
@@ -117,6 +126,7 @@ extension HTTP1Connection {
         step.request = draft
         draft.body = []
         draft.fields = []
+        hasAllFields = false
         if !keepsAlive { stopReading() }
         return false
     }

@@ -36,7 +36,7 @@ public struct HTTP1Connection: ~Copyable {
     }
 
     let limits: HTTP1Limits
-    private let rejectionFields: [HTTP1Field]
+    private let rejectionFields: (_ request: HTTP1Request?) -> [HTTP1Field]
     var phase = Phase.requestLine
     /// When the phase began, in monotonic nanoseconds.
     var since: UInt64
@@ -46,6 +46,8 @@ public struct HTTP1Connection: ~Copyable {
     var scanned = 0
     /// The request that is being read, or for which there is no response yet.
     var draft = HTTP1Request(method: "", path: "")
+    /// Whether `draft` is a request that is being read, and has all its header fields.
+    var hasAllFields = false
     var headerBytes = 0
     var fieldCount = 0
     var chunkOverheadBytes = 0
@@ -56,9 +58,12 @@ public struct HTTP1Connection: ~Copyable {
     var droppedBytes = 0
 
     /// - Parameters:
-    ///   - rejectionFields: added to the response to an invalid or slow request.
+    ///   - rejectionFields: added to the response to an invalid, slow or refused request. That is nil unless all its header fields were read.
     ///   - now: monotonic nanoseconds, as in all other calls.
-    public init(limits: HTTP1Limits = HTTP1Limits(), rejectionFields: [HTTP1Field] = [], now: UInt64) {
+    public init(
+        limits: HTTP1Limits = HTTP1Limits(),
+        rejectionFields: @escaping (_ request: HTTP1Request?) -> [HTTP1Field] = { _ in [] }, now: UInt64
+    ) {
         (self.limits, self.rejectionFields) = (limits, rejectionFields)
         since = now
     }
@@ -155,14 +160,16 @@ public struct HTTP1Connection: ~Copyable {
     /// Drops the request that is arriving, and ends the connection with this response to it.
     ///
     /// While an earlier request has no response, the client would take it for that one's. So nothing is written then, and that response is the last.
-    public mutating func refuse(with response: HTTP1Response) -> Step {
+    ///
+    /// - Parameter bytes: what has arrived last and was not processed. Only header fields are read from it.
+    public mutating func refuse(_ bytes: UnsafeRawBufferPointer, with response: HTTP1Response) -> Step {
         guard phase != .closed else { return Step(closes: true) }
         guard !isResponding else {
             stopReading()
             return Step()
         }
-        close()
-        return Step(write: response.lastOnConnection, closes: true)
+        readFields(in: bytes)
+        return Step(write: close(with: response), closes: true)
     }
 
     mutating func enter(_ next: Phase, now: UInt64) {
@@ -188,10 +195,15 @@ public struct HTTP1Connection: ~Copyable {
     }
 
     mutating func reject(_ rejection: HTTP1Error) -> Step {
+        Step(write: close(with: rejection.response), closes: true, isRejection: true)
+    }
+
+    /// Returns the last bytes of the connection: this response to the request that is being read.
+    private mutating func close(with response: HTTP1Response) -> [UInt8] {
         close()
-        var response = rejection.response
-        response.fields += rejectionFields
-        return Step(write: response.lastOnConnection, closes: true, isRejection: true)
+        var response = response
+        response.fields += rejectionFields(hasAllFields ? draft : nil)
+        return response.lastOnConnection
     }
 
     private static func later(_ time: UInt64, _ span: UInt64) -> UInt64 {

@@ -2,7 +2,11 @@
 
 /// A wrapper for expectations: they copy values, and a connection is not copyable.
 final class ConnectionUnderTest {
-    private var connection = HTTP1Connection(now: 0)
+    private var connection: HTTP1Connection
+
+    init(rejectionFields: @escaping (HTTP1Request?) -> [HTTP1Field] = { _ in [] }) {
+        connection = HTTP1Connection(rejectionFields: rejectionFields, now: 0)
+    }
 
     var deadline: UInt64? { connection.deadline }
     var wantsBytes: Bool { connection.wantsBytes }
@@ -16,6 +20,8 @@ final class ConnectionUnderTest {
     func respond(_ response: HTTP1Response, date: String? = nil, now: UInt64 = 0) -> HTTP1Connection.Step {
         connection.respond(response, date: date, now: now)
     }
-    func refuse(with response: HTTP1Response) -> HTTP1Connection.Step { connection.refuse(with: response) }
+    func refuse(_ text: String = "", with response: HTTP1Response) -> HTTP1Connection.Step {
+        Array(text.utf8).withUnsafeBytes { connection.refuse($0, with: response) }
+    }
     func expire(now: UInt64) -> HTTP1Connection.Step { connection.expire(now: now) }
 }

@@ -115,6 +115,24 @@ import Testing
         #expect(connection.bodyCapacity == 0 && connection.inputBytes == 0 && connection.deadline == nil)
     }
 
+    @Test(
+        "a rejection is based on the header fields of its own request, and only on all of them",
+        arguments: [
+            ("PUT / HTTP/1.1\r\nHost: b\r\nContent-Length: 9\r\n\r\nx", "", "b"),
+            ("PUT / HTTP/1.1\r\nHost: b\r\n", "Content-Length: 9\r\n\r\n123456789", "b"),
+            ("", "PUT / HTTP/1.1\r\nHost: b\r\nContent-Length: 9\r\n\r\nx", "b"),
+            ("PUT / HTTP/1.1\r\nHost: b\r\n", "Content-Le", "none"), ("PUT /", "\n", "none"),
+        ])
+    func rejectionFields(received: String, refused: String, host: String) {
+        let connection = ConnectionUnderTest { [HTTP1Field("Seen", $0?.values(of: "host").first ?? "none")] }
+        #expect(connection.receive("GET / HTTP/1.1\r\nHost: a\r\n\r\n").request != nil)
+        _ = connection.respond(.text(200, ""))
+        _ = connection.receive(received)
+        let step = connection.refuse(refused, with: .text(503, ""))
+        #expect(step.request == nil && step.closes && connection.inputBytes == 0)
+        #expect(String(decoding: step.write, as: UTF8.self).split(separator: "\r\n").contains("Seen: \(host)"))
+    }
+
     @Test("the refusal of a pipelined request does not replace the response to the one before")
     func refusedInPipeline() {
         let request = "GET / HTTP/1.1\r\nHost: a\r\n\r\n"

@@ -323,7 +323,7 @@ def test_stalled_upload_over_http2(lab: Lab) -> None:
               + h2.frame(h2.DATA, 0, 3, b" " * 16_000))
     for stream, what in [(1, "without a body"), (3, "with a part of its body")]:
         expect(f"a request {what} ends", wire.answer(stream, 120),
-               ("answer", b"holdfast: the request took too long; it was not applied\n"))
+               ("answer", b"holdfast: the request took too long; this attempt was not applied\n"))
 
 
 def test_unfinished_requests(lab: Lab) -> None:

@@ -9,7 +9,7 @@ final class BufferedRequest {
     }
 
     static let refusal = "holdfast: this member has no memory for the request now"
-    static var response: HTTP1Response { .notApplied(503, refusal + "; it was not applied\n") }
+    static var response: HTTP1Response { .text(503, refusal + "; this attempt was not applied\n") }
     /// So much is always accepted from a connection.
     private static let smallBytes = 16 << 10
 
@@ -44,17 +44,4 @@ final class BufferedRequest {
     }
 
     func end() { shrink(to: 0) }
-}
-
-extension HTTP1Response {
-    /// For a request that is rejected before it has arrived whole.
-    static func notApplied(_ status: Int, _ message: String) -> HTTP1Response {
-        var response = text(status, message)
-        response.fields.append(.notApplied)
-        return response
-    }
-}
-
-extension HTTP1Field {
-    static var notApplied: HTTP1Field { HTTP1Field("Holdfast-Outcome", "not-applied") }
 }

@@ -71,7 +71,8 @@ final class HTTPSession: ConnectionHandler, JSONClient {
         self.scope = scope
         self.member = member
         machine = HTTP1Connection(
-            limits: member.httpLimits, rejectionFields: [.notApplied], now: member.loop.now.nanoseconds)
+            limits: member.httpLimits, rejectionFields: { [HTTP1Field(outcome: $0?.outcomeIfRejected ?? .unknown)] },
+            now: member.loop.now.nanoseconds)
     }
 
     // MARK: The connection
@@ -81,7 +82,9 @@ final class HTTPSession: ConnectionHandler, JSONClient {
     }
 
     func received(_ bytes: UnsafeRawBufferPointer, on connection: Connection) {
-        guard buffered.grow(by: bytes.count, within: &member.host.memory) else { return refuse(on: connection) }
+        guard buffered.grow(by: bytes.count, within: &member.host.memory) else {
+            return refuse(bytes, on: connection)
+        }
         if let socket {
             socket.received(bytes)
             return buffered.shrink(to: socket.heldBytes)
@@ -90,11 +93,11 @@ final class HTTPSession: ConnectionHandler, JSONClient {
     }
 
     /// The member has no memory for what is arriving. Its bytes no longer count, so they must be freed before the connection has closed.
-    private func refuse(on connection: Connection) {
+    private func refuse(_ bytes: UnsafeRawBufferPointer, on connection: Connection) {
         if let socket {
             socket.refuse()
         } else {
-            let step = machine.refuse(with: BufferedRequest.response)
+            let step = machine.refuse(bytes, with: BufferedRequest.response)
             guard step.closes else { return carryOut(step) }
             connection.write(step.write)
         }

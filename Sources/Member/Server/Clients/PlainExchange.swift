@@ -64,12 +64,12 @@ final class PlainExchange {
     func receive(_ bytes: UnsafeRawBufferPointer, isLast: Bool) -> HTTP1Request? {
         guard !hasEnded, !hasBegun else { return nil }
         guard request.body.count + bytes.count <= limits.bodyBytesMax else {
-            respond(.notApplied(413, "holdfast: the request is larger than \(limits.bodyBytesMax) bytes\n"))
+            reject(.text(413, "holdfast: the request is larger than \(limits.bodyBytesMax) bytes\n"))
             return nil
         }
         guard buffered.grow(by: bytes.count, within: &session.member.host.memory) else {
             request.body = []
-            respond(BufferedRequest.response)
+            reject(BufferedRequest.response)
             return nil
         }
         request.body.append(contentsOf: bytes)
@@ -84,7 +84,14 @@ final class PlainExchange {
     func expire(now: Instant) {
         guard let bodyBegan, now.nanoseconds - bodyBegan.nanoseconds >= limits.nanoseconds(forBody: request.body.count)
         else { return }
-        respond(.notApplied(408, "holdfast: the request took too long; it was not applied\n"))
+        reject(.text(408, "holdfast: the request took too long; this attempt was not applied\n"))
+    }
+
+    /// Responds to a request that has not arrived whole.
+    private func reject(_ response: HTTP1Response) {
+        var response = response
+        response.fields.append(HTTP1Field(outcome: request.outcomeIfRejected))
+        respond(response)
     }
 
     // MARK: The response

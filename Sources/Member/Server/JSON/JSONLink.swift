@@ -97,7 +97,7 @@ final class JSONLink {
             let buffered = BufferedRequest(of: member.bufferedRequests)
             guard count(request.messages, in: buffered) else {
                 member.json.calls.leave(ticket)
-                return reject(.unavailable, BufferedRequest.refusal)
+                return reject(request, .unavailable, BufferedRequest.refusal)
             }
             held = Held(request: request, ticket: ticket, since: member.loop.now, buffered: buffered)
         }
@@ -121,7 +121,7 @@ final class JSONLink {
         guard let held = held.take() else { return letNextBegin() }
         guard !held.isOverdue(at: member.loop.now) else {
             letNextBegin()
-            return rejectOverdue()
+            return rejectOverdue(held.request)
         }
         var request = held.request
         request.timeoutNanoseconds? -= member.loop.now.nanoseconds - held.since.nanoseconds
@@ -129,12 +129,14 @@ final class JSONLink {
         owner?.maySendMore()
     }
 
-    private func rejectOverdue() { reject(.deadlineExceeded, "context deadline exceeded") }
+    private func rejectOverdue(_ request: JSONRequest) {
+        reject(request, .deadlineExceeded, "context deadline exceeded")
+    }
 
     /// For a call that has not begun.
-    private func reject(_ code: StatusCode, _ message: String) {
+    private func reject(_ request: JSONRequest, _ code: StatusCode, _ message: String) {
         var rejection = JSONAPIError(code: code.rawValue, message: message)
-        rejection.outcome = RequestError.Outcome.notApplied.rawValue
+        rejection.outcome = request.outcomeIfRejected.rawValue
         owner?.respond(rejection)
     }
 
@@ -147,7 +149,7 @@ final class JSONLink {
                 method, metadata: request.metadata, timeoutNanoseconds: request.timeoutNanoseconds, now: now)
         else {
             letNextBegin()
-            return reject(.unavailable, "too many concurrent calls")
+            return reject(request, .unavailable, "too many concurrent calls")
         }
         let hasOnlyCertificate =
             !request.hasToken && member.host.node.state.auth.isEnabled && owner?.certifiedName != nil
@@ -204,7 +206,7 @@ final class JSONLink {
         if let held, held.isOverdue(at: member.loop.now) {
             self.held = nil
             member.json.calls.leave(held.ticket)
-            rejectOverdue()
+            rejectOverdue(held.request)
         }
         client.checkDeadlines(now: member.loop.now.nanoseconds)
         advance()

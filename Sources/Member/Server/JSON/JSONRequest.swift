@@ -4,6 +4,7 @@ internal import GRPC
 internal import HTTP1
 internal import JSON
 internal import JSONAPI
+internal import Services
 
 /// A request to the JSON API, as a gRPC call.
 struct JSONRequest {
@@ -14,6 +15,7 @@ struct JSONRequest {
     /// Whether further requests follow in the same call.
     var staysOpen = false
     private(set) var hasToken = false
+    private(set) var outcomeIfRejected = RequestError.Outcome.notApplied
 
     /// Limits for the header fields that become metadata: their bytes and their number. A request beyond them is rejected.
     static let metadataBytesMax = 8_192
@@ -33,6 +35,7 @@ struct JSONRequest {
             timeoutNanoseconds = timeout
         }
         try takeMetadata(of: request)
+        outcomeIfRejected = request.outcomeIfRejected
     }
 
     /// The requests in a body, or in one message of a stream.
@@ -88,6 +91,20 @@ struct JSONRequest {
         let name = String(field.dropFirst(prefix.count))
         return name.isEmpty || name.hasPrefix("grpc") || reserved.contains(name) ? nil : name
     }
+}
+
+extension HTTP1Request {
+    /// The outcome if this request is rejected before it is served. Another attempt with the same request ID may have been applied.
+    var outcomeIfRejected: RequestError.Outcome {
+        let hasID = fields.contains {
+            JSONRequest.metadataName($0.name)?.utf8.elementsEqual(ConditionsText.operationField) == true
+        }
+        return hasID ? .unknown : .notApplied
+    }
+}
+
+extension HTTP1Field {
+    init(outcome: RequestError.Outcome) { self.init("Holdfast-Outcome", outcome.rawValue) }
 }
 
 extension JSONAPIError {

@@ -5,6 +5,7 @@ internal import HTTP1
 internal import JSONAPI
 internal import LinuxSystem
 internal import Reactor
+internal import Services
 internal import WebSocket
 
 /// One call as JSON over WebSocket, as in etcd's gateway. Each message from the client contains requests.
@@ -79,7 +80,8 @@ final class WebSocketSession: JSONClient {
 
     /// Drops the message that is arriving, and ends the call.
     private func fail(_ code: WebSocketCloseCode, _ cause: String) {
-        send(machine.fail(code, cause + (hasBegun ? "; the outcome of the call is unknown" : "; it was not applied")))
+        let isUnknown = hasBegun || request.outcomeIfRejected == .unknown
+        send(machine.fail(code, cause + (isUnknown ? "; the outcome of the call is unknown" : "; it was not applied")))
         link.close()
         closesAt = member.loop.now + Self.closeTimeout
     }

@@ -67,6 +67,21 @@ struct JSONServingTests {
         }
     }
 
+    @Test(
+        "a request that is rejected as HTTP is not applied, unless it may have a request ID",
+        arguments: [
+            ("", 413, "not-applied"), ("Holdfast-Request-ID: a\r\n", 413, "unknown"),
+            ("Grpc-Metadata-Holdfast-Request-ID: a\r\n", 413, "unknown"), ("no field\r\n", 400, "unknown"),
+        ])
+    func rejectedEarly(fields: String, status: Int, outcome: String) throws {
+        try ServedMember.with { member in
+            var web = try WebCaller(member.address)
+            try web.send("POST /v3/kv/put HTTP/1.1\r\nHost: test\r\nContent-Length: 999999999\r\n\(fields)\r\n")
+            let rejected = try web.respond()
+            #expect(rejected.status == status && rejected.fields["holdfast-outcome"] == outcome)
+        }
+    }
+
     @Test("--max-concurrent-streams limits the calls of all JSON clients together; others wait for their turn")
     func limited() throws {
         try ServedMember.with(adjusting: { $0.streamsMax = 2 }) { member in
@@ -81,6 +96,8 @@ struct JSONServingTests {
             let rejected = try late.call("/v3/kv/range", #"{"key":"Zm9v"}"#, fields: ["Grpc-Timeout: 100m"])
             #expect(rejected.status == 504 && rejected.body.contains("deadline exceeded"))
             #expect(rejected.fields["holdfast-outcome"] == "not-applied")
+            let retry = try late.call("/v3/kv/put", "{}", fields: ["Grpc-Timeout: 100m", "Holdfast-Request-ID: a"])
+            #expect(retry.status == 504 && retry.fields["holdfast-outcome"] == "unknown")
             // A client that disconnects while it waits must not block others.
             do {
                 var gone = try WebCaller(member.address)

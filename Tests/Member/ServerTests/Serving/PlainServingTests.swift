@@ -113,9 +113,14 @@ import TimeTestKit
             }
 
             let large = [UInt8](repeating: 0x20, count: 4 << 20)
-            #expect(
-                try requester.ask("POST", "/v3/kv/put", ["content-type": "application/json"], body: large).status
-                    == "413")
+            // With a request ID the outcome covers earlier attempts too.
+            for (field, outcome) in [
+                ("x-other", "not-applied"), ("holdfast-request-id", "unknown"),
+                ("grpc-metadata-holdfast-request-id", "unknown"),
+            ] {
+                let response = try requester.ask("POST", "/v3/kv/put", [field: "a"], body: large)
+                #expect(response.status == "413" && response.fields.first("holdfast-outcome") == Array(outcome.utf8))
+            }
             #expect(try requester.ask("GET", "/health").status == "200")
         }
     }
