@@ -50,6 +50,8 @@ final class HTTPSession: ConnectionHandler, JSONClient {
     private var hasLink = false
     /// Whether the current request is a JSON call.
     private var isCall = false
+    /// The outcome of the current call if it is rejected before the member has served it.
+    private var outcomeIfRejected = RequestError.Outcome.unknown
     /// Whether the response is the web page's stream of events, which lasts until the client disconnects.
     private var isPage = false
     /// Set when the client has switched to WebSocket. From then on it handles everything on the connection.
@@ -211,6 +213,9 @@ final class HTTPSession: ConnectionHandler, JSONClient {
 
     func respond(_ response: HTTP1Response) {
         var response = response
+        if isCall, response.status >= 400, !response.fields.contains(where: { $0.name == HTTP1Field.outcomeName }) {
+            response.fields.append(HTTP1Field(outcome: outcomeIfRejected))
+        }
         response.fields += commonFields
         switch carrier {
         case .connection: carryOut(machine.respond(response, now: member.loop.now.nanoseconds))
@@ -219,7 +224,7 @@ final class HTTPSession: ConnectionHandler, JSONClient {
     }
 
     func respond(_ rejection: JSONAPIError) {
-        let outcome = rejection.outcome.map { [HTTP1Field("Holdfast-Outcome", $0)] } ?? []
+        let outcome = rejection.outcome.map { [HTTP1Field(HTTP1Field.outcomeName, $0)] } ?? []
         respond(HTTP1Response(status: rejection.httpStatus, fields: [.json] + outcome, body: rejection.body))
     }
 
@@ -304,7 +309,8 @@ final class HTTPSession: ConnectionHandler, JSONClient {
 
     private func begin(_ request: HTTP1Request) {
         if case .connection = carrier { buffered.end() }
-        isCall = false
+        isCall = JSONRoutes.claims(request.path)
+        outcomeIfRejected = request.outcomeIfRejected
         // As in etcd, the port for health and metrics does not check the host.
         if scope != .probes, let rejection = member.settings.hosts.rejection(of: request) {
             commonFields = []
@@ -318,7 +324,6 @@ final class HTTPSession: ConnectionHandler, JSONClient {
             return member.page.serve(route, request, of: self)
         }
         commonFields = member.settings.origins.fields(for: request)
-        isCall = JSONRoutes.claims(request.path)
         hasLink = hasLink || isCall
         if hasLink { machine.watchForEnd() }
         member.respond(request, of: self)

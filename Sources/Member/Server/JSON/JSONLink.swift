@@ -344,7 +344,8 @@ final class JSONLink {
         guard let exchange = current, exchange.call == call else { return }
         let needsToken = exchange.hasOnlyCertificate && status.message == EtcdError.userEmpty.message
         var rejection = JSONAPIError(code: status.code.rawValue, message: needsToken ? Self.needsToken : status.message)
-        rejection.outcome = outcome.map { String(decoding: $0, as: UTF8.self) }
+        // The call has begun, so only the member can say that it was not applied.
+        rejection.outcome = outcome.map { String(decoding: $0, as: UTF8.self) } ?? RequestError.Outcome.unknown.rawValue
         let isStream = exchange.method.streaming != .unary
         if status.code == .ok, isStream { begin() }
         let hasBegun = current?.hasBegun == true

@@ -104,7 +104,9 @@ extension HTTP1Request {
 }
 
 extension HTTP1Field {
-    init(outcome: RequestError.Outcome) { self.init("Holdfast-Outcome", outcome.rawValue) }
+    static let outcomeName = "Holdfast-Outcome"
+
+    init(outcome: RequestError.Outcome) { self.init(Self.outcomeName, outcome.rawValue) }
 }
 
 extension JSONAPIError {

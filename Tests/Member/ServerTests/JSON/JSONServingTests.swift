@@ -82,6 +82,23 @@ struct JSONServingTests {
         }
     }
 
+    @Test("a request that does not become a call has an outcome too", arguments: [true, false])
+    func rejectedBeforeCall(hasID: Bool) throws {
+        try ServedMember.with { member in
+            var web = try WebCaller(member.address)
+            for (method, path, body, field, status) in [
+                ("POST", "/v3/kv/put", "{", "A: b", 400), ("POST", "/v3/kv/put", "{}", "Grpc-Timeout: 5s", 400),
+                ("POST", "/v3/nothing", "{}", "A: b", 404), ("PUT", "/v3/kv/put", "{}", "A: b", 405),
+            ] {
+                let fields = [field] + (hasID ? ["Holdfast-Request-ID: a"] : [])
+                try web.send(WebCaller.text(path, body, method: method, fields: fields))
+                let rejected = try web.respond()
+                #expect(rejected.status == status)
+                #expect(rejected.fields["holdfast-outcome"] == (hasID ? "unknown" : "not-applied"))
+            }
+        }
+    }
+
     @Test("--max-concurrent-streams limits the calls of all JSON clients together; others wait for their turn")
     func limited() throws {
         try ServedMember.with(adjusting: { $0.streamsMax = 2 }) { member in
