@@ -84,13 +84,15 @@ public struct WebSocketConnection: ~Copyable {
     // MARK: Input
 
     /// Processes received bytes. Pass at most 64 KiB at a time.
-    public mutating func receive(_ bytes: UnsafeRawBufferPointer) -> Step {
+    ///
+    /// - Parameter reasonPrefix: begins the reason of the close frame, if the bytes are invalid.
+    public mutating func receive(_ bytes: UnsafeRawBufferPointer, reasonPrefix: String = "") -> Step {
         var step = Step()
         var rest = bytes
         do throws(Violation) {
             while !rest.isEmpty, state != .closed { try advance(&rest, &step) }
         } catch {
-            step.write += fail(error.code, error.reason)
+            step.write += fail(error.code, reasonPrefix + error.reason)
         }
         step.isOver = state == .closed
         return step

@@ -19,6 +19,8 @@ final class WebSocketSession: JSONClient {
     private var machine: WebSocketConnection
     private lazy var link = JSONLink(member: member, owner: self)
     private var hasBegun = false
+    /// The outcome of the call if this session ends it. It is unknown once a request has been passed on.
+    private var outcomeIfRejected: RequestError.Outcome
     /// The response to a ping, held back while the client does not read.
     private var heldPong: [UInt8]?
     /// When to close the connection of a client that does not respond to the close frame.
@@ -40,6 +42,7 @@ final class WebSocketSession: JSONClient {
         self.connection = connection
         self.method = method
         self.request = request
+        outcomeIfRejected = request.outcomeIfRejected
         if let token {
             self.request.fields.removeAll { $0.name == "authorization" }
             self.request.fields.append(HTTP1Field("authorization", "Bearer \(token)"))
@@ -62,7 +65,7 @@ final class WebSocketSession: JSONClient {
     var heldBytes: Int { machine.heldBytes }
 
     func received(_ bytes: UnsafeRawBufferPointer) {
-        let step = machine.receive(bytes)
+        let step = machine.receive(bytes, reasonPrefix: reasonPrefix)
         if let pong = step.pong {
             if connection.isCongested { heldPong = pong } else { send(pong) }
         }
@@ -80,11 +83,13 @@ final class WebSocketSession: JSONClient {
 
     /// Drops the message that is arriving, and ends the call.
     private func fail(_ code: WebSocketCloseCode, _ cause: String) {
-        let isUnknown = hasBegun || request.outcomeIfRejected == .unknown
-        send(machine.fail(code, cause + (isUnknown ? "; the outcome of the call is unknown" : "; it was not applied")))
+        send(machine.fail(code, reasonPrefix + cause))
         link.close()
         closesAt = member.loop.now + Self.closeTimeout
     }
+
+    /// The reason of a close frame begins with the outcome.
+    private var reasonPrefix: String { outcomeIfRejected.rawValue + ": " }
 
     private func take(_ message: [UInt8]) {
         guard method.streaming == .bidirectional else {
@@ -96,6 +101,7 @@ final class WebSocketSession: JSONClient {
         }
         do throws(JSONAPIError) {
             let messages = try JSONRequest.messages(of: method, in: message, member.json.transcoder)
+            outcomeIfRejected = .unknown
             switch link.emit(messages) {
             case .hasRoom: break
             case .isFull: connection.pauseReading()
@@ -113,6 +119,7 @@ final class WebSocketSession: JSONClient {
         do throws(JSONAPIError) {
             var call = try JSONRequest(method, request, member.json.transcoder)
             call.staysOpen = method.streaming == .bidirectional
+            if !call.staysOpen { outcomeIfRejected = .unknown }
             link.start(call)
         } catch {
             respond(error)
@@ -159,7 +166,7 @@ final class WebSocketSession: JSONClient {
 
     func respond(_ rejection: JSONAPIError) {
         write(rejection.body)
-        end(rejection.closeCode, outcome: rejection.outcome)
+        end(rejection.closeCode, outcome: rejection.outcome ?? outcomeIfRejected.rawValue)
     }
 
     func beginStream() {}

@@ -66,6 +66,28 @@ struct WebSocketServingTests {
         }
     }
 
+    @Test(
+        "the close frame after an invalid message begins with the outcome of the call",
+        arguments: [
+            ("/v3/kv/put", "A: b", [], "not-applied"), ("/v3/kv/put", "Holdfast-Request-ID: a", [], "unknown"),
+            ("/v3/lease/keepalive", "A: b", [], "not-applied"),
+            ("/v3/lease/keepalive", "A: b", [#"{"ID":"7"}"#], "unknown"),
+        ] as [(String, String, [String], String)], [true, false])
+    func outcome(of call: (path: String, field: String, earlier: [String], outcome: String), isTooLarge: Bool) throws {
+        try ServedMember.with { member in
+            var client = try Client(member, call.path, fields: [call.field], ahead: call.earlier)
+            for _ in call.earlier { #expect(try client.text().contains("result")) }
+            if isTooLarge {
+                try client.web.send([0x81, 0xFF, 0, 0, 0, 0, 0x7F, 0, 0, 0, 0, 0, 0, 0])
+            } else {
+                try client.emit("{")
+                #expect(try client.text().contains("error"))
+            }
+            let last = try client.web.frame()
+            #expect(last.opcode == 0x88 && last.payload.dropFirst(2).starts(with: call.outcome.utf8))
+        }
+    }
+
     @Test("a watch: several watchers on one stream, changes as they come, and its end when the client closes")
     func watch() throws {
         try ServedMember.with { member in
