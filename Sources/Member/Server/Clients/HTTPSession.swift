@@ -73,7 +73,7 @@ final class HTTPSession: ConnectionHandler, JSONClient {
         self.scope = scope
         self.member = member
         machine = HTTP1Connection(
-            limits: member.httpLimits, rejectionFields: { [HTTP1Field(outcome: $0?.outcomeIfRejected ?? .unknown)] },
+            limits: member.httpLimits, rejectionFields: member.settings.origins.rejectionFields,
             now: member.loop.now.nanoseconds)
     }
 

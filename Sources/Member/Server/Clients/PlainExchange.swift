@@ -4,6 +4,7 @@ internal import HPACK
 internal import HTTP1
 internal import HTTP2
 internal import Reactor
+internal import ServerConfiguration
 internal import Services
 
 /// A request over HTTP/2 that is not gRPC, and its response: one stream of a connection that may carry gRPC calls too.
@@ -89,8 +90,9 @@ final class PlainExchange {
 
     /// Responds to a request that has not arrived whole.
     private func reject(_ response: HTTP1Response) {
+        guard !hasEnded else { return }
         var response = response
-        response.fields.append(HTTP1Field(outcome: request.outcomeIfRejected))
+        response.fields += session.member.settings.origins.rejectionFields(for: request)
         respond(response)
     }
 

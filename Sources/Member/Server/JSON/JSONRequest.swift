@@ -4,6 +4,7 @@ internal import GRPC
 internal import HTTP1
 internal import JSON
 internal import JSONAPI
+internal import ServerConfiguration
 internal import Services
 
 /// A request to the JSON API, as a gRPC call.
@@ -100,6 +101,14 @@ extension HTTP1Request {
             JSONRequest.metadataName($0.name)?.utf8.elementsEqual(ConditionsText.operationField) == true
         }
         return hasID ? .unknown : .notApplied
+    }
+}
+
+extension AllowedOrigins {
+    /// The fields of the response to a request that has not arrived whole. Without its header it is nil, and may have a request ID.
+    func rejectionFields(for request: HTTP1Request?) -> [HTTP1Field] {
+        guard let request else { return [HTTP1Field(outcome: .unknown)] }
+        return [HTTP1Field(outcome: request.outcomeIfRejected)] + fields(for: request)
     }
 }
 

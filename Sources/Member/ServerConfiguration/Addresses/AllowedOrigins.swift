@@ -52,10 +52,13 @@ public enum AllowedOrigins: Hashable, Sendable {
             guard let requesting = request.values(of: "origin").first, origins.contains(requesting) else { return [] }
             origin = requesting
         }
+        // Browsers name the origin. Other clients get exactly etcd's fields.
+        let isBrowser = !request.values(of: "origin").isEmpty
+        let ownFields = isBrowser ? ", holdfast-request-id, holdfast-fence, holdfast-min-revision" : ""
         return [
             HTTP1Field("Access-Control-Allow-Methods", "POST, GET, OPTIONS, PUT, DELETE"),
             HTTP1Field("Access-Control-Allow-Origin", origin),
-            HTTP1Field("Access-Control-Allow-Headers", "accept, content-type, authorization"),
-        ]
+            HTTP1Field("Access-Control-Allow-Headers", "accept, content-type, authorization" + ownFields),
+        ] + (isBrowser ? [HTTP1Field("Access-Control-Expose-Headers", "holdfast-outcome")] : [])
     }
 }

@@ -99,6 +99,20 @@ struct JSONServingTests {
         }
     }
 
+    @Test("a web page of another origin may send a request ID and read the outcome, also of an early rejection")
+    func outcomeForPages() throws {
+        try ServedMember.with { member in
+            var web = try WebCaller(member.address)
+            let origin = "Origin: http://example.test"
+            try web.send(WebCaller.text("/v3/kv/put", "", method: "OPTIONS", fields: [origin]))
+            #expect(try web.respond().fields["access-control-allow-headers"]?.contains("holdfast-request-id") == true)
+            try web.send("POST /v3/kv/put HTTP/1.1\r\nHost: test\r\nContent-Length: 999999999\r\n\(origin)\r\n\r\n")
+            let rejected = try web.respond()
+            #expect(rejected.status == 413 && rejected.fields["access-control-allow-origin"] == "*")
+            #expect(rejected.fields["access-control-expose-headers"] == "holdfast-outcome")
+        }
+    }
+
     @Test("--max-concurrent-streams limits the calls of all JSON clients together; others wait for their turn")
     func limited() throws {
         try ServedMember.with(adjusting: { $0.streamsMax = 2 }) { member in
