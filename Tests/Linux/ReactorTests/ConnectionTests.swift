@@ -65,12 +65,14 @@ import TimeTestKit
     @Test("the last bytes of a closing side arrive although it ignored further input")
     func lingering() throws {
         let loop = try EventLoop()
-        let pair = try Pair(on: loop)
+        var limits = ConnectionLimits()
+        limits.lingerFor = .testTimeout
+        let pair = try Pair(on: loop, serverLimits: limits)
         pair.serverSide.onReceived = { _, connection in
             connection.write([7, 7])
             connection.closeAfterFlush()
         }
-        pair.client.write([UInt8](repeating: 1, count: 2_000_000))
+        pair.client.write([UInt8](repeating: 1, count: 12_000_000))
         #expect(try loop.turn { !pair.clientSide.reasons.isEmpty && !pair.serverSide.reasons.isEmpty })
         #expect(pair.clientSide.bytes == [7, 7])
         #expect(pair.clientSide.reasons == [.peerFinished])

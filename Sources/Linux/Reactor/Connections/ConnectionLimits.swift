@@ -11,7 +11,8 @@ public struct ConnectionLimits: Sendable {
     /// How long `closeAfterLinger` keeps the connection open without reading it.
     public var restFor: Duration = .seconds(1)
     /// The most input that a lingering connection discards. Beyond that it closes immediately.
-    public var lingerBytesMax = 1 << 20
+    /// Many clients send their whole request before they read, also one that is rejected as too large.
+    public var lingerBytesMax = 16 << 20
 
     public init() {}
 }
