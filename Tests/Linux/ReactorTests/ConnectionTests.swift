@@ -65,9 +65,7 @@ import TimeTestKit
     @Test("the last bytes of a closing side arrive although it ignored further input")
     func lingering() throws {
         let loop = try EventLoop()
-        var limits = ConnectionLimits()
-        limits.lingerFor = .testTimeout
-        let pair = try Pair(on: loop, serverLimits: limits)
+        let pair = try Pair(on: loop)
         pair.serverSide.onReceived = { _, connection in
             connection.write([7, 7])
             connection.closeAfterFlush()
