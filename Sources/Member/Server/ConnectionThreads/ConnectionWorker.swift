@@ -39,7 +39,7 @@ final class ConnectionWorker: @unchecked Sendable {
     private var returning: [ReturningConnection] = []
     private let sent = InboundBatch.Total()
     private let sentBytesMax: Int
-    /// The connections that are not read until the member's loop has freed batches.
+    /// The connections that are not read until the member's loop has freed batches: those with unparsed input, and the others.
     private var withInput = Queue<InboundBatch.Key>()
     private var withoutInput = Queue<InboundBatch.Key>()
 

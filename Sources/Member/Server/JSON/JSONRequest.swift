@@ -105,7 +105,9 @@ extension HTTP1Request {
 }
 
 extension AllowedOrigins {
-    /// The fields of the response to a request that has not arrived whole. Without its header it is nil, and may have a request ID.
+    /// The fields of the response to a request that has not arrived whole.
+    ///
+    /// - Parameter request: nil if its header is incomplete. It may then have a request ID, so the outcome is unknown.
     func rejectionFields(for request: HTTP1Request?) -> [HTTP1Field] {
         guard let request else { return [HTTP1Field(outcome: .unknown)] }
         return [HTTP1Field(outcome: request.outcomeIfRejected)] + fields(for: request)
