@@ -41,6 +41,8 @@ import Testing
         (["lock", "a", "--shared", "--permits", "3"], "cannot be used together"),
         (["elect", "a"], "missing VALUE; to print the leader, use --observe"),
         (["elect", "--observe", "a", "b"], "cannot be used with VALUE or a program"),
+        (["queue", "work", "q", "psql", "-h", "db"], "-h and --help take no arguments"),
+        (["put", "k", "-h"], "put -- before a word that begins with -"),
         (["--timeout", "1s", "serve"], "put the flags after the command"),
     ])
     func `an error is one line that names what is allowed`(_ arguments: [String], _ problem: String) async {
@@ -62,8 +64,11 @@ import Testing
         #expect(text.contains("unknown command") && !text.contains("\u{1B}"))
     }
 
-    private func parse(_ arguments: String..., environment: [String: String] = [:]) throws -> ParsedArguments {
-        let parser = ArgumentParser(commands: CommandTable(others: []).commands, environment: environment)
+    private func parse(
+        _ arguments: String..., environment: [String: String] = [:], dialect: Dialect = .holdfast
+    ) throws -> ParsedArguments {
+        let commands = CommandTable(others: []).commands
+        let parser = ArgumentParser(commands: commands, environment: environment, dialect: dialect)
         guard case .run(_, let line) = try parser.parse(arguments) else { throw UsageError("", "that is help") }
         return line
     }
@@ -73,6 +78,28 @@ import Testing
         #expect(put.words == ["k", "--hex"] && put.options.timeout == .seconds(2) && put.options.notation == .text)
         let lock = try parse("lock", "-w", "json", "name", "--", "sh", "--ttl", "--")
         #expect(lock.words == ["name"] && lock.child == ["sh", "--ttl", "--"] && lock.options.format == .json)
+    }
+
+    @Test(arguments: ["-h", "--help", "--debug", "--shared", "--ttl=1s", "--", "help"])
+    func `every word after the name of a program belongs to it`(_ word: String) throws {
+        let line = try parse("lock", "job", "--wait=1s", "dump", word, "shop")
+        #expect(line.child == ["dump", word, "shop"] && Array(line.flags.keys) == ["wait"])
+    }
+
+    @Test func `as etcdctl, a flag after the program is ambiguous`() throws {
+        #expect(throws: UsageError.self) { try parse("lock", "job", "dump", "--debug", dialect: .etcdctl) }
+        #expect(try parse("lock", "job", "--", "dump", "--debug", dialect: .etcdctl).child == ["dump", "--debug"])
+        #expect(try parse("lock", "job", "dump", "shop", dialect: .etcdctl).child == ["dump", "shop"])
+    }
+
+    @Test(arguments: [
+        ("HOLDFAST_ENDPOINT", "HOLDFAST_ENDPOINTS"), ("ETCDCTL_CA_CERT", "ETCDCTL_CACERT"),
+        ("ETCDCTL_PEERS", "ETCDCTL_ENDPOINTS"),
+    ])
+    func `a misspelt variable does not leave its flag at the default`(_ name: String, _ meant: String) throws {
+        let error = #expect(throws: UsageError.self) { try parse("get", "k", environment: [name: "a:1"]) }
+        #expect(error?.problem.contains("rename it to \(meant)") == true)
+        #expect(throws: Never.self) { try parse("get", "k", environment: [name: "a:1", meant: "a:1"]) }
     }
 
     @Test func `variables stand for the flags of all commands, and give way to them`() async throws {
@@ -89,20 +116,21 @@ import Testing
         #expect(error?.problem.hasPrefix("HOLDFAST_TIMEOUT x: use") == true)
     }
 
-    @Test func `variables of etcdctl count after ours, and where two differ both are named`() throws {
+    @Test func `variables of etcdctl count after ours, and are never overridden in its scripts`() throws {
         let theirs = ["ETCDCTL_ENDPOINTS": "http://a:1, b:2", "ETCDCTL_KEY": "k", "ETCDCTL_COMMAND_TIMEOUT": "7s"]
         let line = try parse("get", "k", environment: theirs.merging(["ETCDCTL_HEX": "true"]) { $1 })
         #expect(line.options.endpoints == ["http://a:1", "b:2"] && line.options.timeout == .seconds(7))
         #expect(line.options.security.keyFile == "k" && line.options.writesEscapes && line.options.notation == .text)
-        #expect(line.notes.isEmpty)
         let both = try parse("get", "k", environment: theirs.merging(["HOLDFAST_ENDPOINTS": "c:3"]) { $1 })
         #expect(both.options.endpoints == ["c:3"])
-        #expect(both.notes == ["HOLDFAST_ENDPOINTS and ETCDCTL_ENDPOINTS differ; using HOLDFAST_ENDPOINTS"])
+        let error = #expect(throws: UsageError.self) {
+            try parse("get", "k", environment: theirs.merging(["HOLDFAST_ENDPOINTS": "c:3"]) { $1 }, dialect: .etcdctl)
+        }
+        #expect(error?.problem.hasPrefix("HOLDFAST_ENDPOINTS and ETCDCTL_ENDPOINTS differ") == true)
         let flag = try parse("get", "k", "--endpoints=d:4", "--command-timeout", "1s", environment: theirs)
         #expect(flag.options.endpoints == ["d:4"] && flag.options.timeout == .seconds(1))
-        #expect(flag.notes == ["--endpoints and ETCDCTL_ENDPOINTS differ; using --endpoints"])
-        let unknown = try parse("get", "k", environment: ["ETCDCTL_PEERS": "a", "ETCDCTL_API": "3"])
-        #expect(unknown.notes == ["unknown variable ETCDCTL_PEERS is ignored"])
+        let others = ["ETCDCTL_VERSION": "3.5", "ETCDCTL_API": "3", "HOLDFAST_PORT": "1", "HOLDFAST_KEY": "k"]
+        #expect(try parse("get", "k", environment: others).flags.isEmpty)
         for (name, value) in ["ETCDCTL_API": "2", "ETCDCTL_DIAL_TIMEOUT": "x"] {
             #expect(throws: UsageError.self, "\(name)") { try parse("get", "k", environment: [name: value]) }
         }
@@ -131,7 +159,7 @@ import Testing
         #expect(try parse("get", "k", "--insecure-transport=false").options.endpoints == ["https://127.0.0.1:2379"])
         #expect(try parse("get", "k", "--insecure-transport=true").options.endpoints == ["127.0.0.1:2379"])
         let lock = try parse("lock", "--ttl", "5", "name", "echo", "hi", "--", "--there")
-        #expect(lock.words == ["name"] && lock.child == ["echo", "hi", "--there"])
+        #expect(lock.words == ["name"] && lock.child == ["echo", "hi", "--", "--there"])
         #expect(
             ClientProgram.splitAtCommand(["--endpoints", "a", "-w=json", "snapshot", "save", "f"]).flags.count == 3)
     }

@@ -28,7 +28,7 @@ def test_what_the_program_gets(lab: Lab) -> None:
     sh.fails(f"{LOCK} a -- $UNSET", "missing program", 2)
     expect("a variable keeps its bytes", sh(rf"V=$'\xe9' {LOCK} a -- printenv V | od -An -tx1"), "e9 0a")
     expect("no input", sh(f"{LOCK} a -- readlink /proc/self/fd/0 <&-"), "/dev/null")
-    expect("a flag that it loses is named", "does not get --shared" in sh(f"{LOCK} a true --shared 2>&1"))
+    expect("every word after its name", sh(f"{LOCK} a echo --shared -h -- b"), "--shared -h -- b")
     script = 'trap "echo got; exit" 37; kill -37 $PPID; for i in $(seq 600); do sleep 0.1; done'
     expect("a real-time signal", sh(f"{LOCK} a -- sh -c '{script}'"), "got")
 

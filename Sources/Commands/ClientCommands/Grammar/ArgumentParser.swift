@@ -37,13 +37,8 @@ struct ArgumentParser: Sendable {
         while let argument = rest.popFirst() {
             let entry = path.last
             let isLeaf = entry.map(\.commands.isEmpty) ?? false
-            let hasProgram = entry?.child == .words && line.words.count > entry?.words.count ?? 0
-            if hasProgram, dialect == .holdfast, argument == "--" || FlagSyntax.isFlag(argument) {
-                let name = FlagSyntax.split(argument).0
-                line.notes.append("the program does not get \(name): put flags before the program, and -- between them")
-            }
             if argument == "--", isLeaf {
-                if rest.isEmpty, entry?.child != .never, !hasProgram { throw line.problem("missing program after --") }
+                if rest.isEmpty, entry?.child != .never { throw line.problem("missing program after --") }
                 takeRest(rest, into: &line, of: entry)
                 break
             }
@@ -51,6 +46,15 @@ struct ArgumentParser: Sendable {
                 isHelp = true
             } else if FlagSyntax.isFlag(argument) {
                 try takeFlag(argument, &rest, into: &line, of: entry)
+            } else if let entry, entry.child == .words, line.words.count == entry.words.count {
+                // etcdctl takes flags from among the program's words, so its scripts may mean either.
+                if dialect == .etcdctl, let flag = rest.first(where: FlagSyntax.isFlag) {
+                    throw line.problem(
+                        "\(UsageError.quoted(flag)) follows the program: write the flags of the command, then --, then the program"
+                    )
+                }
+                line.child = [argument] + rest
+                break
             } else if isLeaf {
                 line.words.append(argument)
             } else {
@@ -58,6 +62,10 @@ struct ArgumentParser: Sendable {
                 line.given.command = path.map(\.name).joined(separator: " ")
                 if case .program = path.last?.content { break }
             }
+        }
+        // Among arguments, -h may be a value or a flag of a program, so that line must not succeed.
+        if isHelp, !line.words.isEmpty, arguments.first != "help" {
+            throw line.problem("-h and --help take no arguments\(Self.syntax.unknownFlagHint ?? "")")
         }
         guard !isHelp, let entry = path.last else { return .help(path) }
         switch entry.content {
@@ -77,9 +85,8 @@ struct ArgumentParser: Sendable {
     }
 
     private func addOptions(to line: inout ParsedArguments, of entry: CommandEntry) throws(UsageError) {
-        var variables = VariableReader(environment.filter { !entry.ignoredVariables.contains($0.key) })
-        try variables.add(to: &line)
-        line.notes += variables.notes
+        let variables = environment.filter { !entry.ignoredVariables.contains($0.key) }
+        try VariableReader(environment: variables, dialect: dialect).add(to: &line)
         try entry.adjust(&line.given)
         line.options = try ClientOptions(line)
     }
@@ -116,70 +123,10 @@ struct ArgumentParser: Sendable {
         guard line.words.count >= needed.count else {
             throw line.problem("missing \(needed[line.words.count])")
         }
-        if entry.child == .words, line.words.count > entry.words.count {
-            line.child = line.words[entry.words.count...] + line.child
-            line.words.removeLast(line.words.count - entry.words.count)
-        }
         guard line.words.count <= entry.words.count else {
             let excess = UsageError.quoted(line.words[entry.words.count])
             let hint = entry.child == .never ? "" : ": put -- before a program to run"
             throw line.problem("unexpected argument \(excess)\(hint)")
-        }
-    }
-}
-
-/// Reads the common flags from environment variables: both `HOLDFAST_ENDPOINTS` and `ETCDCTL_ENDPOINTS` set `--endpoints`.
-///
-/// A flag takes precedence over its `HOLDFAST_…` variable, and that over etcdctl's. If two of them differ, a warning names both.
-struct VariableReader {
-    private let environment: [String: String]
-    private(set) var notes: [String] = []
-
-    init(_ environment: [String: String]) { self.environment = environment }
-
-    /// Variables that etcdctl or one of its commands reads and that have no flag.
-    private static let otherVariables: Set = ["ETCDCTL_API", "ETCDCTL_WATCH_KEY", "ETCDCTL_WATCH_RANGE_END"]
-    /// Flags for output and timeouts. Overriding their variables for a single command is normal and causes no warning.
-    private static let harmless: Set = [
-        ClientOptions.format.name, ClientOptions.timeout.name, ClientOptions.hex.name, ClientOptions.base64.name,
-        ClientOptions.printsHex.name, ClientOptions.connectTimeout.name, ClientOptions.keepAliveInterval.name,
-        ClientOptions.keepAliveTimeout.name, ClientOptions.isVerbose.name,
-    ]
-
-    mutating func add(to line: inout ParsedArguments) throws(UsageError) {
-        let notations: Set = [ClientOptions.hex.name, ClientOptions.base64.name, ClientOptions.printsHex.name]
-        let hasNotation = !notations.isDisjoint(with: line.flags.keys)
-        for flag in ClientOptions.flags {
-            // A notation flag on the command line overrides the variables of all notation flags.
-            if hasNotation, notations.contains(flag.name) { continue }
-            let names = [flag.variable, flag.etcdctlVariable].compactMap(\.self)
-            let found = names.compactMap { name in
-                environment[name].flatMap { $0.isEmpty ? nil : (name: name, text: $0) }
-            }
-            compare(line.flags[flag.name], found, flag)
-            guard line.flags[flag.name] == nil, let first = found.first else { continue }
-            line.flags[flag.name] = .init(text: first.text, origin: first.name, isVariable: true)
-        }
-        try checkOthers(line)
-    }
-
-    private mutating func compare(
-        _ given: GivenArguments.Value?, _ found: [(name: String, text: String)], _ flag: any FlagDescription
-    ) {
-        var all = found.map { (name: $0.name, text: $0.text) }
-        if let given, !Self.harmless.contains(flag.name) { all.insert((given.origin, given.text), at: 0) }
-        guard let first = all.first, let other = all.dropFirst().first(where: { $0.text != first.text }) else { return }
-        // Does not print the values, because one may be a password.
-        notes.append("\(first.name) and \(other.name) differ; using \(first.name)")
-    }
-
-    private mutating func checkOthers(_ line: ParsedArguments) throws(UsageError) {
-        let known = Set(ClientOptions.flags.compactMap(\.etcdctlVariable)).union(Self.otherVariables)
-        for name in environment.keys.filter({ $0.hasPrefix("ETCDCTL_") }).sorted() where !known.contains(name) {
-            notes.append("unknown variable \(name) is ignored")
-        }
-        if let version = environment["ETCDCTL_API"], !["", "3"].contains(version) {
-            throw line.problem("ETCDCTL_API \(version): only version 3 of the API is supported")
         }
     }
 }

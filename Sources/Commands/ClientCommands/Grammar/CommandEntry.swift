@@ -5,7 +5,7 @@ package struct CommandEntry: Sendable {
         case never
         /// The program follows `--`.
         case perhaps
-        /// The program can also follow the arguments without `--`.
+        /// The program can also follow the arguments without `--`. Every word after its name belongs to it.
         case words
     }
 

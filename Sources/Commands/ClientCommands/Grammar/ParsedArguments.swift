@@ -5,8 +5,6 @@ struct ParsedArguments: Sendable {
     /// The program after `--`, with its arguments.
     var child: [String] = []
     var options = ClientOptions()
-    /// Warnings about conflicting or unknown settings.
-    var notes: [String] = []
 
     /// The command, such as `lease grant`.
     var command: String { given.command }

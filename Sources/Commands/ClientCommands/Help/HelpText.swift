@@ -61,7 +61,7 @@ struct HelpText {
 
     private static let notes = """
         Environment variables can replace these flags: HOLDFAST_ENDPOINTS sets --endpoints, and so on. The variables of etcdctl work as well: ETCDCTL_ENDPOINTS, ETCDCTL_CACERT, ETCDCTL_USER, …
-        A flag overrides both variables, and HOLDFAST_ overrides ETCDCTL_. If two of them differ, a warning names them.
+        A flag overrides both variables, and HOLDFAST_ overrides ETCDCTL_.
 
         The commands and flags of etcdctl 3.5 work and print the same output, with these exceptions: --hex also reads hexadecimal (--print-hex only prints it);
         --keys-only prints no empty lines; `lease list` prints no title; `user get --detail` also lists the roles; `watch` with a program does not print the changes; `lock` and `elect` print a fencing token; `lock` and `etcdctl lock` do not exclude each other unless `lock` has --etcd.

@@ -63,7 +63,6 @@ public struct ClientProgram: Sendable {
                     throw line.problem("--write-out \(line.options.format.rawValue) is not supported: use \(names)")
                 }
                 let context = try CommandContext(line, console, environment, interruption, dialect, launcher)
-                for note in line.notes { context.note("warning: \(note)") }
                 if try line.has(ClientOptions.isVerbose) { for setting in line.settings { context.note(setting) } }
                 let runsPrograms = (command as? any SupervisingCommand)?.runsPrograms == true
                 return .pending({ [line] in await carryOut(command, line, context) }, runsPrograms: runsPrograms)
