@@ -33,10 +33,10 @@ public enum Terminal {
         return true
     }
 
-    /// Reads standard input to its end. Blocks until the writer closes it.
-    public static func readInput() throws(SystemError) -> [UInt8] {
+    /// Reads standard input to its end, or until it has more than `count` bytes. Blocks until then.
+    public static func readInput(beyond count: Int) throws(SystemError) -> [UInt8] {
         var bytes: [UInt8] = []
-        while case let part = try readArrivedInput(), !part.isEmpty { bytes += part }
+        while bytes.count <= count, case let part = try readArrivedInput(), !part.isEmpty { bytes += part }
         return bytes
     }
 

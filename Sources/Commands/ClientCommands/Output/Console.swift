@@ -6,8 +6,8 @@ internal import Synchronization
 public struct Console: Sendable {
     /// Writes all bytes. Returns false if the reader has closed the stream.
     var write: @Sendable ([UInt8], Terminal.Stream) -> Bool
-    /// Reads all remaining input.
-    let readInput: @Sendable () throws -> [UInt8]
+    /// Reads the remaining input. It may stop when it has more than this number of bytes.
+    private var readBeyond: @Sendable (Int) throws -> [UInt8]
     /// Waits for input, and reads what has arrived; nothing at the end. Nil if all input is there from the start.
     var readArrived: (@Sendable () throws -> [UInt8])?
     /// Reads a line without its terminator; nil at the end of the input.
@@ -32,7 +32,7 @@ public struct Console: Sendable {
     ) {
         self.readLine = readLine
         self.write = write
-        self.readInput = readInput
+        self.readBeyond = { _ in try readInput() }
         self.isTerminal = isTerminal
         self.readSecret = readSecret
     }
@@ -40,11 +40,28 @@ public struct Console: Sendable {
     /// The streams of this process.
     public static var standard: Console {
         var console = streams
+        console.readBeyond = { try Terminal.readInput(beyond: $0) }
         console.readArrived = { try Terminal.readArrivedInput() }
         console.isInputTyped = Terminal.isInputTyped
         console.isInForeground = { ThisProcess.isInForeground }
         console.readPipedSecret = { try Terminal.readFirstLine(while: { !Task.isCancelled }) }
         return console
+    }
+
+    /// No request to a member can be larger.
+    static let requestBytesMax = 32 << 20
+
+    /// Reads all of standard input, for one request.
+    func readInput() throws -> [UInt8] { try read(nil, bytesMax: Self.requestBytesMax) }
+
+    /// Reads all of a file, or without a path of standard input. More than `bytesMax` is an error.
+    func read(_ path: String?, bytesMax: Int) throws -> [UInt8] {
+        let bytes = if let path { try File.contents(of: path, bytesMax: bytesMax) } else { try readBeyond(bytesMax) }
+        guard let bytes, bytes.count <= bytesMax else {
+            throw CommandError(
+                "\(path ?? "standard input") has more than the limit of \(bytesMax >> 20) MiB\nNothing was changed.")
+        }
+        return bytes
     }
 
     /// The password for a login. As with etcdctl, it is the first line of a pipe.
@@ -60,22 +77,25 @@ public struct Console: Sendable {
             if stream == .output, error != .brokenPipe { outputError.withLock { $0 = error } }
             return false
         },
-        readInput: { try Terminal.readInput() },
+        readInput: { [] },
         isTerminal: { Terminal.isTerminal($0) },
         readSecret: { query in
             guard Terminal.isInputTyped else { return nil }
             return try Terminal.readSecret(query, while: { !Task.isCancelled }) ?? []
-        }, readLine: { StandardInput.readLine() })
+        }, readLine: { try StandardInput.readLine() })
 }
 
 /// Reads standard input line by line.
 private enum StandardInput {
     /// Returns a line without its terminator; nil at the end of the input.
-    static func readLine() -> [UInt8]? {
+    static func readLine() throws(CommandError) -> [UInt8]? {
         // Swift's readLine would replace bytes that are not UTF-8.
         var line: [UInt8] = []
         while let byte = UInt8(exactly: getchar()) {
             if byte == UInt8(ascii: "\n") { return line.last == UInt8(ascii: "\r") ? line.dropLast() : line }
+            guard line.count < Console.requestBytesMax else {
+                throw CommandError("a line of standard input has more than the limit of \(line.count >> 20) MiB")
+            }
             line.append(byte)
         }
         return line.isEmpty ? nil : line
