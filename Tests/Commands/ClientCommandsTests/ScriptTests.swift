@@ -36,15 +36,42 @@ import Testing
         #expect(try TransactionScript(windows, ClientOptions()).request == script)
     }
 
+    @Test(arguments: [#"{"a":"b"}"#, "mode='fast'", #"C:\new"#, "-", "it's", "\u{301}e", "a\u{FEFF}b", "`a`"])
+    func `a word that begins with no quote is stored as it is`(_ value: String) throws {
+        let script = try TransactionScript("\nput k \(value)\n", ClientOptions())
+        let put = PutRequest(key: Array("k".utf8), value: Array(value.utf8))
+        #expect(script.request.success == [.init(request: .put(put))])
+    }
+
+    @Test func `a comparison reads its key and value in each kind of quotes`() throws {
+        let key = Array("a) b".utf8)
+        for line in [#"value("a) b") = "\"""#, #"value('a) b') = '"'"#, #"value(`a) b`) = `"`"#] {
+            let compares = try TransactionScript(line, ClientOptions()).request.compares
+            #expect(compares == [Compare(result: .equal, target: .value, key: key, operand: .value([0x22]))])
+        }
+    }
+
+    @Test(arguments: [Dialect.holdfast, .etcdctl])
+    func `input that would be changed or left unread is rejected`(_ dialect: Dialect) async {
+        for (input, problem) in [
+            (Array("\nput k ".utf8) + [0xE9] + "\n\n\n".utf8, "line 2: a word is not valid UTF-8"),
+            (Array("\nput a 1\n\n\n\nput b 2\n\n\n".utf8), "line 6: the third empty line"),
+        ] {
+            let result = await TestShell(endpoint: "127.0.0.1:1", input: input, dialect: dialect).run("txn")
+            #expect(result.code == 2 && result.errors.contains(problem))
+        }
+    }
+
     @Test func `escapes are those of Go, as in etcdctl`() throws {
         #expect(
-            try ScriptWords.split(#"  "\x23\043\u00e4\xc3\xa4" '\x23' "a\tb\"" "\q""#) == [
-                "##ää", "\\x23", "a\tb\"", "q",
+            try ScriptWords.split(#"  "\x23\043\u00e4\xc3\xa4" '\x23' "a\tb\"" "\\""#) == [
+                "##ää", "\\x23", "a\tb\"", "\\",
             ])
         for (text, problem) in [
             (#""\xff""#, "not valid UTF-8"), (#""\x2""#, "2 hexadecimal digits"),
             (#""\ud800""#, "4 hexadecimal digits"),
-            (#""a\"#, "missing closing quote"),
+            (#""a\"#, "missing closing quote"), (#""C:\data""#, "unknown escape"), (#""\400""#, "unknown escape"),
+            (#""a"b"#, "text follows a closing quote"), ("'it''s'", "text follows a closing quote"),
         ] {
             let mistake = #expect(throws: ScriptWords.Failure.self) { try ScriptWords.split(text[...]) }
             #expect(mistake?.problem.contains(problem) == true)
@@ -54,8 +81,10 @@ import Testing
     @Test(arguments: [
         ("size(\"k\") = 1", 1, "invalid comparison"), ("mod(\"k\") ~ 1", 1, "invalid comparison"),
         ("mod(\"k\") = x", 1, "x is not a number"), ("\nwatch k", 2, "use get, put or del"),
-        ("\n\n\nput 'k v", 4, "missing closing quote"), ("\nput k", 2, "put: missing VALUE"),
+        ("\n\nput 'k v", 3, "missing closing quote"), ("\nput k", 2, "put: missing VALUE"),
         ("\nget k --timeout 3s", 2, "get: --timeout is not supported in transactions"),
+        ("\nput k 1\n\n\nput k 2", 5, "has ended the transaction"), ("\nput k {\"a\": 1}", 2, "unexpected argument"),
+        ("\nput k v --request-id r", 2, "--request-id is not supported"), ("mod(\"k\") = 1 2", 1, "invalid comparison"),
         ("\ndel k --prefx", 2, "del: unknown flag --prefx: did you mean --prefix?"),
     ])
     func `a mistake is reported with its line`(_ text: String, _ line: Int, _ problem: String) {

@@ -7,7 +7,7 @@ struct GetCommand: ResponseCommand {
     private static let revision = Flag("rev", .number(in: 0...Int.max), "read the keys as they were at this revision")
     private static let limit = Flag("limit", .number(in: 0...Int.max), "maximum number of keys (default: no limit)")
     private static let keysOnly = Flag("keys-only", "print keys without values")
-    private static let valueOnly = Flag("print-value-only", "print values without keys")
+    static let valueOnly = Flag("print-value-only", "print values without keys")
     private static let countOnly = Flag("count-only", "print only the number of keys")
     private static let consistency = Flag<ReadConsistency>(
         "consistency", .choice(),

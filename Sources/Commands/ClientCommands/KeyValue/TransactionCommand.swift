@@ -1,7 +1,6 @@
 internal import EtcdAPI
 internal import Holdfast
 internal import JSON
-internal import LinuxSystem
 
 /// `txn`: executes several comparisons and changes atomically.
 struct TransactionCommand: ResponseCommand {
@@ -20,8 +19,8 @@ struct TransactionCommand: ResponseCommand {
               get config/region
 
             Comparisons are of value, version, create (the revision at which the key was created), mod (that of its last change) and lease, with =, !=, < and >.
-            Operations are get, put and del, with their flags. Lines that begin with # are comments. With -i an empty line ends each part, and the third one
-            runs the transaction.
+            Operations are get, put and del, with their flags. A word is taken as it is, unless it begins with a quote; double quotes allow escapes such as \\n.
+            Lines that begin with # are comments. With -i an empty line ends each part, and the third one runs the transaction.
             """,
         flags: [isInteractive, OutcomeCommand.flag],
         examples: [
@@ -52,9 +51,7 @@ struct TransactionCommand: ResponseCommand {
     func run(in context: CommandContext) async throws -> ExitCode {
         let script: TransactionScript
         do {
-            // etcdctl does not run a script whose writer has ended early.
-            let needsEnd = isInteractive || (context.dialect == .etcdctl && path == nil)
-            script = needsEnd ? try ask(context) : try read(context)
+            script = needsEnd(in: context) && context.console.isInputTyped ? try ask(context) : try read(context)
         } catch let mistake as TransactionScript.Failure {
             throw UsageError("txn", "line \(mistake.line): \(mistake.problem)\nNothing was changed.")
         }
@@ -95,17 +92,20 @@ struct TransactionCommand: ResponseCommand {
         return .object(members + [(name, value)])
     }
 
-    private func read(_ context: CommandContext) throws -> TransactionScript {
-        let bytes =
-            if let path {
-                try File.open(path, .read).readAll(bytesMax: Self.scriptBytesMax)
-            } else {
-                try context.console.readInput()
-            }
-        return try TransactionScript(String(decoding: bytes, as: UTF8.self), context.options)
+    /// etcdctl does not run a script whose writer has ended before the third empty line.
+    private func needsEnd(in context: CommandContext) -> Bool {
+        isInteractive || (context.dialect == .etcdctl && path == nil)
     }
 
-    /// Reads the script from standard input. As in etcdctl, it ends with the third empty line.
+    private func read(_ context: CommandContext) throws -> TransactionScript {
+        if isInteractive { try context.write(Lines(Self.prompts)) }
+        let bytes = try context.console.read(path, bytesMax: Self.scriptBytesMax)
+        let script = try TransactionScript(bytes, context.options)
+        guard script.part == .end || !needsEnd(in: context) else { throw Self.incomplete }
+        return script
+    }
+
+    /// Reads the script from a terminal. As in etcdctl, it ends with the third empty line.
     private func ask(_ context: CommandContext) throws -> TransactionScript {
         var script = TransactionScript(context.options)
         var requested = -1
@@ -114,13 +114,14 @@ struct TransactionCommand: ResponseCommand {
                 requested = script.part.rawValue
                 try context.write(Lines(Self.prompts[requested]))
             }
-            guard let line = try context.console.readLine() else {
-                throw CommandError(
-                    "standard input ended before the transaction was complete\nNothing was changed.", code: .usage)
-            }
-            try script.add(String(decoding: line, as: UTF8.self)[...])
+            guard let line = try context.console.readLine() else { throw Self.incomplete }
+            try script.add(line[...])
         }
         return script
+    }
+
+    private static var incomplete: CommandError {
+        CommandError("standard input ended before the transaction was complete\nNothing was changed.", code: .usage)
     }
 
     private static func lines(_ response: ResponseOp, _ notation: ByteNotation) -> Lines {

@@ -37,137 +37,77 @@ struct TransactionScript: Hashable, Sendable {
     init(_ options: ClientOptions) { self.options = options }
 
     /// Parses a complete script. Parts may be missing at its end, and it may end with any number of empty lines.
-    init(_ text: String, _ options: ClientOptions) throws(Failure) {
+    init(_ text: [UInt8], _ options: ClientOptions) throws(Failure) {
         self.init(options)
-        // Windows files have CR LF line endings, which Swift treats as one character, and may begin with a byte order mark.
-        let text = text.replacing("\r\n", with: "\n").replacing("\u{FEFF}", with: "", maxReplacements: 1)
-        for line in text.split(separator: "\n", omittingEmptySubsequences: false) {
-            if part == .end { part = .failure }
-            try add(line)
-        }
+        var lines = text.dropFirst(text.starts(with: "\u{FEFF}".utf8) ? 3 : 0)
+            .split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+        if lines.last?.isEmpty == true { lines.removeLast() }
+        for line in lines { try add(line) }
     }
 
+    init(_ text: String, _ options: ClientOptions) throws(Failure) { try self.init(Array(text.utf8), options) }
+
     /// Parses the next line. An empty line ends a part.
-    mutating func add(_ line: Substring) throws(Failure) {
+    mutating func add(_ line: ArraySlice<UInt8>) throws(Failure) {
         lineCount += 1
-        var line = line.drop(while: Self.isSpace)
-        while line.last.map(Self.isSpace) == true { line.removeLast() }
-        guard !line.hasPrefix("#") else { return }
-        guard !line.isEmpty else {
+        guard let first = line.first(where: { !ScriptWords.isSpace($0) }) else {
             part = Part(rawValue: part.rawValue + 1) ?? .end
             return
         }
-        do throws(SyntaxFailure) {
+        guard first != UInt8(ascii: "#") else { return }
+        do throws(ScriptWords.Failure) {
             switch part {
             case .comparisons: request.compares.append(try ScriptCondition.parse(line, options.notation))
             case .success: request.success.append(try Self.operation(line, options))
             case .failure: request.failure.append(try Self.operation(line, options))
-            case .end: break
+            case .end:
+                throw ScriptWords.Failure(
+                    problem: "the third empty line has ended the transaction: write one empty line between its parts")
             }
         } catch {
-            throw Failure(line: lineCount, problem: error.text)
-        }
-    }
-
-    private static func isSpace(_ character: Character) -> Bool { [" ", "\t", "\r"].contains(character) }
-
-    struct SyntaxFailure: Error {
-        var text: String
-    }
-
-    static func words(_ text: Substring) throws(SyntaxFailure) -> [String] {
-        do throws(ScriptWords.Failure) {
-            return try ScriptWords.split(text)
-        } catch {
-            throw SyntaxFailure(text: error.problem)
+            throw Failure(line: lineCount, problem: error.problem)
         }
     }
 
     /// Parses an operation. It has the same syntax as the client command with the same name, and the same table describes it.
-    private static func operation(_ text: Substring, _ options: ClientOptions) throws(SyntaxFailure) -> RequestOp {
-        let words = try words(text)
+    private static func operation(_ text: ArraySlice<UInt8>, _ options: ClientOptions) throws(ScriptWords.Failure)
+        -> RequestOp
+    {
+        let words = try ScriptWords.split(text)
         let entries = [GetCommand.entry, PutCommand.entry, DeleteCommand.entry]
         guard let name = words.first, entries.contains(where: { $0.name == name }) else {
-            throw SyntaxFailure(text: "unknown operation: use get, put or del")
+            throw ScriptWords.Failure(problem: "unknown operation: use get, put or del")
         }
         do throws(UsageError) {
             guard case .run(_, var line) = try ArgumentParser(commands: entries, environment: [:]).parse(words) else {
                 throw UsageError(name, "help is not available in transactions")
             }
             let allowed = (entries.first { $0.name == name }?.flags ?? []) + notations
-            if let flag = line.flags.keys.sorted().first(where: { name in !allowed.contains { $0.name == name } }) {
+            let others = Set(line.flags.keys).subtracting(Set(allowed.map(\.name)).subtracting(flagsOfCommands))
+            if let flag = others.min() {
                 throw line.problem("--\(flag) is not supported in transactions")
             }
             if line.options.notation == .text { line.options.notation = options.notation }
             return try operation(line)
         } catch {
-            throw SyntaxFailure(text: "\(error.command): \(error.problem)")
+            throw ScriptWords.Failure(problem: "\(error.command): \(error.problem)")
         }
     }
 
     private static let notations: [any FlagDescription] = [ClientOptions.hex, ClientOptions.base64]
+    /// They would have no effect in an operation.
+    private static let flagsOfCommands = [OutcomeCommand.flag.name, GetCommand.valueOnly.name]
 
     private static func operation(_ line: ParsedArguments) throws(UsageError) -> RequestOp {
         switch line.command {
         case "get": return RequestOp(request: .range(try GetCommand(line).request))
         case "del": return RequestOp(request: .deleteRange(try DeleteCommand(line).request))
         default:
-            let put = try PutCommand(line)
-            guard !put.readsInput else { throw line.problem("missing VALUE") }
-            return RequestOp(request: .put(put.request))
+            var put = try PutCommand(line).request
+            guard line.words.count > 1 || put.ignoreValue else { throw line.problem("missing VALUE") }
+            // Here - is a value too.
+            put.value = try line.bytes(1)
+            return RequestOp(request: .put(put))
         }
-    }
-}
-
-/// Parses a comparison of a transaction script, such as `mod("config/region") = "42"`.
-enum ScriptCondition {
-    private static let form =
-        #"invalid comparison: write value("KEY") = "VALUE", with value, version, create, mod or lease, and =, !=, < or >"#
-    private static let relations: [String: Compare.CompareResult] = [
-        "=": .equal, "!=": .notEqual, "<": .less, ">": .greater,
-    ]
-
-    static func parse(
-        _ line: Substring, _ notation: ByteNotation
-    ) throws(TransactionScript.SyntaxFailure) -> Compare {
-        let target = line.prefix { $0 != "(" }.filter { $0 != " " && $0 != "\t" }
-        // The key is quoted or contains no parenthesis.
-        let words = try TransactionScript.words(line.dropFirst(line.prefix { $0 != "(" }.count + 1))
-        guard words.count == 3, words[0].hasSuffix(")"), let relation = relations[words[1]]
-        else { throw TransactionScript.SyntaxFailure(text: form) }
-        guard let key = notation.read(String(words[0].dropLast())) else {
-            throw TransactionScript.SyntaxFailure(text: "the key is not valid \(notation.rawValue)")
-        }
-        let (property, operand) = try operand(target, words[2], notation)
-        return Compare(result: relation, target: property, key: key, operand: operand)
-    }
-
-    private static func operand(
-        _ target: String, _ text: String, _ notation: ByteNotation
-    ) throws(TransactionScript.SyntaxFailure) -> (Compare.CompareTarget, Compare.Operand) {
-        switch target {
-        case "value", "val":
-            guard let bytes = notation.read(text) else {
-                throw TransactionScript.SyntaxFailure(text: "the value is not valid \(notation.rawValue)")
-            }
-            return (.value, .value(bytes))
-        case "version", "ver": return (.version, .version(try number(text)))
-        case "create", "c": return (.create, .createRevision(try number(text)))
-        case "mod", "m": return (.mod, .modRevision(try number(text)))
-        case "lease":
-            guard let lease = FlagValueType.leaseOrNone.read(text) else {
-                throw TransactionScript.SyntaxFailure(
-                    text: "\(text) is not a lease ID: use one such as 32695410dcc0ca06")
-            }
-            return (.lease, .lease(lease?.number ?? 0))
-        default: throw TransactionScript.SyntaxFailure(text: form)
-        }
-    }
-
-    private static func number(_ text: String) throws(TransactionScript.SyntaxFailure) -> Int64 {
-        guard let number = Int64(text), number >= 0 else {
-            throw TransactionScript.SyntaxFailure(text: "\(UsageError.quoted(text)) is not a number")
-        }
-        return number
     }
 }

@@ -127,8 +127,9 @@ extension CommandWorkload {
         let (key, other) = (Array(draw.key(worker).utf8), Array("\(draw.prefix)other".utf8))
         var request = TxnRequest()
         request.compares = (0...worker.draw(below: 2)).map { _ in draw.compare(worker, ofRange: false) }
+        let quotes = worker.pick(["", #"{"a":1}"#, "='b'"])
         let operations: [RequestOp.Request] = [
-            .put(PutRequest(key: key, value: Array(draw.mark().utf8))), .range(RangeRequest(key: key)),
+            .put(PutRequest(key: key, value: Array((draw.mark() + quotes).utf8))), .range(RangeRequest(key: key)),
             .deleteRange(DeleteRangeRequest(key: other)),
             .put(PutRequest(key: other, value: Array(draw.mark().utf8))),
         ]
@@ -157,7 +158,7 @@ extension CommandWorkload {
             }
         let relation =
             compare.result == .equal ? "=" : compare.result == .notEqual ? "!=" : compare.result == .less ? "<" : ">"
-        return "\(name)(\"\(compare.key.string)\") \(relation) \"\(operand)\""
+        return "\(name)(\"\(compare.key.string)\") \(relation) \"\(operand.replacing("\"", with: "\\\""))\""
     }
 
     private static func words(of operation: RequestOp, _ notation: Notation = .text) -> [String] {
