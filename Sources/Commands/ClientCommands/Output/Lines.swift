@@ -1,4 +1,4 @@
-/// Lines of output, which may contain any bytes.
+/// Lines of output. A `String` always takes one line, so no name in it can make a row appear. Bytes are data, and stay as they are.
 struct Lines: Sendable {
     private(set) var bytes: [UInt8] = []
 
@@ -8,7 +8,7 @@ struct Lines: Sendable {
 
     init(_ lines: some Sequence<String>) { for line in lines { add(line) } }
 
-    mutating func add(_ line: String) { add(Array(line.utf8)) }
+    mutating func add(_ line: String) { add(Array(VisibleText.line(line).utf8)) }
 
     mutating func add(_ line: [UInt8]) {
         bytes += line

@@ -23,10 +23,13 @@ enum VisibleText {
             as: UTF8.self)
     }
 
-    /// Escapes only control characters and line separators, so that the text takes one line.
+    /// Escapes only control characters other than tabs, line separators and changes of direction, so that the text takes one line.
     static func line(_ text: String) -> String {
+        guard text.utf8.contains(where: { $0 < 0x20 || $0 > 0x7E }) else { return text }
         let bytes = write(Array(text.utf8), escapesBackslash: false) { scalar, _ in
-            ![.control, .lineSeparator, .paragraphSeparator].contains(scalar.properties.generalCategory)
+            scalar == "\t"
+                || ![.control, .lineSeparator, .paragraphSeparator].contains(scalar.properties.generalCategory)
+                    && !isDirection(scalar)
         }
         return String(decoding: bytes, as: UTF8.self)
     }

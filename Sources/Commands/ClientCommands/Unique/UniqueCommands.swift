@@ -115,9 +115,10 @@ struct UniqueGetCommand: CheckingCommand {
             case .blocked: ("blocked", "\(value) has no owner: \(check.blockText)", nil)
             case .unfit(let reason): ("unfit", "\(value) cannot be claimed: \(reason)", nil)
             }
+        var lines = Lines()
+        if let claim { lines.add(Array(claim.owner.utf8)) }
         try context.show(
-            Lines(claim.map { [$0.owner] } ?? []),
-            json: .members(["state": .text(name), "claim": claim?.json]),
+            lines, json: .members(["state": .text(name), "claim": claim?.json]),
             table: TextTable(["state"] + Claim.titles, [[name] + (claim?.cells ?? [value, "", "", ""])]))
         if claim == nil { context.note("holdfast unique get: \(text)") }
         return claim == nil ? .failed : .done
@@ -187,7 +188,7 @@ struct UniqueListCommand: ClientCommand {
             try await client.uniqueNames(in: namespace).list(beginningWith: prefix, of: owner, limit: limit)
         }
         try context.show(
-            Lines(claims.map { VisibleText.line("\($0.value), \($0.owner)") }),
+            Lines(claims.map { "\($0.value), \($0.owner)" }),
             json: .members(["claims": .array(claims.map(\.json))]),
             table: TextTable(Claim.titles, claims.map(\.cells)))
         return .done
