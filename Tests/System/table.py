@@ -93,6 +93,7 @@ PARTS = [
       for area, needs in {"locks": [], "registries": ["curl"], "members": ["etcdctl"], "copies": [*ETCD, "strace"],
                           "users": ["openssl"], "topics": ["curl"], "moves": ETCD, "backups": [], "clients": [],
                           "positions": [], "relays": [], "turns": []}.items()),
+    Part("command-line", tests("promises/command_line.py"), GATE, after=RELEASE, needs=["etcd-3.5"]),
     Part("make-mirror", tests("promises/make_mirror.py"), GATE, after=RELEASE, needs=ETCD),
     Part("streams", tests("applications/streams/suite.py"), after=RELEASE, needs=GO),
     Part("kubernetes", tests("applications/kubernetes.py"), after=RELEASE, needs=["kubernetes", "etcdctl", "openssl"]),

@@ -13,7 +13,7 @@ internal import ServerConfiguration
 @main
 enum ClusterProgram {
     nonisolated static func main() {
-        let arguments = Array(CommandLine.arguments.dropFirst())
+        let arguments = ProgramEnvironment.arguments
         do throws(CommandError) {
             exit(try run(try ClusterCommand(arguments)))
         } catch {

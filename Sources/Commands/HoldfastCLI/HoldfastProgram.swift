@@ -17,8 +17,8 @@ enum HoldfastProgram {
             _ = write(STDERR_FILENO, text, text.utf8.count)
             exit(2)
         }
-        let program = CommandLine.arguments.first ?? ""
-        let arguments = Array(CommandLine.arguments.dropFirst())
+        let program = ProgramEnvironment.program
+        let arguments = ProgramEnvironment.arguments
         let environment = ProgramEnvironment.read()
         if ServeDialect(program: program) == .etcd {
             exit(EtcdProgram.run(arguments: arguments, environment: environment))

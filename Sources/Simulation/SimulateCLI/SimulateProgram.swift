@@ -13,7 +13,7 @@ enum SimulateProgram {
     nonisolated static func main() {
         Signal.ignoreBrokenPipe()
         do throws(CommandError) {
-            exit(try run(Array(CommandLine.arguments.dropFirst())))
+            exit(try run(ProgramEnvironment.arguments))
         } catch {
             Terminal.write("simulate: \(error)\n", to: .error)
             exit(error.exitCode)

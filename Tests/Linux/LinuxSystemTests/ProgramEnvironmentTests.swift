@@ -3,10 +3,11 @@ import Testing
 @testable import LinuxSystem
 
 @Suite struct ProgramEnvironmentTests {
-    @Test("the environment is read as the kernel gives it")
+    @Test("the environment is read as the C library gives it")
     func environment() {
-        let bytes = Array("A=1\0B=\0=nothing\0C\0D=x=y\0A=2".utf8)
-        #expect(ProgramEnvironment.parse(bytes) == ["A": "1", "B": "", "D": "x=y"])
+        let entries = ["A=1", "B=", "=nothing", "C", "D=x=y", "A=2"].map { Array($0.utf8) }
+        #expect(ProgramEnvironment.parse(entries) == ["A": "1", "B": "", "D": "x=y"])
         #expect(ProgramEnvironment.read()["PATH"] != nil)
+        #expect([ProgramEnvironment.program] + ProgramEnvironment.arguments == CommandLine.arguments)
     }
 }

@@ -11,7 +11,7 @@ internal import ChaosCore
 @main
 enum ChaosProgram {
     nonisolated static func main() {
-        let arguments = Array(CommandLine.arguments.dropFirst())
+        let arguments = ProgramEnvironment.arguments
         do throws(CommandError) {
             exit(try run(try ChaosCommand(arguments)))
         } catch {

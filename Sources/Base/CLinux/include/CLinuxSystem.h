@@ -169,6 +169,10 @@ int64_t clinux_write(int descriptor, const void *bytes, size_t count);
 
 // MARK: Processes and threads
 
+// The arguments of this process, and its variables as `NAME=value`. Each list ends with NULL.
+char *const *clinux_arguments(void);
+char *const *clinux_variables(void);
+
 // Starts a program. `descriptors[i]` becomes descriptor i of the child; signals are reset to their defaults and
 // unblocked. Returns 0 or an errno value.
 int clinux_spawn(

@@ -14,6 +14,12 @@ extension ClientProgram {
             switch start(arguments, interruption) {
             case .ended(let code): return code.rawValue
             case .pending(let work, let runsPrograms):
+                guard !runsPrograms || (try? ProcessStatistics(pid: ThisProcess.id)) != nil else {
+                    let text =
+                        "holdfast: mount /proc, in which the processes of the program are found. It was not started.\n"
+                    _ = Console.standard.write(Array(text.utf8), .error)
+                    return ExitCode.failed.rawValue
+                }
                 let code = try runToEnd(work, runsPrograms: runsPrograms, interruption)
                 guard let error = Console.outputError.withLock({ $0 }) else { return code }
                 throw SystemError(error, call: "write", subject: "standard output")

@@ -1,35 +1,46 @@
+internal import CLinux
 internal import Glibc
 
-/// The environment variables with which this process was started. Only for the entry points of programs, and for their child processes.
+/// The arguments and environment variables of this process. Only for the entry points of programs, and for their child processes.
+///
+/// They come from the C library. /proc may not be mounted, and a program with capabilities may not read its own files there.
 public enum ProgramEnvironment {
-    private static let bytesMax = 8 << 20
+    /// The path by which the program was started.
+    public static var program: String { entries(clinux_arguments()).first.map(text) ?? "" }
 
-    /// Reads the variables from /proc; empty if that is not mounted.
-    public static func read() -> [String: String] { parse(bytes) }
+    /// The arguments after the name of the program.
+    public static var arguments: [String] { entries(clinux_arguments()).dropFirst().map(text) }
 
-    private static var bytes: [UInt8] {
-        (try? File.open("/proc/self/environ", .read).readAll(bytesMax: bytesMax)) ?? []
-    }
+    public static func read() -> [String: String] { parse(entries(clinux_variables())) }
 
     /// Names the first argument, or variable with one of these prefixes, that a `String` would change.
     public static func invalidText(inVariables prefixes: [String]) -> String? {
-        for index in (0..<Int(CommandLine.argc)).dropFirst() {
-            if let text = CommandLine.unsafeArgv[index], String(validatingCString: text) == nil {
-                return "argument \(index)"
-            }
+        func isInvalid(_ entry: [UInt8]) -> Bool { String(validating: entry, as: UTF8.self) == nil }
+        if let index = entries(clinux_arguments()).dropFirst().firstIndex(where: isInvalid) {
+            return "argument \(index)"
         }
-        let invalid = bytes.split(separator: 0).first { entry in
-            prefixes.contains { entry.starts(with: $0.utf8) } && String(validating: entry, as: UTF8.self) == nil
+        let invalid = entries(clinux_variables()).first { entry in
+            prefixes.contains { entry.starts(with: $0.utf8) } && isInvalid(entry)
         }
-        return invalid.map { String(decoding: $0.prefix { $0 != UInt8(ascii: "=") }, as: UTF8.self) }
+        return invalid.map { text(Array($0.prefix { $0 != UInt8(ascii: "=") })) }
     }
 
     /// `NAME=value` as a C string. A variable of this process that is not UTF-8 gets its bytes back.
     static func original(of variable: String) -> [CChar] {
         guard variable.unicodeScalars.contains("\u{FFFD}"),
-            let entry = bytes.split(separator: 0).first(where: { String(decoding: $0, as: UTF8.self) == variable })
+            let entry = entries(clinux_variables()).first(where: { text($0) == variable })
         else { return Array(variable.utf8CString) }
         return entry.map { CChar(truncatingIfNeeded: $0) } + [0]
+    }
+
+    private static func text(_ bytes: [UInt8]) -> String { String(decoding: bytes, as: UTF8.self) }
+
+    private static func entries(_ list: UnsafePointer<UnsafeMutablePointer<CChar>?>?) -> [[UInt8]] {
+        var entries: [[UInt8]] = []
+        while let entry = list?[entries.count] {
+            entries.append(Array(UnsafeRawBufferPointer(start: entry, count: strlen(entry))))
+        }
+        return entries
     }
 
     /// Otherwise a file or a socket would take the place of one that is closed. Writes to it still fail.
@@ -37,10 +48,10 @@ public enum ProgramEnvironment {
         for descriptor in 0...STDERR_FILENO where fcntl(descriptor, F_GETFD) < 0 { _ = open("/dev/null", O_RDONLY) }
     }
 
-    /// Parses strings of the form `NAME=value`, each terminated by a zero byte. Ignores other strings. Of duplicates the first counts.
-    static func parse(_ bytes: [UInt8]) -> [String: String] {
+    /// Parses strings of the form `NAME=value`. Ignores other strings. Of duplicates the first counts.
+    static func parse(_ entries: [[UInt8]]) -> [String: String] {
         var variables: [String: String] = [:]
-        for entry in bytes.split(separator: 0) {
+        for entry in entries {
             guard let equals = entry.firstIndex(of: UInt8(ascii: "=")), equals > entry.startIndex else { continue }
             let name = String(decoding: entry[..<equals], as: UTF8.self)
             if variables[name] == nil { variables[name] = String(decoding: entry[(equals + 1)...], as: UTF8.self) }
