@@ -27,7 +27,10 @@ persistence:
   # Default: the default class of the Kubernetes cluster.
   storageClass: ""
 
-# Each secret has the keys tls.crt, tls.key and ca.crt. Without a secret the port has no TLS.
+# true: a port without a secret below has no TLS, and any pod that reaches it can read and write.
+insecure: false
+
+# Each secret has the keys tls.crt, tls.key and ca.crt. For a port without a secret the chart makes the certificates.
 tls:
   client:
     # The members' certificate for clients, and the CA that verifies members and clients.
@@ -37,11 +40,12 @@ tls:
     # The client certificate of the chart's scripts. Default: the one in secretName.
     adminSecretName: ""
   peer:
-    # The members' certificate for each other. It cannot be added or removed after the installation.
+    # The members' certificate for each other. Whether they use TLS cannot be changed after the installation.
     secretName: ""
 
 auth:
   # If you enable authentication: a secret with the keys username and password of a user with the role root.
+  # It is not needed if the chart makes the certificates, and clients need one: the scripts then have that of root.
   secretName: ""
 
 # How long a script waits for other pods or for a membership change before it fails.

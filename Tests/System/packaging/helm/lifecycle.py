@@ -312,6 +312,27 @@ def switch_over(following, first, second, _revision):
     run(binary, "migrate", *first, *second)
 
 
+def default_values(node):
+    """The chart's own certificates, with authentication and without a password for its scripts."""
+    release = Release(node, manifest("default"))
+    release.create(0, 1, 2)
+    release.wait_until_ready()
+    secret = scratch / "secrets/shop-holdfast-client-tls"
+    client = Client(release, "https", "--cacert", secret / "ca.crt", "--cert", secret / "tls.crt", "--key", secret / "tls.key")
+    client.verify(3)
+    assert Client(release, "https", *client.flags[:2], "--timeout", "1s").call("get", "key/0") is None, "a client without a certificate was accepted"
+    for words in (["user", "add", "root:secret"], ["auth", "enable"]):
+        done = release.pods[0].execute("holdfast", *words, "--timeout", "60s")
+        assert done.returncode == 0, done.stderr
+    assert client.call("get", "key/0") is None, "the applications' certificate has permissions"
+    (claim,) = [item for item in release.manifest.all("Job") if Manifest.events(item) == [None]]
+    assert release.job("claim", claim["spec"]["template"])[0] == 0, "the job that mounts the claim failed"
+    job = release.manifest.one("CronJob")["spec"]["jobTemplate"]["spec"]["template"]
+    assert release.job("backup", job)[0] == 0, "the backup job failed"
+    release.kill_all()
+    passed("with the default values only clients with the chart's certificate are served")
+
+
 def main():
     os.umask(0o022)
     node = Node(binary, scratch)
@@ -342,6 +363,7 @@ def main():
     lost_majority(store, client)
     restore(node, keys)
     one_member(node)
+    default_values(node)
     with Lab() as lab:
         as_target(node, lab, "mirror", programs.holdfast(), ["mirror", "start"], take_over)
         as_target(node, lab, "migrate", programs.etcd_3_5(), ["migrate", "--follow-only"], switch_over)

@@ -4,6 +4,7 @@ A pod is a network namespace with a new address. A container is a process with i
 that has only holdfast, busybox and their libraries. Start this only in the namespaces that `run` makes.
 """
 
+import base64
 import http.client
 import itertools
 import json
@@ -162,7 +163,7 @@ class Pod:
     def environment(self, container):
         assert not self.spec["enableServiceLinks"], "variables for services are not implemented"
         variables = dict(self.node.environment)
-        for variable in container["env"]:
+        for variable in container.get("env", []):
             source = variable.get("valueFrom", {})
             if "fieldRef" in source:
                 value = {"metadata.name": self.name, "status.podIP": self.address}[source["fieldRef"]["fieldPath"]]
@@ -257,6 +258,11 @@ class Release:
     def apply(self, manifest):
         self.manifest = manifest
         self.node.store(manifest.config_maps())
+        for item in manifest.all("Secret"):
+            directory = self.node.scratch / "secrets" / item["metadata"]["name"]
+            directory.mkdir(exist_ok=True)
+            for key, text in item["data"].items():
+                (directory / key).write_bytes(base64.b64decode(text))
         stateful_set = manifest.one("StatefulSet")
         self.name, self.spec = stateful_set["metadata"]["name"], stateful_set["spec"]
         self.domain = f"{self.spec['serviceName']}.{stateful_set['metadata']['namespace']}.svc.cluster.local"
@@ -312,8 +318,7 @@ class Release:
         return code, pod.log(template["spec"]["containers"][0]["name"])
 
     def hook(self, manifest, event):
-        job = manifest.one("Job")
-        assert event in manifest.events(job)
+        (job,) = [item for item in manifest.all("Job") if event in manifest.events(item)]
         self.node.store(manifest.config_maps(event))
         return self.job(job["metadata"]["name"], job["spec"]["template"])
 

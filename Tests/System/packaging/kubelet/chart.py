@@ -65,7 +65,7 @@ class Release:
         run("age-keygen", "-o", "backup.key")
         recipient = run("age-keygen", "-y", "backup.key").strip()
         self.kubernetes.helm("install", "store", CHART, "--set",
-                             f"backup.enabled=true,backup.recipients={{{recipient}}},resources.limits.memory=512Mi")
+                             f"insecure=true,backup.enabled=true,backup.recipients={{{recipient}}},resources.limits.memory=512Mi")
         self.wait_for(3)
         self.kubectl("exec", "store-holdfast-0", "-c", "holdfast", "--", "holdfast", "check")
 

@@ -187,6 +187,16 @@ serve() {
         --listen-metrics-urls "http://$any:2381"
 }
 
-if has_data; then check_data "$1"; fi
+# The member list has the peers' URLs, so a pod with another scheme could never join. Helm does not see the volumes.
+check_scheme() {
+    if [ ! -e "$first_start" ] || grep -Fq "=$CHART_PEER_SCHEME://" "$first_start"; then return 0; fi
+    if [ "$CHART_PEER_SCHEME" = https ]; then way="insecure=true, and no tls.peer.secretName"; else way="insecure=false"; fi
+    fail "this volume is of a cluster whose peers do not use $CHART_PEER_SCHEME, and that cannot be changed: set $way"
+}
+
+if has_data; then
+    check_scheme
+    check_data "$1"
+fi
 if ! has_data; then prepare_first_start; fi
 if [ "$1" = serve ]; then serve; fi

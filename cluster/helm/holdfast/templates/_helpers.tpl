@@ -8,8 +8,27 @@
 {{ include "holdfast.name" . }}-members.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}
 
+{{/* The names of the TLS secrets: the given ones, or else those of certificates.yaml. Empty for a port without TLS. */}}
+{{- define "holdfast.serverSecret" -}}
+{{ .Values.tls.client.secretName | default (ternary (printf "%s-server-tls" (include "holdfast.name" .)) "" (not .Values.insecure)) }}
+{{- end }}
+
+{{- define "holdfast.peerSecret" -}}
+{{ .Values.tls.peer.secretName | default (ternary (printf "%s-peer-tls" (include "holdfast.name" .)) "" (not .Values.insecure)) }}
+{{- end }}
+
+{{- define "holdfast.adminSecret" -}}
+{{- if include "holdfast.serverSecret" . -}}
+{{ .Values.tls.client.adminSecretName | default .Values.tls.client.secretName | default (printf "%s-admin-tls" (include "holdfast.name" .)) }}
+{{- end }}
+{{- end }}
+
 {{- define "holdfast.clientScheme" -}}
-{{ if .Values.tls.client.secretName }}https{{ else }}http{{ end }}
+{{ if include "holdfast.serverSecret" . }}https{{ else }}http{{ end }}
+{{- end }}
+
+{{- define "holdfast.peerScheme" -}}
+{{ if include "holdfast.peerSecret" . }}https{{ else }}http{{ end }}
 {{- end }}
 
 {{- define "holdfast.releaseLabels" -}}
@@ -69,9 +88,9 @@ securityContext:
 - {name: CHART_NAME, value: {{ include "holdfast.name" . | quote }}}
 - {name: CHART_DOMAIN, value: {{ include "holdfast.domain" . | quote }}}
 - {name: CHART_CLIENT_SCHEME, value: {{ include "holdfast.clientScheme" . }}}
-- {name: CHART_PEER_SCHEME, value: {{ if .Values.tls.peer.secretName }}https{{ else }}http{{ end }}}
+- {name: CHART_PEER_SCHEME, value: {{ include "holdfast.peerScheme" . }}}
 - {name: CHART_WAIT_SECONDS, value: {{ .Values.waitSeconds | int | quote }}}
-{{- if .Values.tls.client.secretName }}
+{{- if include "holdfast.serverSecret" . }}
 - {name: ETCDCTL_CACERT, value: /etc/holdfast/admin/ca.crt}
 {{- if .Values.tls.client.requireCertificate }}
 - {name: ETCDCTL_CERT, value: /etc/holdfast/admin/tls.crt}
@@ -86,16 +105,14 @@ securityContext:
 
 {{- define "holdfast.scriptMounts" -}}
 - {name: scripts, mountPath: /etc/holdfast/scripts, readOnly: true}
-{{- if .Values.tls.client.secretName }}
+{{- if include "holdfast.serverSecret" . }}
 - {name: admin-tls, mountPath: /etc/holdfast/admin, readOnly: true}
 {{- end }}
 {{- end }}
 
 {{- define "holdfast.adminVolume" -}}
-{{- with .Values.tls.client }}
-{{- if .secretName -}}
-- {name: admin-tls, secret: {secretName: {{ .adminSecretName | default .secretName | quote }}, defaultMode: 288}} # 0440
-{{- end }}
+{{- with include "holdfast.adminSecret" . -}}
+- {name: admin-tls, secret: {secretName: {{ quote . }}, defaultMode: 288}} # 0440
 {{- end }}
 {{- end }}
 
@@ -111,7 +128,7 @@ env:
   # For client commands in `kubectl exec`.
   - name: ETCDCTL_ENDPOINTS
     value: {{ include "holdfast.clientScheme" . }}://$(POD_NAME).{{ include "holdfast.domain" . }}:2379
-  {{- if .Values.tls.client.secretName }}
+  {{- if include "holdfast.serverSecret" . }}
   - {name: HOLDFAST_CERT_FILE, value: /etc/holdfast/client/tls.crt}
   - {name: HOLDFAST_KEY_FILE, value: /etc/holdfast/client/tls.key}
   {{- if .Values.tls.client.requireCertificate }}
@@ -119,7 +136,7 @@ env:
   - {name: HOLDFAST_CLIENT_CERT_AUTH, value: "true"}
   {{- end }}
   {{- end }}
-  {{- if .Values.tls.peer.secretName }}
+  {{- if include "holdfast.peerSecret" . }}
   - {name: HOLDFAST_PEER_CERT_FILE, value: /etc/holdfast/peer/tls.crt}
   - {name: HOLDFAST_PEER_KEY_FILE, value: /etc/holdfast/peer/tls.key}
   - {name: HOLDFAST_PEER_TRUSTED_CA_FILE, value: /etc/holdfast/peer/ca.crt}
@@ -139,10 +156,10 @@ volumeMounts:
   - {name: data, mountPath: /var/lib/holdfast}
   - {name: run, mountPath: /run/holdfast}
   {{- include "holdfast.scriptMounts" . | nindent 2 }}
-  {{- if .Values.tls.client.secretName }}
+  {{- if include "holdfast.serverSecret" . }}
   - {name: client-tls, mountPath: /etc/holdfast/client, readOnly: true}
   {{- end }}
-  {{- if .Values.tls.peer.secretName }}
+  {{- if include "holdfast.peerSecret" . }}
   - {name: peer-tls, mountPath: /etc/holdfast/peer, readOnly: true}
   {{- end }}
   {{- if .Values.restore.file }}
@@ -159,6 +176,17 @@ volumeMounts:
 {{- end }}
 {{- if and .Values.tls.client.adminSecretName (not .Values.tls.client.secretName) }}
 {{- fail "tls.client.adminSecretName requires tls.client.secretName" }}
+{{- end }}
+{{- $installed := dict }}
+{{- range dig "spec" "template" "spec" "containers" list (lookup "apps/v1" "StatefulSet" .Release.Namespace $name) }}
+{{- range .env }}{{ $_ := set $installed .name .value }}{{ end }}
+{{- end }}
+{{- $peerScheme := include "holdfast.peerScheme" . }}
+{{- if or (and (eq (get $installed "CHART_PEER_SCHEME") "http") (eq $peerScheme "https")) (and (eq (get $installed "CHART_CLIENT_SCHEME") "http") (not .Values.insecure) (not .Values.tls.client.secretName)) }}
+{{- fail "this release has a port without TLS. To keep it so, set insecure=true, and add no tls.peer.secretName. For a secure cluster, restore a backup into a new release" }}
+{{- end }}
+{{- if and (eq (get $installed "CHART_PEER_SCHEME") "https") (eq $peerScheme "http") }}
+{{- fail "the peers of this release use TLS, and that cannot be changed: keep tls.peer.secretName, or set insecure=false" }}
 {{- end }}
 {{- if ne (empty .Values.restore.file) (empty .Values.restore.existingClaim) }}
 {{- fail "restore.file and restore.existingClaim require each other" }}

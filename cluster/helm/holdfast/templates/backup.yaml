@@ -1,3 +1,22 @@
+{{- define "holdfast.claimPod" -}}
+metadata:
+  labels:
+    {{- include "holdfast.releaseLabels" . | nindent 4 }}
+    app.kubernetes.io/component: backup
+spec:
+  {{- include "holdfast.pod" . | nindent 2 }}
+  restartPolicy: Never
+  containers:
+    - name: claim
+      command: [/bin/sh, -c, "true"]
+      {{- include "holdfast.container" . | nindent 6 }}
+      resources: {{ .Values.jobResources | default dict | toJson }}
+      volumeMounts:
+        - {name: backup, mountPath: /backup}
+  volumes:
+    - {name: backup, persistentVolumeClaim: {claimName: {{ include "holdfast.name" . }}-backup}}
+{{- end }}
+
 {{- if .Values.backup.enabled }}
 {{- $name := include "holdfast.name" . -}}
 apiVersion: batch/v1
@@ -58,5 +77,17 @@ spec:
   resources:
     requests:
       storage: {{ .Values.backup.size }}
+---
+# Most storage classes bind a claim only when a pod mounts it, and `helm --wait` waits for that. This pod does nothing else.
+{{- $pod := include "holdfast.claimPod" . }}
+apiVersion: batch/v1
+kind: Job
+metadata:
+  # The pod of a job cannot be changed, so an upgrade that changes it needs another job.
+  name: {{ $name }}-claim-{{ sha256sum $pod | trunc 8 }}
+  namespace: {{ .Release.Namespace | quote }}
+  labels: {{- include "holdfast.labels" . | nindent 4 }}
+spec:
+  template: {{- $pod | nindent 4 }}
 {{- end }}
 {{- end }}

@@ -83,10 +83,10 @@ spec:
         - {name: scripts, configMap: {name: {{ $name }}}}
         - {name: run, emptyDir: {medium: Memory, sizeLimit: 1Mi}}
         {{- include "holdfast.adminVolume" . | nindent 8 }}
-        {{- with .Values.tls.client.secretName }}
+        {{- with include "holdfast.serverSecret" . }}
         - {name: client-tls, secret: {secretName: {{ quote . }}, defaultMode: 288}} # 0440
         {{- end }}
-        {{- with .Values.tls.peer.secretName }}
+        {{- with include "holdfast.peerSecret" . }}
         - {name: peer-tls, secret: {secretName: {{ quote . }}, defaultMode: 288}} # 0440
         {{- end }}
         {{- with .Values.restore.identitySecretName }}
