@@ -54,7 +54,7 @@ __attribute__((target("bmi2"))) static void add_blocks_with_bmi2(uint32_t *state
 }
 #endif
 
-// SHA256_CTX of OpenSSL 3, whose code uses the processor's vector or SHA instructions.
+// SHA256_CTX of OpenSSL 3 and 4, whose code uses the processor's vector or SHA instructions.
 struct system_context {
     uint32_t state[8], bits[2], pending[16], pending_count, digest_bytes;
 };
@@ -65,7 +65,8 @@ static int (*system_update)(struct system_context *, const void *, size_t);
 enum { SYSTEM_BLOCKS_MIN = 256 };
 
 static void load(void) {
-    void *library = dlopen("libcrypto.so.3", RTLD_NOW | RTLD_LOCAL);
+    void *library = dlopen("libcrypto.so.4", RTLD_NOW | RTLD_LOCAL);
+    if (!library) library = dlopen("libcrypto.so.3", RTLD_NOW | RTLD_LOCAL);
     if (library) *(void **)&system_update = dlsym(library, "SHA256_Update");
 }
 

@@ -20,6 +20,9 @@
     F(int, ASN1_TIME_to_tm, (const void *, struct tm *))                                                   \
     F(void *, X509_get_subject_name, (const void *))                                                       \
     F(void *, X509_get_issuer_name, (const void *))                                                        \
+    F(void *, X509_NAME_new, (void))                                                                       \
+    F(void, X509_NAME_free, (void *))                                                                      \
+    F(int, X509_set_subject_name, (void *, const void *))                                                  \
     F(int, X509_NAME_add_entry_by_txt, (void *, const char *, int, const unsigned char *, int, int, int))  \
     F(int, X509_NAME_print_ex, (void *, const void *, int, unsigned long))                                 \
     F(int, X509_set_issuer_name, (void *, const void *))                                                   \
@@ -100,7 +103,7 @@ int copenssl_new_key(const char *curve, char *text, size_t count) {
 // An empty value adds nothing.
 static int extend(void *certificate, void *issuer, int kind, const char *value) {
     if (!*value) return 1;
-    // Room for an X509V3_CTX, which has eight fields in OpenSSL 3.
+    // Room for an X509V3_CTX, which has eight fields in OpenSSL 3 and 4.
     void *context[16] = {0};
     X509V3_set_ctx(context, issuer, certificate, NULL, NULL, 0);
     void *extension = X509V3_EXT_conf_nid(NULL, context, kind, value);
@@ -119,6 +122,15 @@ static int add_extensions(void *certificate, void *issuer, const char *usage, co
            && extend(certificate, issuer, ISSUER_KEY_ID, issuer == certificate ? "" : "keyid,issuer");
 }
 
+// The name that a certificate returns is constant since OpenSSL 4.
+static int set_subject(void *certificate, const char *field, const char *name) {
+    void *subject = X509_NAME_new();
+    int is_good = subject && X509_NAME_add_entry_by_txt(subject, field, ASCII, (const unsigned char *)name, -1, -1, 0) == 1
+                  && X509_set_subject_name(certificate, subject) == 1;
+    X509_NAME_free(subject);
+    return is_good;
+}
+
 int copenssl_issue(
     const char *field, const char *name, const char *usage, const char *hosts, uint64_t serial, int64_t seconds,
     const char *key_text, const char *issuer_text, const char *issuer_key_text, char *text, size_t count) {
@@ -132,7 +144,7 @@ int copenssl_issue(
         && ASN1_INTEGER_set_uint64(X509_get_serialNumber(certificate), serial) == 1
         && X509_gmtime_adj(X509_getm_notBefore(certificate), -3600)
         && X509_gmtime_adj(X509_getm_notAfter(certificate), (long)seconds)
-        && X509_NAME_add_entry_by_txt(X509_get_subject_name(certificate), field, ASCII, (const unsigned char *)name, -1, -1, 0) == 1
+        && set_subject(certificate, field, name)
         && X509_set_issuer_name(certificate, X509_get_subject_name(issuer)) == 1 && X509_set_pubkey(certificate, key) == 1
         && X509_check_private_key(issuer, issuer_key) == 1 && add_extensions(certificate, issuer, usage, hosts)
         && X509_sign(certificate, issuer_key, EVP_PKEY_get_bits(issuer_key) > 256 ? EVP_sha512() : EVP_sha256()) > 0

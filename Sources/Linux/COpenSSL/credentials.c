@@ -161,7 +161,7 @@ const char *copenssl_load_credentials(void *library) {
     FUNCTIONS(COPENSSL_FIND)
     if (missing) return missing;
     rules_index = CRYPTO_get_ex_new_index(CLASS_SSL_CTX, 0, NULL, NULL, NULL, free_rules);
-    return rules_index < 0 ? "libssl.so.3 takes no data of ours" : NULL;
+    return rules_index < 0 ? "OpenSSL cannot allocate an index for application data" : NULL;
 }
 
 // MARK: Contexts

@@ -7,7 +7,7 @@
 
 // MARK: The library
 
-// As in OpenSSL 3's headers, which are not needed here: its functions keep their types for as long as the library keeps its major version.
+// As in the headers of OpenSSL 3 and 4, which are not needed here: its functions keep their types for as long as the library keeps its major version.
 #define FUNCTIONS(F)                                                                                     \
     F(const void *, TLS_server_method, (void))                                                           \
     F(const void *, TLS_client_method, (void))                                                           \
@@ -56,10 +56,14 @@ FUNCTIONS(COPENSSL_DECLARE)
 
 static const char *missing = NULL;
 
+void *copenssl_library;
+
 static void load(void) {
-    void *library = dlopen("libssl.so.3", RTLD_NOW | RTLD_LOCAL);
+    void *library = dlopen("libssl.so.4", RTLD_NOW | RTLD_LOCAL);
+    if (!library) library = dlopen("libssl.so.3", RTLD_NOW | RTLD_LOCAL);
+    copenssl_library = library;
     if (!library) {
-        missing = "libssl.so.3 is not there: install OpenSSL 3";
+        missing = "cannot load libssl.so.3 or libssl.so.4: install OpenSSL 3 or 4";
         return;
     }
     FUNCTIONS(COPENSSL_FIND)

@@ -5,10 +5,13 @@
 
 #include <dlfcn.h>
 
-// Each file lists its functions as F(result, name, arguments), with the types of OpenSSL 3's headers.
+// Each file lists its functions as F(result, name, arguments), with the types of the headers of OpenSSL 3 and 4.
 #define COPENSSL_DECLARE(result, name, arguments) static result(*name) arguments;
 #define COPENSSL_FIND(result, name, arguments) \
-    if (!(*(void **)&name = dlsym(library, #name))) missing = "libssl.so.3 lacks " #name;
+    if (!(*(void **)&name = dlsym(library, #name))) missing = "the system's OpenSSL lacks " #name;
+
+// The handle of libssl, after copenssl_load.
+extern void *copenssl_library;
 
 // These return NULL, or what the library lacks.
 const char *copenssl_load_credentials(void *library);

@@ -38,11 +38,7 @@ static const char *missing = NULL;
 static void load(void) {
     missing = copenssl_load();
     if (missing) return;
-    void *library = dlopen("libssl.so.3", RTLD_NOW | RTLD_LOCAL);
-    if (!library) {
-        missing = "libssl.so.3 is not there: install OpenSSL 3";
-        return;
-    }
+    void *library = copenssl_library;
     FUNCTIONS(COPENSSL_FIND)
 }
 

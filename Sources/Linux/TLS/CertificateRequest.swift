@@ -23,10 +23,11 @@ package struct CertificateRequest {
         (self.name, self.usage, self.hosts) = (name, usage, hosts)
     }
 
-    package static func newKey(curve: String = "P-256") throws(TLSError) -> String {
+    /// Its curve is P-256, which every TLS library supports. Chrome and gRPC's C library lack P-521, which etcd uses.
+    package static func newKey() throws(TLSError) -> String {
         try TLSError.requireLibrary()
         var text = [CChar](repeating: 0, count: textBytesMax)
-        guard copenssl_new_key(curve, &text, text.count) == 1 else {
+        guard copenssl_new_key("P-256", &text, text.count) == 1 else {
             throw TLSError("cannot make a key: \(TLSError.last())")
         }
         return String(terminated: text)

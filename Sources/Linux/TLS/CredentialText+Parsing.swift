@@ -3,7 +3,7 @@ internal import COpenSSL
 extension CredentialText {
     /// Passes the text to each function that loads such content into OpenSSL, and discards the result. For the fuzz target.
     ///
-    /// - Returns: whether OpenSSL accepts the text; nil if the system has no OpenSSL 3.
+    /// - Returns: whether OpenSSL accepts the text; nil if the system has no OpenSSL.
     package func loads(as content: Content) -> Bool? {
         guard copenssl_load() == nil, copenssl_load_signatures() == nil else { return nil }
         switch content {

@@ -41,7 +41,7 @@ public struct SelfSignedCertificate: Hashable, Sendable {
     func make() throws(TLSError) {
         var request = CertificateRequest("etcd", .server, hosts: hosts)
         request.field = "O"
-        let key = try CertificateRequest.newKey(curve: "P-521")
+        let key = try CertificateRequest.newKey()
         let certificate = try request.signed(for: key, seconds: Int64(years) * Self.secondsPerYear, by: nil)
         do throws(SystemError) {
             let directory = try Directory.open(folder)

@@ -20,7 +20,7 @@ public final class TLSContext {
         fileprivate var key: CredentialText?
     }
 
-    /// - Throws: ``TLSError`` with the file that is missing or invalid; also if the system has no OpenSSL 3.
+    /// - Throws: ``TLSError`` with the file that is missing or invalid; also if the system has no OpenSSL.
     public init(_ options: TLSOptions) throws(TLSError) {
         try TLSError.requireLibrary()
         self.options = options

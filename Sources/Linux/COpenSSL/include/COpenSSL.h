@@ -1,7 +1,7 @@
 #ifndef COPENSSL_H
 #define COPENSSL_H
 
-// The part of the system's OpenSSL 3 that TLS and encrypted backups need. It is loaded on first use: the build does not need it, and neither does a
+// The part of the system's OpenSSL 3 or 4 that TLS and encrypted backups need. It is loaded on first use: the build does not need it, and neither does a
 // program that uses neither.
 
 #include <stddef.h>
