@@ -10,6 +10,7 @@ extension ClusterPlan {
         func listening(_ url: Endpoint) -> String {
             if case .name = url.host { "https://0.0.0.0:\(url.port)" } else { "\(url)" }
         }
+        let encryption = recipientSetting ?? recipient.map { "backup-recipient: \(quoted($0))" }
         return """
             # Settings of the Holdfast member \(member.name). Each flag of `holdfast serve --help` is a key.
             # `holdfast setup` has written this file, and keeps your changes.
@@ -27,9 +28,9 @@ extension ClusterPlan {
             initial-cluster-token: \(quoted(token))
             initial-cluster-state: \(member.joins ? "existing" : "new")
 
-            # A backup every hour, and the log between them. Only the recipient's private key restores them.
+            # A backup every hour, and the log between them. \(encryption == nil ? "They are not encrypted." : "Only the recipient's private key restores them.")
             backup-directory: \(isInPlace ? file("backups") : "/var/backups/holdfast")
-            \(recipientSetting ?? "backup-recipient: \(quoted(recipient))")
+            \(encryption ?? "backup-log-interval: 10s")
 
             client-transport-security:
               cert-file: \(file("server.crt"))

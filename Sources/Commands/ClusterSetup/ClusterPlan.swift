@@ -3,11 +3,12 @@ internal import ServerConfiguration
 /// What all runs of `setup` have said about a cluster.
 struct ClusterPlan {
     private static let membersMax = 32
+    private static let noRecipient = "none"
 
     /// Distinguishes the cluster, and its CAs, from others.
     private(set) var token = ""
-    /// The public key of the first backups.
-    private(set) var recipient = ""
+    /// The public key of the first backups; nil if they are not encrypted.
+    private(set) var recipient: String?
     /// The lines that the present members have in place of that. They are not stored.
     var recipientSetting: String?
     /// Whether members run in their folders, and not from the package's paths.
@@ -15,7 +16,7 @@ struct ClusterPlan {
     /// In the order in which they were added.
     private(set) var members: [PlannedMember] = []
 
-    init(token: String, recipient: String, isInPlace: Bool) {
+    init(token: String, recipient: String?, isInPlace: Bool) {
         (self.token, self.recipient, self.isInPlace) = (token, recipient, isInPlace)
     }
 
@@ -60,7 +61,7 @@ struct ClusterPlan {
     // MARK: The file
 
     var text: String {
-        "token \(token)\nrecipient \(recipient)\nin-place \(isInPlace)\n"
+        "token \(token)\nrecipient \(recipient ?? Self.noRecipient)\nin-place \(isInPlace)\n"
             + members.map { "\($0.joins ? "added" : "member") \($0.name)=\($0.client.place)\n" }.joined()
     }
 
@@ -77,6 +78,7 @@ struct ClusterPlan {
             default: throw SetupError("the line \"\(line.prefix(80))\" is not valid")
             }
         }
-        guard !token.isEmpty, !recipient.isEmpty, !members.isEmpty else { throw SetupError("it is incomplete") }
+        guard !token.isEmpty, recipient != nil, !members.isEmpty else { throw SetupError("it is incomplete") }
+        if recipient == Self.noRecipient { recipient = nil }
     }
 }

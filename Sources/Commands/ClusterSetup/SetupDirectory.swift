@@ -35,13 +35,24 @@ package struct SetupDirectory {
     ///
     /// - Parameter recovers: accepts folders that are newer than `authority`. `members` is then the whole list.
     package static func run(
-        _ path: String, members: [PlannedMember], removing: [String], days: Int64?, isInPlace: Bool, recovers: Bool
+        _ path: String, members: [PlannedMember], removing: [String], days: Int64?, isInPlace: Bool,
+        hasPlainBackups: Bool, recovers: Bool
     ) throws -> String {
         let isNew = try Set(SetupFile.names(in: path)).isDisjoint(with: ["authority", "members", "operator", "users"])
-        if isNew, !recovers { try create(path, members: members, removing: removing, isInPlace: isInPlace) }
+        if isNew, !recovers {
+            try create(
+                path, members: members, removing: removing, isInPlace: isInPlace,
+                key: hasPlainBackups ? nil : newBackupKey())
+        }
         let lock = try DirectoryLock(Directory.open(path), name: ".lock")
         var directory = try SetupDirectory(path)
         guard !isInPlace || directory.plan.isInPlace else { throw SetupError("\(path) was made without --in-place") }
+        guard !hasPlainBackups || directory.plan.recipient == nil else {
+            throw SetupError(
+                unchanged:
+                    "\(path) was made without --plain-backups. Remove backup-recipient from each holdfast.yaml, or use a new directory."
+            )
+        }
         let (changes, listed) = (directory.changedSettings(), directory.plan.members.map(\.name))
         var added: [PlannedMember] = []
         if recovers {
@@ -114,13 +125,27 @@ package struct SetupDirectory {
         (try? CertificateFields.all(in: CredentialText(file, .certificates)))?.first?.keyHash == clients.keyHash
     }
 
-    private static func create(_ path: String, members: [PlannedMember], removing: [String], isInPlace: Bool) throws {
-        let (key, token) = (try AgeIdentity(), "holdfast-" + String(SystemRandom.seed() >> 16, radix: 16))
-        var plan = ClusterPlan(token: token, recipient: "\(key.recipient)", isInPlace: isInPlace)
+    private static func newBackupKey() throws -> AgeIdentity {
+        // If OpenSSL is missing or has no keys for TLS either, the flag would not help.
+        _ = try CertificateRequest.newKey()
+        do throws(AgeError) {
+            try AgeIdentity.requireSupport()
+            return try AgeIdentity()
+        } catch {
+            throw SetupError(unchanged: "\(error). For a cluster whose backups are not encrypted, add --plain-backups.")
+        }
+    }
+
+    /// - Parameter key: of the backups; nil if they are not encrypted.
+    private static func create(
+        _ path: String, members: [PlannedMember], removing: [String], isInPlace: Bool, key: AgeIdentity?
+    ) throws {
+        let token = "holdfast-" + String(SystemRandom.seed() >> 16, radix: 16)
+        var plan = ClusterPlan(token: token, recipient: key.map { "\($0.recipient)" }, isInPlace: isInPlace)
         _ = try plan.change(adding: members, removing: removing)
         let temporary = "\(path)/.\(token)"
         for name in ["client-ca", "peer-ca"] { try Authority.create(name, of: token, in: temporary) }
-        try SetupFile(temporary, "backup.key").write(key.fileText)
+        if let key { try SetupFile(temporary, "backup.key").write(key.fileText) }
         try SetupFile(temporary, planName).write(plan.text)
         let directory = try Directory.open(path)
         try directory.rename(".\(token)", to: "authority")
@@ -230,6 +255,7 @@ package struct SetupDirectory {
         let keys = (try? AgeIdentity.list(Array(file.read().utf8))) ?? []
         let others = try plan.members.filter { member in
             let setting = try inventory.setting("backup-recipient", of: member)
+            guard plan.recipient != nil || !setting.isEmpty else { return false }
             return !keys.contains { setting.contains("\($0.recipient)") }
         }
         guard !others.isEmpty else { return [] }

@@ -45,7 +45,8 @@ struct SetupReport {
             lines += ["  holdfast member add \(member.name) --peer-urls \(ShellWord.quoted("\(member.peer)"))"]
             lines += start(member)
         }
-        lines += ["", "Make a safe copy of \(path). It has the CAs, and backup.key for the backups."]
+        let backupKey = plan.recipient == nil ? "" : ", and backup.key for the backups"
+        lines += ["", "Make a safe copy of \(path). It has the CAs\(backupKey)."]
         return lines.map { $0.printable + "\n" }.joined()
     }
 

@@ -9,14 +9,14 @@ public struct AgeRecipient: Hashable, Sendable, CustomStringConvertible {
 
     public var description: String { Bech32.encode(bytes, prefix: "age") }
 
-    /// Parses keys that are separated by commas or blanks.
+    /// Parses keys that are separated by commas or blanks. Also throws if this system cannot encrypt to them.
     public static func list(_ text: String) throws(AgeError) -> [AgeRecipient] {
         let words = text.split { $0 == "," || $0.isWhitespace }
         guard (1...countMax).contains(words.count) else { throw AgeError("must have 1 to \(countMax) public keys") }
         guard !text.lowercased().contains(AgeIdentity.prefix) else {
             throw AgeError("has a private key. Give its public key, which `holdfast cert show FILE` prints")
         }
-        return try words.enumerated().map { place, word throws(AgeError) in
+        let recipients = try words.enumerated().map { place, word throws(AgeError) in
             guard let bytes = Bech32.decode(String(word), prefix: "age"), bytes.count == Primitives.keyBytes else {
                 throw AgeError(
                     "key \(place + 1) is mistyped, or not an X25519 public key of age, which has 62 characters and begins with age1"
@@ -24,6 +24,10 @@ public struct AgeRecipient: Hashable, Sendable, CustomStringConvertible {
             }
             return AgeRecipient(bytes: bytes)
         }
+        do throws(AgeError) { try Primitives.requireSupport() } catch {
+            throw AgeError("\(error). Without this setting, backups are not encrypted")
+        }
+        return recipients
     }
 }
 
@@ -36,6 +40,9 @@ public struct AgeIdentity: Hashable, Sendable, CustomStringConvertible {
     public let recipient: AgeRecipient
 
     public init() throws(AgeError) { try self.init(secret: SystemRandom.bytes(Primitives.keyBytes)) }
+
+    /// Throws unless this system can encrypt and decrypt files.
+    package static func requireSupport() throws(AgeError) { try Primitives.requireSupport() }
 
     package init(secret: [UInt8]) throws(AgeError) {
         (self.secret, recipient) = (secret, AgeRecipient(bytes: try Primitives.publicKey(of: secret)))

@@ -4,7 +4,15 @@ internal import COpenSSL
 enum Primitives {
     static let keyBytes = 32
     static let tagBytes = 16
-    private static let unsupported = AgeError("the system's OpenSSL lacks X25519, HMAC-SHA-256 or ChaCha20-Poly1305")
+    private static let unsupported = AgeError(
+        "encrypted backups need X25519 and ChaCha20-Poly1305, which the system's OpenSSL does not provide, as in FIPS mode"
+    )
+
+    /// Throws unless the system has all of these functions. A FIPS module may have some of them.
+    static func requireSupport() throws(AgeError) {
+        let key = try derive("", from: publicKey(of: [UInt8](repeating: 1, count: keyBytes)))
+        _ = try seal([], key: key)
+    }
 
     static func publicKey(of secret: [UInt8]) throws(AgeError) -> [UInt8] {
         guard let key = try x25519(secret, [9] + zeros(keyBytes - 1)) else { throw unsupported }

@@ -156,6 +156,18 @@ def test_folders_that_do_not_match(lab: Lab) -> None:
     expect("it goes on with another new CA", "was replaced" in holdfast(recover))
 
 
+def test_plain_backups(lab: Lab) -> None:
+    printed = run(lab.holdfast, "setup", "prod", "--plain-backups", "--members=a=10.0.0.1")
+    added = attempt(lab.holdfast, "setup", "prod", "--members=b=10.0.0.2")
+    expect("a later run needs no flag", added.returncode, 0)
+    expect("no run speaks of a backup key", "backup.key" in printed + added.stdout + added.stderr, False)
+    expect("no file has one", [name for name, data in contents("prod").items()
+                               if name.endswith("backup.key") or b"backup-recipient" in data], [])
+    run(lab.holdfast, "setup", "other", "--members=a=10.0.0.1")
+    expect("the flag is an error where backups are encrypted",
+           "made without --plain-backups" in attempt(lab.holdfast, "setup", "other", "--plain-backups").stderr)
+
+
 def test_edited_files(lab: Lab) -> None:
     def setup(*words: str) -> str:
         done = attempt(lab.holdfast, "setup", "prod", *words)

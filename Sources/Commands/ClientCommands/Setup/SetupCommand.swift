@@ -9,6 +9,8 @@ struct SetupCommand: LocalCommand {
     private static let remove = Flag("remove", .list("NAME,…"), "members that have left the cluster").repeatable
     private static let inPlace = Flag(
         "in-place", "for a trial on this machine: members use the files in DIRECTORY, and keep their data there")
+    private static let plainBackups = Flag(
+        "plain-backups", "for a new cluster: do not encrypt its backups; needed where OpenSSL is in FIPS mode")
     private static let recover = Flag(
         "recover", "update DIRECTORY/authority if it is an old copy, or a member has moved; --members lists all")
     static let days = Flag<Int64>(
@@ -24,7 +26,7 @@ struct SetupCommand: LocalCommand {
             the backup key or a configuration file. To correct a cluster that has never started, use a new DIRECTORY.
             --days is for members and for new users. Other users keep their days, which `cert issue --days` changes.
             """,
-        flags: [members, remove, days, inPlace, recover],
+        flags: [members, remove, days, inPlace, plainBackups, recover],
         examples: [
             .init("setup prod --members m1=10.0.0.1,m2=10.0.0.2,m3=10.0.0.3", "a new cluster"),
             .init("setup prod --members m4=10.0.0.4", "a further member"),
@@ -37,12 +39,14 @@ struct SetupCommand: LocalCommand {
     private let removed: [String]
     private let validDays: Int64?
     private let isInPlace: Bool
+    private let hasPlainBackups: Bool
     private let recovers: Bool
 
     private init(_ given: GivenArguments) throws(UsageError) {
         path = try SnapshotPath.read(given)
         (removed, validDays) = (try given.value(of: Self.remove) ?? [], try given.value(of: Self.days))
         (isInPlace, recovers) = (try given.has(Self.inPlace), try given.has(Self.recover))
+        hasPlainBackups = try given.has(Self.plainBackups)
         let list = try given.value(of: Self.members) ?? ""
         do throws(SetupError) { added = try PlannedMember.list(list) } catch {
             throw given.problem("--members: \(error)")
@@ -54,6 +58,7 @@ struct SetupCommand: LocalCommand {
 
     func run() throws -> String {
         try SetupDirectory.run(
-            path, members: added, removing: removed, days: validDays, isInPlace: isInPlace, recovers: recovers)
+            path, members: added, removing: removed, days: validDays, isInPlace: isInPlace,
+            hasPlainBackups: hasPlainBackups, recovers: recovers)
     }
 }
