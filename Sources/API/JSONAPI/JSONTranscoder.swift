@@ -15,12 +15,17 @@ public struct JSONTranscoder: Sendable {
     /// The encoded requests in a body: exactly one for a unary method, any number for a method with a request stream.
     ///
     /// An empty body is a request without fields for a unary method, and no request for a stream.
-    /// As in etcd, bytes after the single request of a unary method are ignored.
+    /// As in etcd, bytes after the single request of a unary method are ignored, unless the method is strict.
     public func requests(of method: AnyMethod, in body: [UInt8]) throws(JSONError) -> [[UInt8]] {
         try body.withUnsafeBufferPointer { buffer throws(JSONError) in
             var reader = JSONReader(UnsafeRawBufferPointer(buffer))
             guard method.streaming == .bidirectional else {
-                return [reader.isAtEnd ? [] : try request(of: method, from: &reader)]
+                let request = reader.isAtEnd ? [] : try request(of: method, from: &reader)
+                guard reader.isAtEnd || !Self.isStrict(method) else {
+                    let text = "unexpected text after the request, at byte \(reader.offset): send one JSON object"
+                    throw JSONError(.unsuitable(text), at: reader.offset)
+                }
+                return [request]
             }
             var requests: [[UInt8]] = []
             while !reader.isAtEnd {
@@ -35,8 +40,15 @@ public struct JSONTranscoder: Sendable {
 
     private func request(of method: AnyMethod, from reader: inout JSONReader) throws(JSONError) -> [UInt8] {
         var bytes: [UInt8] = []
-        try table.read(message(method.messageNames.request), from: &reader, into: &bytes)
+        try table.read(
+            message(method.messageNames.request), isStrict: Self.isStrict(method), from: &reader, into: &bytes)
         return bytes
+    }
+
+    /// Whether nothing in a request may be left unread. A transaction without its misspelled comparisons would be unconditional.
+    /// etcd's other methods ignore unknown fields, as its clients expect.
+    private static func isStrict(_ method: AnyMethod) -> Bool {
+        method.path == "/etcdserverpb.KV/Txn" || method.path.hasPrefix("/holdfast.v1.")
     }
 
     private func message(_ name: String) -> TranscodingTable.MessageID {

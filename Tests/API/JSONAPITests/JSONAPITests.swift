@@ -50,6 +50,24 @@ import Testing
         }
     }
 
+    @Test("a transaction and holdfast.v1 leave nothing unread, and etcd's other methods ignore the rest")
+    func strictness() throws {
+        let publish = try #require(JSONRoutes().method(at: "/holdfast/v1/topics/publish"))
+        let transaction = try #require(JSONRoutes().method(at: "/v3/kv/txn"))
+        for (method, body, text) in [
+            (transaction, #"{"compares":[{"key":"YQ=="}]}"#, #""compares": the fields of this object are compare, "#),
+            (transaction, #"{"compare":[{"key":"YQ==","modrevision":3}]}"#, "modrevision"),
+            (transaction, #"{"failure":[{"request_txn":{"success":[{"requestPut":{"leese":1}}]}}]}"#, "leese"),
+            (transaction, #"{"success":[]},"compare":[]}"#, "after the request"),
+            (publish, #"{"topic":"t","payload":"YQ=="}"#, #"unknown field "payload""#),
+        ] {
+            let error = #expect(throws: JSONError.self) { try requests(method, body) }
+            #expect(error?.description.contains(text) == true, "\(body)")
+        }
+        #expect(try requests(transaction, #"{"retry":null} "#) == [[]])
+        #expect(try requests(.kvRange, #"{"unknown":1} x"#) == [[]])
+    }
+
     @Test("responses of a stream are lines")
     func lines() throws {
         var text: [UInt8] = []

@@ -4,20 +4,22 @@ internal import Protobuf
 
 /// From JSON to protobuf.
 ///
-/// Field names may be those of the definition or in lower camel case. Unknown fields are ignored, as in etcd.
+/// Field names may be those of the definition or in lower camel case. Unknown fields are ignored, as in etcd, unless the reading is strict.
 /// 64-bit numbers may be strings or numbers, enums names or numbers, bytes in either base64 alphabet with or without padding.
 /// `null` means that the field is absent. Input that two parsers could understand differently is rejected: a repeated field name, two
 /// members of a oneof.
 extension TranscodingTable {
     /// Reads the next JSON value as a message, and appends its protobuf encoding.
+    ///
+    /// - Parameter isStrict: rejects an unknown field at any depth, unless it is `null`.
     public func read(
-        _ message: MessageID, from reader: inout JSONReader, into bytes: inout [UInt8]
+        _ message: MessageID, isStrict: Bool = false, from reader: inout JSONReader, into bytes: inout [UInt8]
     ) throws(JSONError) {
-        try read(messages[message.place], from: &reader, into: &bytes)
+        try read(messages[message.place], isStrict, from: &reader, into: &bytes)
     }
 
     private func read(
-        _ message: Message, from reader: inout JSONReader, into bytes: inout [UInt8]
+        _ message: Message, _ isStrict: Bool, from reader: inout JSONReader, into bytes: inout [UInt8]
     ) throws(JSONError) {
         guard try reader.peek() == .object else { throw unsuitable("an object is expected", reader.offset) }
         try reader.beginObject()
@@ -25,6 +27,7 @@ extension TranscodingTable {
         var seenOneofs: [Int] = []
         while let name = try reader.nextName() {
             guard let place = message.placesByName[name] else {
+                if isStrict, try reader.peek() != .null { throw unknown(name, in: message, reader.offset) }
                 try reader.skipValue()
                 continue
             }
@@ -44,15 +47,15 @@ extension TranscodingTable {
                 seenOneofs.append(oneof)
             }
             if field.isRepeated {
-                try readElements(field, from: &reader, into: &bytes)
+                try readElements(field, isStrict, from: &reader, into: &bytes)
             } else {
-                try readValue(field, isElement: field.oneof != nil, from: &reader, into: &bytes)
+                try readValue(field, isStrict, isElement: field.oneof != nil, from: &reader, into: &bytes)
             }
         }
     }
 
     private func readElements(
-        _ field: Field, from reader: inout JSONReader, into bytes: inout [UInt8]
+        _ field: Field, _ isStrict: Bool, from reader: inout JSONReader, into bytes: inout [UInt8]
     ) throws(JSONError) {
         guard try reader.peek() == .array else {
             throw unsuitable("\(field.name) must be an array", reader.offset)
@@ -61,7 +64,7 @@ extension TranscodingTable {
         var packed: [UInt64] = []
         while try reader.nextElement() {
             switch field.kind {
-            case .string, .bytes, .message: try readValue(field, isElement: true, from: &reader, into: &bytes)
+            case .string, .bytes, .message: try readValue(field, isStrict, isElement: true, from: &reader, into: &bytes)
             case .bool, .int32, .int64, .uint32, .uint64, .enumeration:
                 packed.append(try readScalar(field, from: &reader))
             }
@@ -71,14 +74,14 @@ extension TranscodingTable {
 
     /// - Parameter isElement: whether a default value is written as well, as for elements of a repeated field.
     private func readValue(
-        _ field: Field, isElement: Bool, from reader: inout JSONReader, into bytes: inout [UInt8]
+        _ field: Field, _ isStrict: Bool, isElement: Bool, from reader: inout JSONReader, into bytes: inout [UInt8]
     ) throws(JSONError) {
         switch field.kind {
         case .message(let place):
             var failure: JSONError?
             bytes.appendMessage(field.number) { inner in
                 do throws(JSONError) {
-                    try read(messages[place], from: &reader, into: &inner)
+                    try read(messages[place], isStrict, from: &reader, into: &inner)
                 } catch {
                     failure = error
                 }
@@ -152,6 +155,12 @@ extension TranscodingTable {
             throw unsuitable("unknown value \"\(shown)\" for enum \(enumeration.name)", start)
         }
         return UInt64(value)
+    }
+
+    private func unknown(_ name: String, in message: Message, _ offset: Int) -> JSONError {
+        let known = message.fields.map(\.name).joined(separator: ", ")
+        let advice = known.isEmpty ? "this object has no fields" : "the fields of this object are \(known)"
+        return unsuitable("unknown field \"\(name.prefix(64))\": \(advice)", offset)
     }
 
     private func unsuitable(_ text: String, _ offset: Int) -> JSONError { JSONError(.unsuitable(text), at: offset) }
