@@ -159,7 +159,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "the unread messages of consumer {{ $labels.consumer }} fill {{ $value }} % of what topic {{ $labels.topic }} keeps"
+          summary: "the unread messages of consumer {{ or $labels.consumer `(name hidden)` }} fill {{ $value }} % of what topic {{ or $labels.topic `(name hidden)` }} keeps"
           description: "At 100 % they are deleted. Start the consumer or read its output, or raise the limits with `holdfast topic configure`."
       - alert: HoldfastConsumerOvertaken
         expr: min by (job, topic, consumer) (holdfast_consumer_overtaken) > 0
@@ -167,5 +167,5 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "topic {{ $labels.topic }} has deleted messages that consumer {{ $labels.consumer }} has not processed"
+          summary: "topic {{ or $labels.topic `(name hidden)` }} has deleted messages that consumer {{ or $labels.consumer `(name hidden)` }} has not processed"
           description: "It has stopped. `holdfast topic reset` lets it go on without them, or with --forget deletes it. For a relay, use `holdfast relay --reset continue`."

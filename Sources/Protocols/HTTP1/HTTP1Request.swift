@@ -28,6 +28,12 @@ public struct HTTP1Request: Hashable, Sendable {
         fields.filter { $0.name == name }.map(\.value)
     }
 
+    /// The value of a field; nil if it is missing. Repeated fields are joined with commas, as any proxy may do (RFC 9110 §5.3).
+    public func value(of name: String) -> String? {
+        let values = values(of: name)
+        return values.isEmpty ? nil : values.joined(separator: ", ")
+    }
+
     /// The values of a query parameter, decoded, in the order given. A parameter without `=` has an empty value.
     public func queryValues(_ name: String) -> [String] {
         guard let query else { return [] }

@@ -68,6 +68,7 @@ final class RecordingConnection: CallConnection {
     func minRevision(of call: CallID) -> UInt64? { calls[call]?.minRevision }
     func fences(of call: CallID) -> [[UInt8]] { calls[call]?.fences ?? [] }
     func number(of field: [UInt8], _ call: CallID) -> UInt64? { nil }
+    func has(_ field: [UInt8], _ call: CallID) -> Bool { false }
 
     func respond(_ call: CallID, _ message: [UInt8], again replay: Outcome.Replay) {
         calls[call]?.replay = replay

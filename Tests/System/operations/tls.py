@@ -174,6 +174,14 @@ def test_auto_tls(lab: Lab) -> None:
     expect("holdfast accepts the member's own certificate", run(*get, "--cacert", own, "--timeout", "60s"), "hello\n")
     expect("curl accepts it", "true" in run(*CURL, "--fail", "--cacert", other, f"{cluster[2].url}/health"))
     expect("holdfast rejects a certificate that it does not trust", rejects_member(*get, "--cacert", other))
+    # What Chrome and gRPC's C library offer.
+    run("openssl", "s_client", "-connect", f"localhost:{cluster[1].port}", "-groups", "X25519:P-256:P-384",
+        "-sigalgs", "ecdsa_secp256r1_sha256:ecdsa_secp384r1_sha384:rsa_pss_rsae_sha256")
+    page = [*CURL, "-k", "-o", "/dev/null", "-w", "%{http_code}", "-H", "Host: any.example", f"{cluster[1].url}/"]
+    for version in ["--http1.1", "--http2"]:
+        expect(f"{version}: under TLS the page has any name, and no other origin",
+               [run(*page, version, "-H", f"Origin: https://{name}.example") for name in ["any", "other"]],
+               ["200", "403"])
 
 
 def test_unix_socket(lab: Lab) -> None:

@@ -52,7 +52,7 @@ def fill(lab, cluster):
 
 def fetch(member, method, path, body=None, **fields):
     with contextlib.closing(http.client.HTTPConnection("127.0.0.1", member.port, timeout=60)) as connection:
-        connection.request(method, path, body, {"Origin": "http://127.0.0.1:1", **fields})
+        connection.request(method, path, body, {"Origin": f"http://127.0.0.1:{member.port}", **fields})
         response = connection.getresponse()
         return response.status, {name.lower(): value for name, value in response.getheaders()}
 
@@ -67,6 +67,8 @@ def check_routes(member):
     expect("they send no CORS fields, and cannot be framed",
            {("access-control-allow-origin" in fields, "frame-ancestors 'none'" in fields["content-security-policy"]) for _, fields in responses},
            {(False, True)})
+    foreign = {"Origin": "http://127.0.0.1:1", **as_json}
+    expect("another origin is rejected", {fetch(member, method, path, body, **foreign)[0] for method, path, body, _ in requests}, {403})
     expect("a form of another site cannot call them", fetch(member, "POST", "/ui/events", "{}", **{"Content-Type": "text/plain"})[0], 415)
 
 

@@ -79,7 +79,7 @@ public struct MemberRow: Hashable, Sendable {
         appliedIndex = status.raftAppliedIndex
         revision = report.revision
         storeBytes = status.dbSize
-        storeBytesMax = status.dbSizeQuota == 0 ? nil : status.dbSizeQuota
+        storeBytesMax = status.dbSizeQuota <= 0 ? nil : status.dbSizeQuota
         problems = status.errors
     }
 }

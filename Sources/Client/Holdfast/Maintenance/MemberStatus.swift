@@ -35,7 +35,7 @@ public struct MemberStatus: Hashable, Sendable {
         appliedIndex = message.raftAppliedIndex
         isLearner = message.isLearner
         storeBytes = message.dbSize
-        storeBytesMax = message.dbSizeQuota
+        storeBytesMax = max(message.dbSizeQuota, 0)
         errors = message.errors
     }
 }

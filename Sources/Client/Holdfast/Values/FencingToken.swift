@@ -12,7 +12,9 @@ public struct FencingToken: Hashable, Sendable, CustomStringConvertible {
 
     init(_ kind: String, _ name: [UInt8], _ number: Int64) {
         self.number = number
-        resource = "\(kind)/" + Self.escaped(name)
+        let text = Self.escaped(name)
+        // With both, the name could look like a list of tokens.
+        resource = "\(kind)/" + (text.contains("=") ? text.replacing(",", with: "%2c") : text)
     }
 
     /// Reads the text that ``description`` returns, for example to pass a token to another process.

@@ -56,7 +56,9 @@ def key_range(key: Bytes, is_prefix: bool) -> JSON:
 
 def escape(name: str) -> str:
     """A name as it stands in a fencing token. The commands and the Swift library write the same text."""
-    return "".join(chr(byte) if 0x20 < byte < 0x7F and byte != 0x25 else f"%{byte:02x}" for byte in name.encode())
+    text = "".join(chr(byte) if 0x20 < byte < 0x7F and byte != 0x25 else f"%{byte:02x}" for byte in name.encode())
+    # With both, the name could look like a list of tokens.
+    return text.replace(",", "%2c") if "=" in text else text
 
 
 def if_missing(key: Bytes) -> str:

@@ -88,6 +88,9 @@ public final class Connection {
         return isLarge ? loop.limits.outputBytesKept : min(loop.limits.outputBytesKept, LoopLimits.smallBytesKept)
     }
 
+    /// Whether it uses TLS. A port that accepts both kinds knows that after the first bytes.
+    public var isSecure: Bool { tls != nil }
+
     /// The common name in the peer's certificate; nil without TLS or without a certificate.
     public var peerName: String? { tls?.peerName }
 

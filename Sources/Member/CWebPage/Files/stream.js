@@ -10,6 +10,7 @@ function post(path, body, token, signal) {
 
 async function failure(response) {
   const text = await response.text();
+  if (text.startsWith("holdfast: ")) return new Error(text.trim().replace(/\.$/, ""));
   return new Error(text.startsWith("{") ? JSON.parse(text).message : `${response.status} ${response.statusText}`);
 }
 

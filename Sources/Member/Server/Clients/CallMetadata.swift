@@ -22,9 +22,27 @@ extension HeaderList {
         }
     }
 
-    /// The value of a numeric field.
+    /// Of several values the first counts, whether the field is repeated or joined.
+    fileprivate func isTrue(at index: Int) -> Bool {
+        value(at: index, equals: "true") || withValue(at: index) { $0.hasPrefix("true,") }
+    }
+
+    /// The value of a numeric field; nil if it is missing or malformed, or has different values.
     func number(of field: [UInt8]) -> UInt64? {
-        firstIndex(of: field).flatMap { UInt64(String(decoding: value(at: $0), as: UTF8.self)) }
+        guard let numbers = numbers(of: field), numbers.allSatisfy({ $0 == numbers[0] }) else { return nil }
+        return numbers.first
+    }
+
+    /// The numbers of all fields with this name, each of which may be a list; nil if one is malformed.
+    private func numbers(of field: [UInt8]) -> [UInt64]? {
+        var numbers: [UInt64]? = []
+        forEachValue(of: field) { value in
+            for element in ConditionsText.elements(of: value) {
+                guard let number = UInt64(String(decoding: element, as: UTF8.self)) else { return numbers = nil }
+                numbers?.append(number)
+            }
+        }
+        return numbers
     }
 
     /// A second ID would have to be ignored, so it is malformed.
@@ -36,19 +54,12 @@ extension HeaderList {
 
     var fences: [[UInt8]] {
         var fences: [[UInt8]] = []
-        forEachValue(of: ConditionsText.fenceField) { fences.append([UInt8]($0)) }
+        forEachValue(of: ConditionsText.fenceField) { ConditionsText.appendFences(in: $0, to: &fences) }
         return fences
     }
 
     /// The highest one; nil if one is malformed.
-    var minRevision: UInt64? {
-        var highest: UInt64? = 0
-        forEachValue(of: ConditionsText.minRevisionField) { value in
-            highest = UInt64(String(decoding: value, as: UTF8.self)).flatMap { number in highest.map { max($0, number) }
-            }
-        }
-        return highest
-    }
+    var minRevision: UInt64? { numbers(of: ConditionsText.minRevisionField).map { $0.max() ?? 0 } }
 
     private func forEachValue(of field: [UInt8], _ body: (UnsafeRawBufferPointer) -> Void) {
         field.withUnsafeBytes { field in
@@ -96,7 +107,7 @@ struct CallMetadata {
     mutating func read(_ fields: HeaderList, of call: CallID) {
         let indexes = MetadataIndexes(fields)
         (self.call, hasOwnFields) = (call, indexes.hasOwnFields)
-        requiresLeader = indexes.hasLeader.map { fields.value(at: $0, equals: "true") } ?? false
+        requiresLeader = indexes.hasLeader.map(fields.isTrue) ?? false
         token = indexes.token.map { fields.token(at: $0, likely: token) }
     }
 

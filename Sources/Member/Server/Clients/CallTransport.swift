@@ -12,6 +12,8 @@ protocol CallTransport: AnyObject {
     var peer: SocketAddress { get }
     /// The common name in the client's certificate.
     var certifiedName: String? { get }
+    /// Whether the client uses TLS.
+    var isSecure: Bool { get }
 
     // MARK: Requests
 

@@ -39,6 +39,10 @@ final class DirectTransport: CallTransport {
         if case .socket(let connection) = carrier { connection.peerName } else { nil }
     }
 
+    var isSecure: Bool {
+        if case .socket(let connection) = carrier { connection.isSecure } else { false }
+    }
+
     // MARK: Requests
 
     func poll(_ input: inout UnsafeRawBufferPointer, now: UInt64) -> ServerEvent? {

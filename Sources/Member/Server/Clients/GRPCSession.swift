@@ -132,6 +132,8 @@ final class GRPCSession: ConnectionHandler, CallConnection {
 
     func number(of field: [UInt8], _ call: CallID) -> UInt64? { ownFields(of: call)?.number(of: field) }
 
+    func has(_ field: [UInt8], _ call: CallID) -> Bool { ownFields(of: call)?.firstIndex(of: field) != nil }
+
     func hasConditions(_ call: CallID) -> Bool {
         readMetadata(of: call)
         return metadata.hasOwnFields

@@ -30,6 +30,7 @@ final class HTTPSession: ConnectionHandler, JSONClient {
     /// The client's address.
     let peer: SocketAddress
     private var nameOverHTTP2: String?
+    private var isSecureOverHTTP2 = false
     private unowned let member: MemberServer
     private let carrier: Carrier
     /// Not used over HTTP/2.
@@ -63,7 +64,7 @@ final class HTTPSession: ConnectionHandler, JSONClient {
 
     convenience init(_ exchange: PlainExchange, of session: GRPCSession, scope: Scope, member: MemberServer) {
         self.init(session.number, .exchange(exchange), session.peer, scope, member)
-        nameOverHTTP2 = session.certifiedName
+        (nameOverHTTP2, isSecureOverHTTP2) = (session.certifiedName, session.transport.isSecure)
     }
 
     private init(_ number: UInt32, _ carrier: Carrier, _ peer: SocketAddress, _ scope: Scope, _ member: MemberServer) {
@@ -81,6 +82,10 @@ final class HTTPSession: ConnectionHandler, JSONClient {
 
     var certifiedName: String? {
         if case .connection(let connection) = carrier { connection.peerName } else { nameOverHTTP2 }
+    }
+
+    private var isSecure: Bool {
+        if case .connection(let connection) = carrier { connection.isSecure } else { isSecureOverHTTP2 }
     }
 
     func received(_ bytes: UnsafeRawBufferPointer, on connection: Connection) {
@@ -234,8 +239,6 @@ final class HTTPSession: ConnectionHandler, JSONClient {
     func beginEvents() {
         isPage = true
         machine.watchForEnd()
-        // nginx would hold back the events.
-        commonFields.append(HTTP1Field("X-Accel-Buffering", "no"))
         beginStream(HTTP1Field("Content-Type", "text/event-stream"))
     }
 
@@ -247,9 +250,11 @@ final class HTTPSession: ConnectionHandler, JSONClient {
     }
 
     private func beginStream(_ type: HTTP1Field) {
+        // A proxy would hold messages back: nginx until its buffer is full, and others to compress them.
+        let fields = [type, HTTP1Field("X-Accel-Buffering", "no"), HTTP1Field("Cache-Control", "no-transform")]
         switch carrier {
-        case .connection: carryOut(machine.beginStream(200, fields: [type] + commonFields))
-        case .exchange(let exchange): exchange.begin(200, [type] + commonFields)
+        case .connection: carryOut(machine.beginStream(200, fields: fields + commonFields))
+        case .exchange(let exchange): exchange.begin(200, fields + commonFields)
         }
     }
 
@@ -311,21 +316,30 @@ final class HTTPSession: ConnectionHandler, JSONClient {
         if case .connection = carrier { buffered.end() }
         isCall = JSONRoutes.claims(request.path)
         outcomeIfRejected = request.outcomeIfRejected
-        // As in etcd, the port for health and metrics does not check the host.
+        let route =
+            scope != .probes && member.settings.servesWebPage ? PageRoute(request.path, member.json.routes) : nil
+        // As in etcd, the list of hosts does not restrict programs at the port for health and metrics.
         if scope != .probes, let rejection = member.settings.hosts.rejection(of: request) {
             commonFields = []
             return respond(rejection)
         }
-        if scope != .probes, member.settings.servesWebPage,
-            let route = PageRoute(request.path, member.json.routes)
-        {
+        commonFields = route == nil ? member.settings.origins.fields(for: request) : []
+        if case .call = route { isCall = true }
+        if let rejection = browserRejection(of: request, isForPage: route != nil) { return respond(rejection) }
+        if let route {
             commonFields = member.page.fields
-            if case .call = route { (hasLink, isCall) = (true, true) }
+            hasLink = hasLink || isCall
             return member.page.serve(route, request, of: self)
         }
-        commonFields = member.settings.origins.fields(for: request)
         hasLink = hasLink || isCall
         if hasLink { machine.watchForEnd() }
         member.respond(request, of: self)
+    }
+
+    private func browserRejection(of request: HTTP1Request, isForPage: Bool) -> HTTP1Response? {
+        guard isForPage || request.fields.contains(where: { $0.name == "origin" }) else { return nil }
+        let target: BrowserAccess.Target =
+            isForPage ? .page : WebSocketHandshake.isRequested(request.values) ? .webSocket : .api
+        return BrowserAccess(member.settings).rejection(of: request, for: target, isSecure: isSecure)
     }
 }

@@ -139,7 +139,8 @@ final class ConnectionWorker: @unchecked Sendable {
         transport.allow(allowed)
         let opened = ThreadedConnection(lastKey, transport, on: self)
         connections.set(opened, for: lastKey)
-        batch.arrivals.append(.http2(lastKey, connection.peer, certifiedName: connection.peerName))
+        batch.arrivals.append(
+            .http2(lastKey, connection.peer, certifiedName: connection.peerName, isSecure: connection.isSecure))
         return opened
     }
 

@@ -50,7 +50,7 @@ final class InboundBatch: @unchecked Sendable {
 
     /// What has become of a connection that the member gave to the thread. Comes before its events.
     enum Arrival {
-        case http2(Key, SocketAddress, certifiedName: String?)
+        case http2(Key, SocketAddress, certifiedName: String?, isSecure: Bool)
         /// The member's loop serves HTTP/1.1 itself. The bytes were read already.
         case http1(DetachedConnection, [UInt8])
         case unserved(SniffingSession.Unserved)

@@ -23,6 +23,7 @@ final class ThreadedTransport: CallTransport {
 
     let peer: SocketAddress
     let certifiedName: String?
+    let isSecure: Bool
     private let key: InboundBatch.Key
     private let thread: ConnectionThread
     private let limits: GRPC.Limits
@@ -51,12 +52,14 @@ final class ThreadedTransport: CallTransport {
     private var cancelling: [UInt64] = []
 
     init(
-        _ key: InboundBatch.Key, peer: SocketAddress, certifiedName: String?, _ thread: ConnectionThread,
+        _ key: InboundBatch.Key, peer: SocketAddress, certifiedName: String?, isSecure: Bool,
+        _ thread: ConnectionThread,
         _ limits: GRPC.Limits
     ) {
         self.key = key
         self.peer = peer
         self.certifiedName = certifiedName
+        self.isSecure = isSecure
         self.thread = thread
         self.limits = limits
     }

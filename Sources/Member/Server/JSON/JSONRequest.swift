@@ -29,7 +29,7 @@ struct JSONRequest {
     init(_ method: AnyMethod, _ request: HTTP1Request, _ transcoder: JSONTranscoder) throws(JSONAPIError) {
         self.method = method
         messages = try Self.messages(of: method, in: request.body, transcoder)
-        if let text = request.values(of: "grpc-timeout").first {
+        if let text = request.value(of: "grpc-timeout") {
             guard let timeout = Timeout.nanoseconds(in: text) else {
                 throw .invalid("invalid grpc-timeout: \(text.prefix(16))")
             }

@@ -34,13 +34,6 @@ extension MemberServer {
         do throws(WebSocketHandshake.Failure) {
             let handshake = try WebSocketHandshake(
                 method: request.method, minorVersion: request.minorVersion, request.values)
-            guard settings.origins.permitsSocket(for: request) else {
-                throw WebSocketHandshake.Failure(
-                    status: 403,
-                    reason:
-                        "streams from web pages of other origins are not allowed; to allow them, start the member with --cors and the page's origin"
-                )
-            }
             session.upgrade(method, request, handshake)
         } catch {
             let version = HTTP1Field("Sec-WebSocket-Version", WebSocketHandshake.version)

@@ -22,15 +22,25 @@ struct MetricsPage: MemberPart {
         guard request.method == "GET" || request.method == "HEAD" else {
             return session.respond(.text(405, "Method Not Allowed\n", fields: [HTTP1Field("Allow", "GET, HEAD")]))
         }
+        let text = metricsText(with: consumers(for: request, of: session))
         session.respond(
-            HTTP1Response(
-                status: 200, fields: [HTTP1Field("Content-Type", MetricsText.contentType)], body: metricsText()))
+            HTTP1Response(status: 200, fields: [HTTP1Field("Content-Type", MetricsText.contentType)], body: text))
     }
 
-    private func metricsText() -> [UInt8] {
+    /// Users choose the names of topics and consumers, so the client port shows them only to those who may read the topic.
+    private func consumers(for request: HTTP1Request, of session: HTTPSession) -> ConsumerReport {
+        guard session.scope != .probes else { return ConsumerReport(host.consumerLags()) { _ in true } }
+        let token = request.value(of: "authorization").map { Array($0.trimmingPrefix("Bearer ").utf8) }
+        // A browser sends its certificate for any web page.
+        let name = request.value(of: "origin") == nil ? session.certifiedName : nil
+        return host.consumerReport(token: token, certifiedName: name)
+    }
+
+    private func metricsText(with consumers: ConsumerReport) -> [UInt8] {
         var text = MetricsText()
         writeVersions(&text)
         write(host.node, &text)
+        write(consumers, &text)
         metrics.health.write(&text)
         writePeers(&text)
         writeWatches(&text)
@@ -124,13 +134,12 @@ struct MetricsPage: MemberPart {
         write(node.state.leases, &text)
         text.single(
             "etcd_server_quota_backend_bytes", .gauge,
-            "Maximum store size in bytes (--quota-backend-bytes); 0 means no limit.",
-            host.quota.bytesMax ?? 0)
+            "Maximum store size in bytes (--quota-backend-bytes); -1 means no limit.",
+            host.quota.reportedBytesMax)
         text.single(
             "holdfast_feed_lag_revisions", .gauge,
             "Revisions that the slowest change feed is behind, of those whose history is kept.",
             host.feedLag)
-        write(host.consumerLags(), &text)
         if case .copying(let copy) = node.state.migration, let mirror = copy.mirror {
             text.single(
                 "holdfast_mirror_lag_seconds", .gauge, "Age of the writes that this mirror may lack.",
@@ -155,9 +164,13 @@ struct MetricsPage: MemberPart {
         }
     }
 
-    private func write(_ lags: [ConsumerLag], _ text: inout MetricsText) {
+    private func write(_ consumers: ConsumerReport, _ text: inout MetricsText) {
         func samples(_ value: (ConsumerLag) -> Int) {
-            for lag in lags { text.sample(value(lag), [.init("topic", lag.topic), .init("consumer", lag.consumer)]) }
+            for lag in consumers.named {
+                text.sample(value(lag), [.init("topic", lag.topic), .init("consumer", lag.consumer)])
+            }
+            // Without labels, so that alerts fire for any reader.
+            if let worst = consumers.unnamed.map(value).max() { text.sample(worst, []) }
         }
         text.begin("holdfast_consumer_lag_messages", .gauge, "Stored messages that a consumer has not committed.")
         samples(\.messages)
@@ -179,7 +192,7 @@ struct MetricsPage: MemberPart {
     }
 
     private func write(_ view: StoreView, _ counts: OperationCounts, _ text: inout MetricsText) {
-        let bytes = host.quota.bytes(of: view)
+        let bytes = host.quota.reportedBytes(of: view)
         text.single("etcd_mvcc_db_total_size_in_bytes", .gauge, "Store size in bytes, old revisions included.", bytes)
         // Dashboards for etcd before 3.5 use this name.
         text.single(

@@ -1,15 +1,15 @@
 public import HTTP1
 
-/// The origins of web pages that may use the client port: `--cors`.
+/// The origins of web pages, besides the member's own, that may use its HTTP ports: `--cors`. By default there are none.
 public enum AllowedOrigins: Hashable, Sendable {
     case all
-    /// `*` and some names: every page may read responses, and only pages of the named origins may open WebSockets.
+    /// `*` and some names: every page may make calls, and only pages of the named origins may open WebSockets.
     case allNaming([String])
     case only([String])
 
-    /// Parses a comma-separated list of origins. An empty one, or one with `*`, allows all, as in etcd.
+    /// Parses a comma-separated list of origins. One with `*` allows all, as in etcd.
     static func read(_ values: FlagValues) throws(SettingsError) -> AllowedOrigins {
-        guard let text = values.text(.crossOrigins), !text.isEmpty else { return .all }
+        guard let text = values.text(.crossOrigins), !text.isEmpty else { return .only([]) }
         var origins = text.split(separator: ",", omittingEmptySubsequences: false).map(spelledByBrowsers)
         let hasAll = origins.contains("*")
         // Besides `*` etcd accepts any text, so an invalid origin must not prevent the start.
@@ -43,22 +43,30 @@ public enum AllowedOrigins: Hashable, Sendable {
         }
     }
 
-    /// The CORS fields of a response; none if the page may not read it.
+    /// Whether the list has `*`.
+    var hasWildcard: Bool {
+        if case .only = self { false } else { true }
+    }
+
+    /// The CORS fields of a response. They allow the page to read it only if its origin is allowed.
     public func fields(for request: HTTP1Request) -> [HTTP1Field] {
-        let origin: String
-        switch self {
-        case .all, .allNaming: origin = "*"
-        case .only(let origins):
-            guard let requesting = request.values(of: "origin").first, origins.contains(requesting) else { return [] }
-            origin = requesting
+        // A browser must not take a cached response to a request without an origin for one with an origin.
+        let vary = HTTP1Field("Vary", "Origin")
+        let methods = HTTP1Field("Access-Control-Allow-Methods", "POST, GET, OPTIONS, PUT, DELETE")
+        let headers = "accept, content-type, authorization"
+        guard let origin = request.value(of: "origin") else {
+            // Other clients than browsers get etcd's fields.
+            guard hasWildcard || named.isEmpty else { return [vary] }
+            return [
+                vary, methods, HTTP1Field("Access-Control-Allow-Origin", "*"),
+                HTTP1Field("Access-Control-Allow-Headers", headers),
+            ]
         }
-        // Browsers name the origin. Other clients get exactly etcd's fields.
-        let isBrowser = !request.values(of: "origin").isEmpty
-        let ownFields = isBrowser ? ", holdfast-request-id, holdfast-fence, holdfast-min-revision" : ""
+        let allowed = hasWildcard ? "*" : named.contains(origin) ? origin : nil
+        // The wildcard covers every header but `authorization`.
         return [
-            HTTP1Field("Access-Control-Allow-Methods", "POST, GET, OPTIONS, PUT, DELETE"),
-            HTTP1Field("Access-Control-Allow-Origin", origin),
-            HTTP1Field("Access-Control-Allow-Headers", "accept, content-type, authorization" + ownFields),
-        ] + (isBrowser ? [HTTP1Field("Access-Control-Expose-Headers", "holdfast-outcome")] : [])
+            vary, methods, HTTP1Field("Access-Control-Allow-Headers", headers + ", *"),
+            HTTP1Field("Access-Control-Expose-Headers", "holdfast-outcome"),
+        ] + (allowed.map { [HTTP1Field("Access-Control-Allow-Origin", $0)] } ?? [])
     }
 }

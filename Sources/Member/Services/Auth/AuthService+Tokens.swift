@@ -12,9 +12,14 @@ internal import ServerConfiguration
 extension AuthService {
     /// The user of the call's token, or else of the client's certificate; nil if the call has neither. An invalid token is rejected.
     func principal(of call: Call) throws(RequestError) -> Principal? {
+        try principal(token: call.token, certifiedName: call.certifiedName)
+    }
+
+    @inline(__always)
+    func principal(token: [UInt8]?, certifiedName: @autoclosure () -> String?) throws(RequestError) -> Principal? {
         let member = member
-        guard let text = call.token else {
-            guard member.settings.authenticatesByCertificate, let name = call.certifiedName else { return nil }
+        guard let text = token else {
+            guard member.settings.authenticatesByCertificate, let name = certifiedName() else { return nil }
             return Principal(UserName(name), at: member.node.state.auth.revision)
         }
         let known = checkedTokens.find(text)

@@ -64,6 +64,8 @@ public struct Call: Hashable {
     /// The value of a numeric metadata field.
     func number(of field: [UInt8]) -> UInt64? { connection.number(of: field, id) }
 
+    func has(_ field: [UInt8]) -> Bool { connection.has(field, id) }
+
     var peer: SocketAddress { connection.peer }
 
     /// Whether the client is etcd's library for Go, as in etcdctl and Kubernetes.

@@ -23,6 +23,8 @@ public protocol CallConnection: AnyObject {
     func requestID(of call: CallID) -> RequestIDField
     func fences(of call: CallID) -> [[UInt8]]
     func number(of field: [UInt8], _ call: CallID) -> UInt64?
+    /// Whether the call has this field of Holdfast's own, with any value.
+    func has(_ field: [UInt8], _ call: CallID) -> Bool
 
     // MARK: Responses
 

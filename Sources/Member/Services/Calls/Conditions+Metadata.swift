@@ -19,6 +19,42 @@ public enum ConditionsText {
     public static let fenceField = Array("holdfast-fence".utf8)
     public static let minRevisionField = Array("holdfast-min-revision".utf8)
 
+    /// The elements of a field's value, without the blanks around them. HTTP and gRPC let any sender join fields of one name with commas.
+    public static func elements(of value: UnsafeRawBufferPointer) -> [Slice<UnsafeRawBufferPointer>] {
+        value.split(separator: UInt8(ascii: ","), omittingEmptySubsequences: false).map { element in
+            var element = element.drop(while: isBlank)
+            while element.last.map(isBlank) == true { element.removeLast() }
+            return element
+        }
+    }
+
+    /// Appends the fencing tokens of a field. Commas separate them, or blanks as in `HOLDFAST_FENCE`.
+    ///
+    /// A name may have these bytes too. So they separate only with two of three signs:
+    /// a blank among them, the end of a token before them, and the kind of a token after them.
+    public static func appendFences(in value: UnsafeRawBufferPointer, to fences: inout [[UInt8]]) {
+        func isSeparator(_ byte: UInt8) -> Bool { byte == UInt8(ascii: ",") || isBlank(byte) }
+        var (start, next) = (0, 0)
+        while let begin = value[next...].firstIndex(where: isSeparator) {
+            let end = value[begin...].firstIndex { !isSeparator($0) } ?? value.count
+            let signs = [
+                value[begin..<end].contains(where: isBlank),
+                value[next..<begin].last { $0 &- UInt8(ascii: "0") > 9 } == UInt8(ascii: "="),
+                fenceKinds.contains { value[end...].starts(with: $0.utf8) },
+            ]
+            if signs.count(where: \.self) >= 2 {
+                fences.append(Array(value[start..<begin]))
+                start = end
+            }
+            next = end
+        }
+        fences.append(Array(value[start...]))
+    }
+
+    private static let fenceKinds = ["lock/", "held/", "lease/", "claim/", "item/", "partition/"]
+
+    private static func isBlank(_ byte: UInt8) -> Bool { byte == UInt8(ascii: " ") || byte == UInt8(ascii: "\t") }
+
     /// `c/<client>/<sequence>[/<acknowledged>]`, or `u/<text>;expires=<cluster time in milliseconds>`.
     static func operation(_ value: UnsafeRawBufferPointer) -> (id: ClientRequestID, acknowledged: UInt64)? {
         if value.count > 2, value[0] == UInt8(ascii: "c"), value[1] == UInt8(ascii: "/") { return issued(value) }
@@ -28,6 +64,8 @@ public enum ConditionsText {
         guard !name.isEmpty, name.count <= ClientRequestLimits.nameBytesMax, expiry.hasPrefix(";expires="),
             let milliseconds = UInt64(expiry.dropFirst(9)), milliseconds <= UInt64.max / 1_000_000
         else { return nil }
+        // Two IDs that were joined.
+        guard !name.contains(UInt8(ascii: ",")) || !text[..<mark].contains(";expires=") else { return nil }
         return (.named(Array(name), expires: milliseconds * 1_000_000), 0)
     }
 

@@ -1,4 +1,5 @@
 public import Coordination
+internal import EtcdAPI
 internal import MVCC
 internal import Reactor
 internal import Replica
@@ -26,7 +27,32 @@ struct ConsumerScan {
     }
 }
 
+/// The consumers for one reader of `/metrics`.
+public struct ConsumerReport {
+    public private(set) var named: [ConsumerLag] = []
+    /// Those whose names the reader must not see.
+    public private(set) var unnamed: [ConsumerLag] = []
+
+    public init(_ lags: [ConsumerLag], isNamed: (ConsumerLag) -> Bool) {
+        for lag in lags {
+            if isNamed(lag) { named.append(lag) } else { unnamed.append(lag) }
+        }
+    }
+}
+
 extension ServiceHost {
+    /// Names the consumers of the topics that the client with these credentials may read. An invalid token counts as none.
+    public func consumerReport(token: [UInt8]?, certifiedName: String?) -> ConsumerReport {
+        // The member may have the topics, and not yet the users that protect them.
+        let knowsUsers = condition.unmet.isDisjoint(with: [.joined, .permissions, .noMigration])
+        let principal =
+            isAuthEnabled ? try? services.auth.principal(token: token, certifiedName: certifiedName) : nil
+        let auth = node.state.auth
+        return ConsumerReport(consumerLags()) { lag in
+            knowsUsers && auth.readError(Topic(Array(lag.topic.utf8))?.keys ?? Topic.all, principal) == nil
+        }
+    }
+
     public func consumerLags() -> [ConsumerLag] {
         consumers.advance(on: node.state.storedView, at: node.clusterTime(at: loop.now))
     }

@@ -44,6 +44,10 @@ final class LeaseService: Service {
         let seconds = UInt64(clamping: request.ttl)
         guard seconds <= TimeToLive.millisecondsMax / 1_000 else { throw RequestError(EtcdError.leaseTTLTooLarge) }
         let requested = call.number(of: Self.timeToLiveField).map { TimeToLive(milliseconds: $0) }
+        guard requested != nil || !call.has(Self.timeToLiveField) else {
+            throw RequestError(
+                .invalidArgument, "holdfast: holdfast-lease-ttl-milliseconds must be one number, in decimal digits")
+        }
         let timeToLive = max(requested ?? TimeToLive(seconds: seconds), timeToLiveMin)
         let lease = request.id == 0 ? unusedID() : LeaseID(request.id)
         let grant = Command.grantLease(lease, timeToLive)

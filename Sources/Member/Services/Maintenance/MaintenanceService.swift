@@ -43,7 +43,7 @@ final class MaintenanceService: Service {
         response.storageVersion = EtcdCompatibility.storageVersion
         let node = member.node
         let view = node.state.storedView
-        response.dbSize = Int64(member.quota.bytes(of: view))
+        response.dbSize = Int64(member.quota.reportedBytes(of: view))
         // As in etcd, retained old revisions count as in use.
         response.dbSizeInUse = response.dbSize
         response.leader = node.raft.leader?.rawValue ?? 0
@@ -53,7 +53,7 @@ final class MaintenanceService: Service {
         response.isLearner = member.isLearner
         response.downgradeInfo = DowngradeInfo()
         if node.raft.leader == nil { response.errors.append(EtcdError.noLeader.message) }
-        if let quota = member.quota.bytesMax { response.dbSizeQuota = Int64(quota) }
+        response.dbSizeQuota = Int64(member.quota.reportedBytesMax)
         for raised in node.state.alarms.raised {
             let kind = raised.alarm.kind == .noSpace ? "NOSPACE" : "CORRUPT"
             response.errors.append("memberID:\(raised.alarm.member) alarm:\(kind) ")

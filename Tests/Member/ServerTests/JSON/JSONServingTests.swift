@@ -101,14 +101,14 @@ struct JSONServingTests {
 
     @Test("a web page of another origin may send a request ID and read the outcome, also of an early rejection")
     func outcomeForPages() throws {
-        try ServedMember.with { member in
+        try ServedMember.with(adjusting: { $0.origins = .only(["http://example.test"]) }) { member in
             var web = try WebCaller(member.address)
             let origin = "Origin: http://example.test"
             try web.send(WebCaller.text("/v3/kv/put", "", method: "OPTIONS", fields: [origin]))
-            #expect(try web.respond().fields["access-control-allow-headers"]?.contains("holdfast-request-id") == true)
+            #expect(try web.respond().fields["access-control-allow-headers"]?.hasSuffix("authorization, *") == true)
             try web.send("POST /v3/kv/put HTTP/1.1\r\nHost: test\r\nContent-Length: 999999999\r\n\(origin)\r\n\r\n")
             let rejected = try web.respond()
-            #expect(rejected.status == 413 && rejected.fields["access-control-allow-origin"] == "*")
+            #expect(rejected.status == 413 && rejected.fields["access-control-allow-origin"] == "http://example.test")
             #expect(rejected.fields["access-control-expose-headers"] == "holdfast-outcome")
         }
     }
@@ -288,11 +288,11 @@ struct JSONServingTests {
         try ServedMember.with(adjusting: { $0.hosts = .only(["good"]) }) { member in
             var web = try WebCaller(member.address)
             for (method, path) in [("POST", "/v3/kv/put"), ("GET", "/health"), ("OPTIONS", "/v3/kv/put")] {
-                // The caller sends `Host: test`.
+                // The caller sends `Host: localhost`.
                 try web.send(WebCaller.text(path, #"{"key":"Zm9v"}"#, method: method))
                 let response = try web.respond()
                 #expect(response.status == 421 && response.fields["access-control-allow-origin"] == nil)
-                #expect(response.body.contains(#"asked as "test": nothing was read or changed"#))
+                #expect(response.body.contains(#"asked as "localhost": nothing was read or changed"#))
             }
             let client = UnaryClient(address: member.address)
             #expect(try client.range(RangeRequest(key: Array("foo".utf8)), timeout: .testTimeout).kvs.isEmpty)
@@ -308,7 +308,8 @@ struct JSONServingTests {
             var web = try WebCaller(member.address)
             for (origin, allowed) in [("https://a", "https://a"), ("https://b", nil)] {
                 let response = try web.call("/v3/kv/range", "{}", fields: ["Origin: \(origin)"])
-                #expect(response.status == 404 && response.fields["access-control-allow-origin"] == allowed)
+                #expect(response.status == (allowed == nil ? 403 : 404))
+                #expect(response.fields["access-control-allow-origin"] == allowed)
             }
         }
     }

@@ -31,7 +31,8 @@ struct WebCaller: ~Copyable {
     static func text(
         _ path: String, _ body: String, method: String = "POST", version: String = "1.1", fields: [String] = []
     ) -> String {
-        let head = ["\(method) \(path) HTTP/\(version)", "Host: test", "Content-Length: \(body.utf8.count)"] + fields
+        let head =
+            ["\(method) \(path) HTTP/\(version)", "Host: localhost", "Content-Length: \(body.utf8.count)"] + fields
         return head.joined(separator: "\r\n") + "\r\n\r\n" + body
     }
 

@@ -18,7 +18,7 @@ struct WebSocketServingTests {
         /// Returns the head of the response to the handshake.
         static func handshake(_ path: String, _ fields: [String]) -> String {
             let head = [
-                "GET \(path) HTTP/1.1", "Host: test:80", "Connection: Upgrade", "Upgrade: websocket",
+                "GET \(path) HTTP/1.1", "Host: localhost:80", "Connection: Upgrade", "Upgrade: websocket",
                 "Sec-WebSocket-Version: 13", "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==",
             ]
             return (head + fields).joined(separator: "\r\n") + "\r\n\r\n"
@@ -163,22 +163,14 @@ struct WebSocketServingTests {
             return try web.head().status
         }
         try ServedMember.with { member in
-            let own = try status(member, ["Origin: http://test:80"])
+            let own = try status(member, ["Origin: http://localhost:80"])
             #expect(own == 101)
-            for origin in ["http://test", "http://other:80", "null", "http://test:80/x", ""] {
+            for origin in ["http://localhost", "http://other:80", "null", "http://localhost:80/x", ""] {
                 #expect(try status(member, ["Origin: \(origin)"]) == 403, "\(origin)")
             }
-            #expect(try status(member, ["Origin: http://test:80", "Origin: http://other"]) == 403)
+            #expect(try status(member, ["Origin: http://localhost:80", "Origin: http://other"]) == 403)
             #expect(try status(member, [], path: "/v3/nothing") == 404)
             #expect(try status(member, ["Sec-WebSocket-Version: 8"]) == 426)
         }
-        #expect(AllowedOrigins.only(["https://a.example"]).permitsSocket(for: Self.request(of: "https://a.example")))
-        #expect(!AllowedOrigins.only(["https://a.example"]).permitsSocket(for: Self.request(of: "https://b.example")))
-        #expect(!AllowedOrigins.all.permitsSocket(for: Self.request(of: "https://a.example")))
-    }
-
-    private static func request(of origin: String) -> HTTP1Request {
-        HTTP1Request(
-            method: "GET", path: "/v3/watch", fields: [HTTP1Field("host", "m1:2379"), HTTP1Field("origin", origin)])
     }
 }

@@ -10,9 +10,9 @@ import Testing
         return hosts.rejection(of: HTTP1Request(method: "GET", path: "/", fields: fields)) == nil
     }
 
-    @Test("every host is allowed by default, or those that are named, letter by letter")
+    @Test("hosts are named letter by letter, or all by *")
     func reading() throws {
-        #expect(try accepted([]).settings.hosts == .all)
+        #expect(try accepted([]).settings.hosts == .own)
         #expect(try accepted(["--host-whitelist=*"]).settings.hosts == .all)
         #expect(try accepted(["--host-whitelist=a,*"]).settings.hosts == .all)
         #expect(try accepted(["--host-whitelist=a, *"]).settings.hosts == .only(["a", " *"]))
@@ -28,7 +28,7 @@ import Testing
         for host in ["bad.example", "GOOD.example", "good.example.", "[::1]", "", nil] {
             #expect(!isAllowed(hosts, host), "\(host ?? "none")")
         }
-        #expect(isAllowed(.all, "bad.example") && isAllowed(.all, nil) && isAllowed(.only([""]), nil))
+        #expect(isAllowed(.own, "bad.example") && isAllowed(.all, nil) && isAllowed(.only([""]), nil))
     }
 
     @Test("a host is split from its port as Go does it")

@@ -11,10 +11,10 @@ import Testing
             .first { $0.name == "Access-Control-Allow-Origin" }?.value
     }
 
-    @Test("all origins are allowed by default, or those that are named")
+    @Test("no origin is allowed by default, but those that are named")
     func reading() throws {
-        #expect(try accepted([]).settings.origins == .all)
-        #expect(try accepted(["--cors="]).settings.origins == .all)
+        #expect(try accepted([]).settings.origins == .only([]))
+        #expect(try accepted(["--cors="]).settings.origins == .only([]))
         #expect(try accepted(["--cors=*"]).settings.origins == .all)
         #expect(try accepted(["--cors=https://a,*"]).settings.origins == .allNaming(["https://a"]))
         #expect(try accepted(["--cors=*, HTTPS://A/,a,"]).settings.origins == .allNaming(["https://a"]))
@@ -29,6 +29,7 @@ import Testing
     func reporting() {
         #expect(allowed(.all, "https://x") == "*")
         #expect(allowed(.all, nil) == "*")
+        #expect(allowed(.only([]), "https://x") == nil)
         #expect(allowed(.allNaming(["https://a"]), "https://x") == "*")
         #expect(allowed(.only(["https://a"]), "https://a") == "https://a")
         #expect(allowed(.only(["https://a"]), "https://b") == nil)

@@ -1,0 +1,9 @@
+public import MVCC
+
+/// The sizes for the status and the metrics. etcd never reports 0 for them, so its clients and alerts divide by them.
+extension StoreQuota {
+    public func reportedBytes(of view: StoreView) -> Int { max(bytes(of: view), 1) }
+
+    /// -1 for no limit, as in `--quota-backend-bytes`.
+    public var reportedBytesMax: Int { bytesMax ?? -1 }
+}
