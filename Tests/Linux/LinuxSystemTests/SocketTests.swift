@@ -63,6 +63,20 @@ import TimeTestKit
         #expect(hasEnded)
     }
 
+    @Test("either wildcard accepts IPv4, whose peers keep their addresses", arguments: ["0.0.0.0:0", "[::]:0"])
+    func wildcard(_ text: String) throws {
+        let listener = try Socket.listen(on: try #require(SocketAddress(text)))
+        let client = try Socket.startConnecting(to: .loopback(port: try listener.localAddress().port))
+        var peer: SocketAddress?
+        _ = try waitUntil {
+            guard let arrived = try listener.accept() else { return false }
+            peer = arrived.peer
+            return true
+        }
+        let local = try client.localAddress()
+        #expect(peer == local)
+    }
+
     @Test("a second listener on a port fails because the address is in use")
     func addressInUse() throws {
         let first = try Socket.listen(on: .loopback(port: 0))

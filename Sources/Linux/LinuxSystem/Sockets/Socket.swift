@@ -19,12 +19,19 @@ public struct Socket: ~Copyable, Sendable {
 
 extension Socket {
     /// Listens on the address. With port 0 the kernel chooses a port; see `localAddress`.
+    ///
+    /// As in Go, `0.0.0.0` and `[::]` both mean every address of IPv4 and IPv6, or of IPv4 alone if the system has no IPv6.
     public static func listen(on address: SocketAddress, backlog: Int32 = 1024) throws(SystemError) -> Socket {
         let subject = address.description
-        var system = address.system
-        let socket = try make(for: address)
+        var bound = address
+        if address.isWildcard {
+            bound.host = .v6(high: 0, low: 0, scope: 0)
+            if (try? make(for: bound)) == nil { bound.host = .v4(0) }
+        }
+        var system = bound.system
+        let socket = try make(for: bound)
         try socket.set(CLINUX_OPTION_REUSE_ADDRESS, 1)
-        if system.is_v6 == 1 { try socket.set(CLINUX_OPTION_V6_ONLY, 1) }
+        if system.is_v6 == 1 { try socket.set(CLINUX_OPTION_V6_ONLY, bound.isWildcard ? 0 : 1) }
         try socket.withRaw { (raw) throws(SystemError) in
             _ = try Syscall.perform("bind", on: subject) { clinux_bind(raw, &system) }
             _ = try Syscall.perform("listen", on: subject) { clinux_listen(raw, backlog) }

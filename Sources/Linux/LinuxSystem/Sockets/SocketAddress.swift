@@ -29,7 +29,10 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
 
     public static func loopback(port: UInt16) -> SocketAddress { SocketAddress(.v4(0x7F00_0001), port: port) }
 
-    /// Parses `127.0.0.1:2379`, `[::1]:2379`, `localhost:2379` (as IPv4), or `:2379` (all IPv4 interfaces).
+    /// Whether it stands for every address of this machine.
+    public var isWildcard: Bool { host == .v4(0) || host == .v6(high: 0, low: 0, scope: 0) }
+
+    /// Parses `127.0.0.1:2379`, `[::1]:2379`, `localhost:2379` (as IPv4), or `:2379` (all interfaces).
     /// Returns nil for anything else, including other host names: use `resolve` for those.
     public init?(_ text: String) {
         guard let (name, port) = Self.split(text), let host = Self.numericHost(name) else { return nil }
@@ -101,6 +104,11 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
                 UInt64(bigEndian: bytes.loadUnaligned(as: UInt64.self)),
                 UInt64(bigEndian: bytes.loadUnaligned(fromByteOffset: 8, as: UInt64.self))
             )
+        }
+        // A socket for both families shows its IPv4 peers as ::ffff:a.b.c.d.
+        if system.is_v6 == 1, high == 0, low >> 32 == 0xFFFF {
+            self.init(.v4(UInt32(truncatingIfNeeded: low)), port: system.port)
+            return
         }
         self.init(
             system.is_v6 == 1 ? .v6(high: high, low: low, scope: system.scope) : .v4(UInt32(high >> 32)),
