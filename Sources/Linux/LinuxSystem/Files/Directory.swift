@@ -18,6 +18,17 @@ public struct Directory: ~Copyable, Sendable {
         try open(path, beneath: clinux_at_working_directory(), shown: path)
     }
 
+    /// Whether there is a directory at the path. Throws if that cannot be found out, or if it cannot be opened.
+    public static func exists(_ path: String) throws(SystemError) -> Bool {
+        do {
+            _ = try open(path)
+            return true
+        } catch {
+            guard error.errno == .noSuchFile || error.errno == .notDirectory else { throw error }
+            return false
+        }
+    }
+
     /// Opens a directory. Creates it and missing parents with mode 0700, and flushes each new name.
     @_optimize(none)
     public static func create(_ path: String) throws(SystemError) -> Directory {
@@ -147,8 +158,12 @@ public struct Directory: ~Copyable, Sendable {
             _ = try Syscall.perform("mkdir", on: shown) { clinux_make_directory(raw, name) }
             return true
         } catch {
-            // A path like /a/b may pass through directories that this process cannot write to; they only have to exist.
-            if error.errno == .exists || error.errno == .readOnly { return false }
+            // Some file systems report that they are read-only before they look for the name.
+            if error.errno == .exists
+                || error.errno == .readOnly && (try? open(name, beneath: raw, shown: shown)) != nil
+            {
+                return false
+            }
             throw error
         }
     }
