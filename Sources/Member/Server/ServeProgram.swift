@@ -27,12 +27,10 @@ public enum ServeProgram {
         case .request(var request):
             request.dialect = dialect
             do throws(SettingsError) {
-                var (settings, notes) = try request.settings(try configurationFile(of: request))
+                let file = try configurationFile(of: request)
+                var (settings, notes) = try request.settings(file)
                 settings.serviceManager = ServiceManager(environment, pid: ThisProcess.id)
-                let former = request.withoutEtcdVariables
-                if former.configurationFile == nil, let (formerly, _) = try? former.settings(),
-                    let rejectionReason = FormerDirectory.rejectionReason(
-                        for: settings.dataDirectory, insteadOf: formerly.dataDirectory)
+                if let rejectionReason = FormerDirectory.rejectionReason(for: settings.dataDirectory, of: request, file)
                 {
                     Terminal.write("holdfast: \(rejectionReason)\n", to: .error)
                     return 1
@@ -85,7 +83,13 @@ public enum ServeProgram {
             case .warning: log.warn("settings", ["note": .text(note.text)])
             }
         }
-        let failure = serve(settings, log: log, limits: limits)
+        var failure: StartError?
+        do throws(StartError) {
+            try settings.backups?.check(isFirstStart: MemberFolder.isFirstStart(in: settings.dataDirectory))
+            failure = serve(settings, log: log, limits: limits)
+        } catch {
+            failure = error
+        }
         if let failure, !settings.logOutputs.contains(.standardError) {
             log.error("stopped by an error", ["error": .text(failure.message)])
         }

@@ -9,6 +9,7 @@ public struct ConfigurationFile {
     /// For messages.
     public var path: String
     var flags: [GivenFlag] = []
+    var unknown: [UnknownSetting] = []
     var notes: [SettingsNote] = []
     /// How the key of each flag was written, with its section.
     private var spellings: [FlagRule: String] = [:]
@@ -31,23 +32,16 @@ public struct ConfigurationFile {
     }
 
     private mutating func read(_ entries: [YAMLEntry], in section: String) throws(SettingsError) {
-        var lines: [String: Int] = [:]
         for entry in entries {
             // Go ignores the case of keys. Of two with the same spelling it uses the last.
             let key = entry.key.lowercased()
             let subject = "\(path), line \(entry.line): \(section)\(SettingsText.plain(entry.key))"
-            if let earlier = lines.updateValue(entry.line, forKey: key) {
-                notes.append(SettingsNote(.warning, "\(subject) replaces the same key of line \(earlier)"))
-            }
             switch ConfigurationKeys.meaning(of: key, in: section) {
             case .flag(let rule):
                 let value = try Self.value(entry.value, for: rule, subject)
-                let isOtherKey = spellings[rule].map { $0 != section + entry.key } ?? false
-                if isOtherKey, try keepsEarlierValue(of: rule, against: value, subject) { continue }
-                spellings[rule] = section + entry.key
-                // Replaces an earlier value, even if this one is empty.
-                flags.removeAll { $0.rule == rule }
-                if let value { flags.append(GivenFlag(rule: rule, value: value, subject: subject)) }
+                try add(
+                    GivenFlag(rule: rule, value: value ?? "", subject: subject), isEmpty: value == nil,
+                    spelled: section + entry.key)
             case .section:
                 switch entry.value.content {
                 case .map(let entries): try read(entries, in: "\(section)\(key).")
@@ -55,29 +49,32 @@ public struct ConfigurationFile {
                 case .scalar, .list: throw SettingsError(subject, "needs keys below it, indented further")
                 }
             case .unknown(let near):
-                let hint = near.isEmpty ? "" : "; did you mean \(near.joined(separator: " or "))?"
-                var isOff = false
-                if case .scalar(let scalar) = entry.value.content {
-                    isOff = scalar.isNull || scalar.text.isEmpty || scalar.boolean == false
-                }
-                guard isOff || !ConfigurationKeys.mayProtect(in: section, near: near) else {
-                    throw SettingsError(subject, "is not known\(hint)")
-                }
-                notes.append(SettingsNote(.warning, "\(subject): is not known and is ignored\(hint)"))
+                var value = "keys"
+                if case .scalar(let scalar) = entry.value.content { value = scalar.isNull ? "" : scalar.text }
+                unknown.append(
+                    UnknownSetting(
+                        subject: subject, name: key.replacing("_", with: "-"), value: value,
+                        source: .key(section: section), near: near))
             }
         }
     }
 
-    /// Of two keys for one setting of TLS, etcd reads only one. So neither may turn off what the other asks for.
-    private mutating func keepsEarlierValue(of rule: FlagRule, against value: String?, _ subject: String)
-        throws(SettingsError) -> Bool
-    {
-        guard FlagTable.security.contains(rule), let earlier = flags.first(where: { $0.rule == rule }),
-            earlier.value != "false", earlier.value != value
-        else { return false }
-        guard value == nil || value == "false" else { throw SettingsError(subject, "contradicts \(earlier.subject)") }
-        notes.append(SettingsNote(.warning, "\(subject) has no effect beside \(earlier.subject)"))
-        return true
+    /// Of two keys for one setting the later one counts, even if it is empty.
+    ///
+    /// If they are spelled differently, etcd reads only one, so neither turns off a protection that the other asks for.
+    private mutating func add(_ flag: GivenFlag, isEmpty: Bool, spelled key: String) throws(SettingsError) {
+        let rule = flag.rule
+        if let earlier = flags.first(where: { $0.rule == rule }) {
+            if spellings[rule] != key, rule.stake == .protection, !rule.isRequest(flag.value),
+                rule.isRequest(earlier.value)
+            {
+                return try flag.giveWay(to: earlier, &notes)
+            }
+            try earlier.giveWay(to: flag, &notes)
+        }
+        spellings[rule] = key
+        flags.removeAll { $0.rule == rule }
+        if !isEmpty { flags.append(flag) }
     }
 
     /// The value in the form that the flag expects; nil if it is empty, which keeps the default.

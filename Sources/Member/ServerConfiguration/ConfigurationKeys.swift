@@ -28,13 +28,10 @@ enum ConfigurationKeys {
         return .unknown(FlagTable.namesNear(path, among: candidates.filter { $0 != SupportedFlag.configFile.rawValue }))
     }
 
-    /// Whether an unknown key may be a misspelled one that protects data. etcd would ignore it, like all others.
+    /// Whether an unknown key is in a section for TLS, or resembles one or a flag that is more than tuning.
     static func mayProtect(in section: String, near: [String]) -> Bool {
-        let protecting =
-            FlagTable.security.map(\.name) + sections.prefix(2) + [
-                "data-dir", "initial-cluster", "backup-directory", "backup-recipient",
-            ]
-        return section.hasSuffix("-security.") || near.contains(where: protecting.contains)
+        section.hasSuffix("-security.")
+            || near.contains { $0.hasSuffix("-security") || FlagTable.rule(named: $0)?.stake ?? .tuning != .tuning }
     }
 
     /// Flags with comma-separated values, which may also be lists in a file.

@@ -42,6 +42,35 @@ extension ServerSettings {
         }
     }
 
+    /// Leaves out the URLs to listen on that another of their list serves already, and rejects any other two that need the same port.
+    mutating func settlePorts(_ values: FlagValues) throws(SettingsError) {
+        func needed(_ urls: [Endpoint]) -> [Endpoint] {
+            urls.reduce(into: []) { kept, url in
+                guard !kept.contains(where: { $0.serves(url) }) else { return }
+                kept = kept.filter { !url.serves($0) } + [url]
+            }
+        }
+        (listenClientURLs, listenPeerURLs) = (needed(listenClientURLs), needed(listenPeerURLs))
+        listenMetricsURLs = needed(listenMetricsURLs)
+        // The ports for clients serve HTTP anyway.
+        listenHTTPURLs = needed(listenHTTPURLs).filter { url in !listenClientURLs.contains { $0.serves(url) } }
+        var taken: [(flag: SupportedFlag, url: Endpoint)] = []
+        for (flag, urls) in [
+            (SupportedFlag.listenClientURLs, clientPorts.map(\.endpoint)), (.listenPeerURLs, listenPeerURLs),
+            (.listenHTTPURLs, listenHTTPURLs), (.listenMetricsURLs, listenMetricsURLs),
+        ] {
+            for url in urls {
+                if let other = taken.first(where: { $0.url.collides(with: url) }) {
+                    throw SettingsError(
+                        values.subject(flag),
+                        "\(url) needs the same port as \(other.url) of --\(other.flag.rawValue); give one of them another port"
+                    )
+                }
+                taken.append((flag, url))
+            }
+        }
+    }
+
     mutating func readCluster(_ values: FlagValues, _ notes: inout [SettingsNote]) throws(SettingsError) {
         let token = try values.line(.initialClusterToken, bytesMax: SettingsLimits.tokenBytesMax) ?? Self.tokenDefault
         if let text = values.text(.initialClusterState) {
@@ -52,6 +81,7 @@ extension ServerSettings {
             clusterState = state
         }
         forcesNewCluster = values.text(.forceNewCluster).flatMap { SettingsText.readBool($0) } ?? forcesNewCluster
+        ignoresAlarm = values.isRequested(.ignoresAlarm)
         let given = try values.endpoints(.initialAdvertisePeerURLs, hosts: .anyName)
         statedPeerURLs = given
         if let domain = values.text(.discoveryDomain), !domain.isEmpty {

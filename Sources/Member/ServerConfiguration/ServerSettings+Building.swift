@@ -33,6 +33,7 @@ extension ServerSettings {
                 values.subject(.listenClientURLs),
                 "\(secure) requires TLS: set --cert-file and --key-file, or use unix://")
         }
+        try settings.settlePorts(values)
         try settings.readUsers(values, &notes)
         try settings.readLogging(values, &notes)
         settings.warnAboutReach(&notes)
@@ -144,17 +145,8 @@ extension ServerSettings {
         hosts = try AllowedHosts.read(values)
         servesGateway = values.text(.enableGateway).flatMap { SettingsText.readBool($0) } ?? servesGateway
         servesWebPage = try Self.boolean(.webPage, values) ?? servesWebPage
-        // The ports for clients serve HTTP anyway.
-        listenHTTPURLs = (try values.endpoints(.listenHTTPURLs, hosts: .numeric) ?? []).filter {
-            !listenClientURLs.contains($0)
-        }
+        listenHTTPURLs = try values.endpoints(.listenHTTPURLs, hosts: .numeric) ?? []
         listenMetricsURLs = try values.endpoints(.listenMetricsURLs, hosts: .numeric) ?? []
-        for endpoint in listenMetricsURLs
-        where (listenClientURLs + listenPeerURLs).contains(where: { $0.collides(with: endpoint) }) {
-            throw SettingsError(
-                values.subject(.listenMetricsURLs),
-                "\(endpoint) is taken by clients or peers; metrics need a port of their own")
-        }
     }
 
     private mutating func readUsers(_ values: FlagValues, _ notes: inout [SettingsNote]) throws(SettingsError) {
@@ -162,10 +154,10 @@ extension ServerSettings {
             .authTokenTTL, near: SettingsLimits.tokenSeconds, else: TokenSettings.simpleSeconds, &notes)
         tokens = try TokenSettings.read(
             values.text(.authToken) ?? "simple", simpleSeconds: seconds, subject: values.subject(.authToken))
-        // As in etcd, the default replaces a cost that bcrypt does not have. A lower one than was asked for would be less safe.
-        if let cost = values.text(.bcryptCost).flatMap(SettingsText.readInteger), !(4...31).contains(cost) {
+        // As in etcd, the default replaces a cost that is too low for bcrypt. A lower one than was asked for would be less safe.
+        if let cost = values.text(.bcryptCost).flatMap(SettingsText.readInteger), cost < 4 {
             return notes.append(
-                SettingsNote(.warning, "\(values.subject(.bcryptCost)) is not from 4 to 31: using \(bcryptCost)"))
+                SettingsNote(.warning, "\(values.subject(.bcryptCost)) is below 4: using \(bcryptCost)"))
         }
         bcryptCost = try values.integer(.bcryptCost, in: SettingsLimits.bcryptCost, unit: "", else: bcryptCost)
     }

@@ -1,8 +1,7 @@
 internal import TLS
 
 extension ServerSettings {
-    /// Reads the TLS settings for clients and peers. An `https` URL requires them.
-    /// Without such a URL the certificates have no effect, and the log says so.
+    /// Reads the TLS settings for clients and peers. An `https` URL requires them, and they require one.
     mutating func readTLS(_ values: FlagValues, _ notes: inout [SettingsNote]) throws(SettingsError) {
         let clients = try TLSFlags.clients.read(
             values, for: listenClientURLs + listenHTTPURLs + listenMetricsURLs, advertised: advertiseClientURLs,
@@ -48,6 +47,11 @@ extension ServerSettings {
                         "--\(listen.rawValue): \(plain) is http, so the certificates are not used there"))
             }
         }
+        try TLSFlags.clients.checkEnforced(
+            values, on: listenClientURLs.map { (.listenClientURLs, $0) } + listenHTTPURLs.map { (.listenHTTPURLs, $0) },
+            hasSecureFile: listenClientFiles.contains(where: \.isSecure),
+            hasSecureMetrics: listenMetricsURLs.contains(where: \.isSecure))
+        try TLSFlags.peers.checkEnforced(values, on: listenPeerURLs.map { (.listenPeerURLs, $0) })
     }
 
     /// The ports for clients. A port that is listed with http and https, as etcd allows, is returned once and accepts both.

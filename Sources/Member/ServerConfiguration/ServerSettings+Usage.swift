@@ -31,7 +31,7 @@ extension ServerSettings {
 
             Each flag can be set by a variable: --data-dir by HOLDFAST_DATA_DIR or ETCD_DATA_DIR. A flag overrides both, and
             HOLDFAST_DATA_DIR overrides ETCD_DATA_DIR. -name m1, -name=m1, --name m1 and --name=m1 are the same; if a flag is
-            repeated, the last value counts.
+            repeated, the last value counts. A setting that protects the data is honoured, or stops the start.
 
             A data directory that is not empty defines the member: --initial-cluster, --initial-cluster-state,
             --initial-cluster-token and --initial-advertise-peer-urls only matter at the first start.

@@ -29,6 +29,8 @@ public struct ServerSettings: Hashable, Sendable {
     public var discovery: ServiceDiscovery?
     /// Whether this member starts a new cluster alone, because its cluster is lost. See ``ForceNewCluster``.
     public var forcesNewCluster: Bool
+    /// Whether it does so even with a CORRUPT alarm.
+    public var ignoresAlarm = false
     /// How many learners this member allows while it is the leader.
     public var learnersMax = 1
     /// Among healthy voters, the one with the highest priority leads.

@@ -43,28 +43,34 @@ public struct SettingsRequest {
         return request
     }
 
+    /// The same without flags and variables, which etcd ignores beside a configuration file.
+    public var withoutFlags: SettingsRequest {
+        var request = withoutEtcdVariables
+        (request.arguments, request.variables.holdfast) = ([], [])
+        return request
+    }
+
     /// The sources of flags, the one with the highest precedence first.
     private var places: [[GivenFlag]] { [arguments, variables.holdfast, variables.etcd] }
 
-    /// The settings. With a configuration file only the file counts, as in etcd, and a note names the flags that are ignored.
+    /// The settings. A configuration file overrides the other sources, and `ETCD_` variables do not count beside it, as in etcd.
     public func settings(_ file: ConfigurationFile? = nil) throws(SettingsError) -> (ServerSettings, [SettingsNote]) {
-        var notes = variables.notes
-        var values = FlagValues(file: file?.path)
+        var notes = variables.notes + (file?.notes ?? [])
+        let flags = try GivenFlag.merge(file.map { [$0.flags] + places.dropLast() } ?? places, &notes)
         if let file {
-            // An error on the command line stays one, even if the flag is ignored.
-            for flag in arguments { try flag.checkShape() }
-            let ignored = places.joined().filter { $0.rule.treatment != .supported(.configFile) }.map(\.subject)
-            if !ignored.isEmpty {
-                notes.append(
-                    SettingsNote(
-                        .warning,
-                        "the settings come from \(file.path) alone; ignored: \(ignored.joined(separator: ", "))"))
+            for flag in variables.etcd where flag.rule.treatment != .supported(.configFile) {
+                if let winner = flags.last(where: { $0.rule.setting == flag.rule.setting }) {
+                    try flag.giveWay(to: winner, &notes)
+                } else {
+                    try flag.drop(
+                        because: "as in etcd, ETCD_ variables do not count beside a configuration file",
+                        wayOut: "move the setting to \(file.path)", &notes)
+                }
             }
-            notes += file.notes
-            for flag in file.flags { try flag.apply(to: &values, &notes) }
-        } else {
-            for flag in GivenFlag.merge(places, &notes) { try flag.apply(to: &values, &notes) }
         }
+        var values = FlagValues(file: file?.path)
+        for flag in flags { try flag.apply(to: &values, &notes) }
+        for unknown in variables.unknown + (file?.unknown ?? []) { notes.append(try unknown.check(beside: values)) }
         return (try ServerSettings.build(values, dialect, &notes), notes)
     }
 }

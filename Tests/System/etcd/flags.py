@@ -10,7 +10,8 @@ from harness.certificates import Authority
 # A member refuses these, because ignoring them would be less safe or less durable than what they ask for.
 REFUSED = {"client-cert-auth", "peer-client-cert-auth", "cert-file", "key-file", "trusted-ca-file", "peer-cert-file",
            "peer-key-file", "peer-trusted-ca-file", "peer-client-cert-file", "peer-client-key-file",
-           "force-new-cluster"}
+           "force-new-cluster", "auto-tls", "peer-auto-tls", "client-crl-file", "peer-crl-file",
+           "client-cert-allowed-hostname", "peer-cert-allowed-hostname", "peer-cert-allowed-cn"}
 # The harness sets these for every member, and the others make etcd something else than a member.
 LEFT_OUT = {"name", "data-dir", "listen-client-urls", "advertise-client-urls", "listen-peer-urls", "initial-cluster",
             "initial-advertise-peer-urls", "initial-cluster-token", "initial-cluster-state", "config-file", "help",

@@ -180,3 +180,22 @@ def test_only_regular_files_are_replaced(lab: Lab) -> None:
     for name in ["pipe", "link", "./"]:
         done = attempt(lab.holdfast, "snapshot", "save", name, "--endpoints", member.endpoint, "--dial-timeout=60s")
         expect(name, (done.returncode, "Name a regular file" in done.stderr, Path(name).is_file()), (1, True, False))
+
+
+def test_backups_that_cannot_work_stop_the_start(lab: Lab) -> None:
+    Path("file").touch()
+    for flags, cause in [(["--backup-directory", "file"], "Not a directory"),
+                         (["--backup-directory", "backups", "--backup-command", lab.folder / "file"], "can execute")]:
+        member = lab.member().launch(*flags)
+        expect(cause, (member.process.exit_code(), cause in member.process.output(), member.directory.exists()),
+               (1, True, False))
+
+
+def test_default_directory_of_etcd_is_not_passed_over(lab: Lab) -> None:
+    member = lab.member(name="old")
+    member.directory = lab.folder / f"{member.name}.etcd"
+    member.start().stop()
+    Path("member.yaml").write_text(f"name: {member.name}\n")
+    for flags in [["--name", member.name], ["--config-file", "member.yaml", "--data-dir", "new"]]:
+        done = attempt(lab.holdfast, "serve", *flags, *member.listeners(), seconds=60)
+        expect(done.stderr, (done.returncode, f"but {member.name}.etcd has" in done.stderr), (1, True))

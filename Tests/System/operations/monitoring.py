@@ -135,6 +135,8 @@ def of_cluster(lab, prometheus, dashboard, cluster):
 def of_single_members(lab, prometheus, overdue, slow):
     with open("not a directory", "w", encoding="utf-8"):
         pass
+    # A first start would fail for that directory.
+    overdue.start().stop()
     member = overdue.start("--backup-directory", "not a directory", "--backup-interval", "1s", "--log-verify-interval", "2s",
                            "--quota-backend-bytes", "1000000")
     prometheus.sees(member)

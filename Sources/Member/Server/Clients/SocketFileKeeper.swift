@@ -12,9 +12,8 @@ struct SocketFileKeeper {
         let (parent, name) = split(path)
         let directory = try Directory.open(parent)
         guard let item = try directory.items().first(where: { $0.name == name }) else { return address }
-        guard item.kind == .other, !isServed(address) else {
-            throw SystemError(.addressInUse, call: "bind", subject: path)
-        }
+        guard item.kind == .other else { throw SystemError(.exists, call: "bind", subject: path) }
+        guard try !isServed(address) else { throw SystemError(.addressInUse, call: "bind", subject: path) }
         try directory.remove(name)
         return address
     }
@@ -30,12 +29,14 @@ struct SocketFileKeeper {
         paths = []
     }
 
-    private static func isServed(_ address: SocketAddress) -> Bool {
+    private static func isServed(_ address: SocketAddress) throws(SystemError) -> Bool {
         do throws(SystemError) {
             _ = try Socket.startConnecting(to: address)
             return true
         } catch {
-            return error.errno != .connectionRefused
+            // A listener whose queue is full gives `wouldBlock`.
+            guard error.errno == .connectionRefused || error.errno == .wouldBlock else { throw error }
+            return error.errno == .wouldBlock
         }
     }
 

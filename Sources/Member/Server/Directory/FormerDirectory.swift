@@ -1,13 +1,41 @@
-/// Finds data of members that earlier releases started. These releases ignored `ETCD_` variables, also for the choice of the data directory.
+internal import ServerConfiguration
+
+/// Finds data in the directory that etcd or an earlier release chooses with the same settings.
 ///
-/// Now the variables have an effect, so such a member could start anew in an empty directory beside its data,
-/// and the operator would not notice before the data is missed.
+/// A member would otherwise start anew in an empty directory beside its data, and the operator would not notice before the data is missed.
 enum FormerDirectory {
-    /// Why a member must not start in the directory that `ETCD_` variables select; nil if it may.
-    static func rejectionReason(for directory: String, insteadOf former: String) -> String? {
-        guard directory != former, MemberFolder.hasData(in: former), !MemberFolder.hasData(in: directory) else {
-            return nil
+    /// Why a member must not start in the directory of its settings; nil if it may.
+    @_optimize(none)
+    static func rejectionReason(
+        for directory: String, of request: SettingsRequest, _ file: ConfigurationFile?
+    ) -> String? {
+        if file == nil, let (former, _) = try? request.withoutEtcdVariables.settings(),
+            let reason = rejectionReason(for: directory, insteadOf: former.dataDirectory)
+        {
+            return reason
         }
+        for dialect in [ServeDialect.etcd, .holdfast] {
+            var other = file == nil ? request : request.withoutFlags
+            other.dialect = dialect
+            guard let former = try? other.settings(file).0.dataDirectory, leavesData(in: former, for: directory) else {
+                continue
+            }
+            return """
+                the data directory \(directory) has no data, but \(former) has, which is the default of \(dialect.command); \
+                nothing was changed; set \(file.map { "data-dir in \($0.path)" } ?? "--data-dir") to the one that you want
+                """
+        }
+        return nil
+    }
+
+    private static func leavesData(in former: String, for directory: String) -> Bool {
+        directory != former && (try? MemberFolder.hasData(in: former)) == true
+            && MemberFolder.isFirstStart(in: directory)
+    }
+
+    /// The same for the directory that `ETCD_` variables select, which the first release ignored.
+    static func rejectionReason(for directory: String, insteadOf former: String) -> String? {
+        guard leavesData(in: former, for: directory) else { return nil }
         return """
             ETCD_ variables choose the data directory \(directory), which has no data, but \(former) has data of a member \
             that an earlier release started, which ignored these variables; nothing was changed; to continue with that data, set \

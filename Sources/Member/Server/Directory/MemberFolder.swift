@@ -22,7 +22,7 @@ enum MemberFolder {
         do throws(SystemError) {
             items = try Directory.open(dataDirectory).items()
         } catch {
-            guard error.errno == .noSuchFile else { throw StartError("--data-dir: \(error)", code: 1) }
+            guard error.errno == .noSuchFile else { throw unusable(error) }
             items = []
         }
         guard hasLog(items) else { return "\(dataDirectory)/\(name)" }
@@ -33,6 +33,12 @@ enum MemberFolder {
                 code: 1)
         }
         return dataDirectory
+    }
+
+    /// The error for a data directory that cannot be opened, created or locked.
+    static func unusable(_ error: SystemError) -> StartError {
+        StartError(
+            "--data-dir: \(error); name a directory to which this user can write, or mount a volume there", code: 1)
     }
 
     /// Call this at every start, before anything else in the folder is read.
@@ -56,12 +62,16 @@ enum MemberFolder {
     }
 
     /// Whether the data directory has data of Holdfast or of etcd.
-    static func hasData(in dataDirectory: String) -> Bool {
-        [dataDirectory, "\(dataDirectory)/\(name)"].contains { path in
-            (try? Directory.open(path).items()).map { hasLog($0) || (path != dataDirectory && hasEtcdFiles($0)) }
-                ?? false
+    static func hasData(in dataDirectory: String) throws(SystemError) -> Bool {
+        for path in [dataDirectory, "\(dataDirectory)/\(name)"] where try Directory.exists(path) {
+            let items = try Directory.open(path).items()
+            if hasLog(items) || (path != dataDirectory && hasEtcdFiles(items)) { return true }
         }
+        return false
     }
+
+    /// Whether a member would start there without data. If the directory cannot be read, the step that opens it reports why.
+    static func isFirstStart(in dataDirectory: String) -> Bool { (try? hasData(in: dataDirectory)) == false }
 
     static func hasLog(_ items: [DirectoryItem]) -> Bool {
         let names = items.filter { !isPointer($0) }.map(\.name)

@@ -13,7 +13,7 @@ internal import Storage
 ///
 /// The old log is opened as at every start, so that damage is reported by the same code.
 /// The new one is created beside it, and ``AtomicDirectorySwap`` replaces the old one. A marker file in the new directory records this:
-/// while the flag stays, later starts only log a warning, and a start without the flag removes the marker.
+/// while the flag stays, later starts do not create another cluster, and a start without the flag removes the marker.
 enum ForceNewCluster {
     /// The marker file: the flag has taken effect.
     static let markName = "force-new-cluster.done"
@@ -33,9 +33,7 @@ enum ForceNewCluster {
                 return
             }
             guard !isMarked else {
-                log.warn(
-                    "ignoring --force-new-cluster, because it took effect at an earlier start: remove the flag. To force another new cluster, start once without it first."
-                )
+                log.warn("ignoring --force-new-cluster, because it took effect at an earlier start: remove the flag")
                 return
             }
         } catch {
@@ -56,12 +54,28 @@ enum ForceNewCluster {
         }
     }
 
+    /// Call this when the log is read. If the new cluster has grown, the flag may be left over, or that cluster may be lost too. Only the operator knows.
+    static func checkIsAlone(in configuration: Configuration, _ settings: ServerSettings, folder: String)
+        throws(StartError)
+    {
+        guard settings.forcesNewCluster, configuration.voters.count > 1 else { return }
+        throw StartError(
+            "--force-new-cluster took effect at an earlier start, and members were added since; nothing was changed; "
+                + "remove the flag, or if those members are lost too, delete \(folder)/\(markName) and start again",
+            code: 2)
+    }
+
     @_optimize(none)
     private static func force(
         _ directory: borrowing Directory, _ settings: ServerSettings, _ limits: MemberLimits, _ log: Logger
     ) throws(SnapshotError) {
         let old = try origin(in: directory, settings)
         let survivingState = try survivingState(old, in: directory.path, settings, limits)
+        guard !survivingState.state.alarms.doubtsData(of: old.member.rawValue) || settings.ignoresAlarm else {
+            throw SnapshotError(
+                "this member has a CORRUPT alarm, so its data may be wrong; \(waysBack). If there is neither, add --ignore-alarm"
+            )
+        }
         let own = survivingState.configuration.addresses.filter { $0.member == old.member }
         let new = MemberIdentity(
             clusterID: SystemRandom.seed(), member: old.member, way: .forced,
@@ -84,11 +98,6 @@ enum ForceNewCluster {
                 "revision": .integer(state.revision.number),
                 "old_files": .text("\(directory.path)/\(kept)"),
             ])
-        if survivingState.state.alarms.doubtsData(of: old.member.rawValue) {
-            log.warn(
-                "this member had a CORRUPT alarm, so the data of the new cluster may be wrong: prefer another remaining member or a backup, and keep their files"
-            )
-        }
         if state.isMigrating {
             log.warn(
                 "the new cluster keeps its copy, and serves no clients until `holdfast mirror takeover` or the end of `holdfast migrate`"

@@ -57,8 +57,12 @@ extension MemberIdentity {
     }
 
     /// The identity in the directory; nil if there is none.
+    ///
+    /// - Parameter acceptsDamage: asked if the file is damaged. If it returns true, the result is nil instead of an error.
     @_optimize(none)
-    static func read(in directory: borrowing Directory) throws(StartError) -> MemberIdentity? {
+    static func read(in directory: borrowing Directory, acceptsDamage: () -> Bool = { false }) throws(StartError)
+        -> MemberIdentity?
+    {
         let bytes: [UInt8]
         do throws(SystemError) {
             bytes = try directory.open(fileName, .read).readAll(bytesMax: bytesMax)
@@ -73,6 +77,7 @@ extension MemberIdentity {
                 "\(directory.path)/\(fileName) has format version \(version), which a newer release wrote; nothing was changed; start the newer release",
                 code: 1)
         } catch {
+            if acceptsDamage() { return nil }
             throw StartError(
                 "\(directory.path)/\(fileName) is damaged; nothing was changed; if this member was in the cluster from the beginning, start it with the --initial-cluster of its first start and --initial-cluster-state new; otherwise, \(MemberExit.replacementSteps)",
                 code: 1)

@@ -27,13 +27,12 @@ extension MemberStartup {
         guard !DurableLog.isUnused(items.map { FileName($0.name) }) else {
             return try firstOrigin(in: directory, settings, log)
         }
-        let kept: MemberIdentity?
-        do throws(StartError) {
-            kept = try MemberIdentity.read(in: directory)
-        } catch {
-            // If the file is damaged, the flags decide, as at the first start.
-            guard settings.clusterState == .new, settings.firstStartError == nil else { throw error }
-            kept = nil
+        let kept = try MemberIdentity.read(in: directory) {
+            guard settings.clusterState == .new, settings.firstStartError == nil else { return false }
+            log.warn(
+                "the file with this member's identity is damaged: using the flags, which must be those of its first start",
+                ["file": .text("\(directory.path)/\(MemberIdentity.fileName)")])
+            return true
         }
         if let kept {
             if let other = kept.otherMember(named: settings.name, in: settings.initialCluster) {
@@ -116,6 +115,7 @@ extension MemberStartup {
                 "--data-dir: \(settings.dataDirectory) was restored as a cluster of one member, but --initial-cluster lists several; move its member/ away, and restore it again with this --initial-cluster",
                 code: 1)
         }
+        try ForceNewCluster.checkIsAlone(in: node.raft.configuration, settings, folder: process.folder)
         if origin.way == .bootstrapping, settings.clusterState != .new, node.raft.lastIndex.position == 0 {
             log.warn(
                 "the data directory was created for a new cluster, and has no data; if this member was added to an existing one, stop it, delete the directory, and start it again",

@@ -12,7 +12,7 @@ extension ServiceDiscovery {
     /// because the records may be as new as the member. Call this before the member's loop runs.
     @_optimize(none)
     static func complete(_ settings: ServerSettings, _ log: Logger) throws(StartError) -> ServerSettings {
-        guard let discovery = settings.discovery, !MemberFolder.hasData(in: settings.dataDirectory) else {
+        guard let discovery = settings.discovery, MemberFolder.isFirstStart(in: settings.dataDirectory) else {
             return settings
         }
         var reason = ""

@@ -74,8 +74,8 @@ final class MemberProcess {
         do throws(DirectoryLock.Failure) {
             directoryLock = try DirectoryLock(directory, name: DiskExecutor.lockName)
         } catch {
-            let hint = if case .inUse = error { "; a directory serves one member at a time" } else { "" }
-            throw StartError("--data-dir: \(error)\(hint)", code: 1)
+            if case .system(let error) = error { throw MemberFolder.unusable(error) }
+            throw StartError("--data-dir: \(error); a directory serves one member at a time", code: 1)
         }
         try MemberFolder.finishReplacement(in: directory, self.log)
         try EtcdImport.prepare(directory, settings, self.log)
@@ -97,7 +97,7 @@ final class MemberProcess {
         do throws(SystemError) {
             return try Directory.create(path)
         } catch {
-            throw StartError("--data-dir: \(error)", code: 1)
+            throw MemberFolder.unusable(error)
         }
     }
 

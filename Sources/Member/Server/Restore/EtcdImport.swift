@@ -48,13 +48,16 @@ enum EtcdImport {
         throws(SnapshotError)
     {
         // `etcdutl snapshot restore` may have been run without the --wal-dir of the member.
-        let hasOwnLog = (try? Directory.open("\(directory.path)/wal")) != nil
-        guard hasOwnLog || settings.etcdLogDirectory.flatMap({ try? Directory.open($0).path }) != nil else {
+        let hasOwnLog = try SnapshotError.hasDirectory("\(directory.path)/wal")
+        var hasLog = hasOwnLog
+        if !hasLog, let path = settings.etcdLogDirectory { hasLog = try SnapshotError.hasDirectory(path) }
+        guard hasLog else {
             throw SnapshotError(
                 "its log (wal) is missing, so its database may lack acknowledged writes. Use `holdfast snapshot restore`"
             )
         }
-        guard (try? FileStamp(of: "\(directory.path)/snap").device) == (try? FileStamp(of: directory.path).device)
+        guard try SnapshotError.hasDirectory("\(directory.path)/snap"),
+            (try? FileStamp(of: "\(directory.path)/snap").device) == (try? FileStamp(of: directory.path).device)
         else {
             throw SnapshotError("its database is missing, or on a disk of its own. Use `holdfast snapshot restore`")
         }
@@ -66,6 +69,11 @@ enum EtcdImport {
             settings.dataDirectory, logDirectory: hasOwnLog ? nil : settings.etcdLogDirectory,
             memoryLimit: settings.memoryLimit)
         guard let tail = stored.log, tail.memberID != 0 else { throw SnapshotError("its log names no member") }
+        if case .etcd(.dropped) = stored.contents.source {
+            throw SnapshotError(
+                "it has topics, unique names or partitions of an earlier Holdfast cluster, and etcd has written since. Use `holdfast snapshot restore` with --keep-registries or --drop-registries"
+            )
+        }
         let isFresh = tail.isFromRestore && stored.contents.consistentIndex == tail.lastIndex
         var members = try (isFresh ? tail.firstMembers : stored.contents.etcdMembers).map(address)
         if settings.forcesNewCluster { members.removeAll { $0.member.rawValue != tail.memberID } }
@@ -93,11 +101,6 @@ enum EtcdImport {
         try RestoredDirectory.commit(state, as: origin, in: directory, settings, keeping: keptName) {
             // What etcd wrote after a crash of this process would be lost when the next start completes the import.
             MemberFolder.keepEtcdOut(ofDataDirectory: settings.dataDirectory)
-        }
-        if case .etcd(.dropped) = stored.contents.source {
-            log.warn(
-                "left out the topics, unique names and partitions of an earlier Holdfast cluster, because etcd has written or raised its revision since; `holdfast snapshot restore --keep-registries` restores them from the old files",
-                [:])
         }
         log.warn(
             "imported the data of etcd; its files are kept, and lack all later writes",

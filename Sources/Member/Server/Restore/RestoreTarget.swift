@@ -43,7 +43,9 @@ package final class RestoreTarget {
 
     /// Rejects a data directory that has the data of a member. Other files do not matter.
     private static func checkIsFree(_ path: String) throws(SnapshotError) {
-        guard MemberFolder.hasData(in: path) else { return }
+        guard try SnapshotError.translating({ () throws(SystemError) in try MemberFolder.hasData(in: path) }) else {
+            return
+        }
         throw SnapshotError(
             "--data-dir: \(path) is not empty: it has the data of a member. Move that away; nothing was changed")
     }

@@ -44,9 +44,9 @@ package struct StoredBackup {
         throws(SnapshotError)
     {
         self.path = path
-        let isDirectory = (try? Directory.open(path)) != nil
+        let isDirectory = try SnapshotError.hasDirectory(path)
         let filePath = isDirectory ? "\(path)/\(Self.databasePath)" : path
-        if isDirectory, (try? Directory.open("\(path)/member/snap")) == nil {
+        if isDirectory, try !SnapshotError.hasDirectory("\(path)/member/snap") {
             guard (try? ArchiveFolder.all(at: path).isEmpty) != false else {
                 throw SnapshotError(
                     "\(path): it is a directory of scheduled backups. Name one of its files, or restore with --to-time or --to-revision"
@@ -64,7 +64,7 @@ package struct StoredBackup {
             )
         }
         let logPath = logDirectory ?? String(filePath.dropLast("snap/db".count)) + "wal"
-        let hasLog = filePath.hasSuffix("snap/db") && (try? Directory.open(logPath)) != nil
+        let hasLog = filePath.hasSuffix("snap/db") ? try SnapshotError.hasDirectory(logPath) : false
         var reading = options
         if hasLog, options.hash == .required { reading.hash = .verifiedIfPresent }
         let result = try file.withContents(identities) { contents in

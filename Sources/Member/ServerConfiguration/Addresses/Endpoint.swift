@@ -36,7 +36,7 @@ public struct Endpoint: Hashable, Sendable, CustomStringConvertible {
         }
     }
 
-    /// Whether it means every address of this machine. It can be used to listen, but not to connect.
+    /// Whether it means every address of this machine, IPv4 and IPv6. It can be used to listen, but not to connect.
     public var isUnspecified: Bool {
         switch host {
         case .ipv4(let address): address == 0
@@ -49,7 +49,14 @@ public struct Endpoint: Hashable, Sendable, CustomStringConvertible {
     public var isUnreachable: Bool { isUnspecified || port == 0 }
 
     /// Whether only one of the two can be used to listen. Port 0 is a different port each time.
-    func collides(with other: Endpoint) -> Bool { port != 0 && place == other.place }
+    func collides(with other: Endpoint) -> Bool {
+        port != 0 && port == other.port && (isUnspecified || other.isUnspecified || destination == other.destination)
+    }
+
+    /// Whether a listener on this URL gets all connections to the other one.
+    func serves(_ other: Endpoint) -> Bool {
+        isSecure == other.isSecure && collides(with: other) && (isUnspecified || !other.isUnspecified)
+    }
 
     /// The URL in its one canonical spelling, for example `http://[::1]:2380`.
     public var description: String { "\(isSecure ? "https" : "http")://\(place)" }

@@ -47,13 +47,11 @@ enum CommandLineFlags {
             guard let value else {
                 return .rejected(SettingsError("--\(name)", "requires \(rule.shapeText)"))
             }
-            let flag = GivenFlag(rule: rule, value: value, subject: "--\(name)")
+            var flag = GivenFlag(rule: rule, value: value, subject: "--\(name)", isArgument: true)
             if let earlier = positions[name] {
                 // As with `age -r`. A key that is dropped would be missed only at a restore.
-                let isJoined = name == SupportedFlag.backupRecipient.rawValue
-                given[earlier] =
-                    isJoined
-                    ? GivenFlag(rule: rule, value: "\(given[earlier].value),\(value)", subject: flag.subject) : flag
+                if name == SupportedFlag.backupRecipient.rawValue { flag.value = "\(given[earlier].value),\(value)" }
+                given[earlier] = flag
             } else {
                 positions[name] = given.count
                 given.append(flag)

@@ -21,6 +21,7 @@ extension FlagTable {
             "next-cluster-version-compatible", .boolean, meaningless: "members of several releases always work together"
         ),
         FlagRule(.forceNewCluster, .boolean),
+        FlagRule(.ignoresAlarm, .boolean),
         FlagRule(
             "experimental-wait-cluster-ready-timeout", .duration, meaningless: "a member serves as soon as it can"),
         FlagRule(

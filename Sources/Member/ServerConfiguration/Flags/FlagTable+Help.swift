@@ -21,7 +21,7 @@ extension FlagTable {
             .init(
                 .etcdLogDirectory, "DIR",
                 "where an import finds the log of etcd; this member's log is always in --data-dir"),
-            .init(.configFile, "FILE", "YAML or JSON file with all settings; flags and variables are then ignored"),
+            .init(.configFile, "FILE", "YAML or JSON file with settings; it overrides flags and variables"),
             .init(
                 .snapshotCount, "N", "minimum number of applied entries between two snapshots, 1 or more",
                 default: .value("10000")),
@@ -140,6 +140,7 @@ extension FlagTable {
         .init(
             .forceNewCluster, "",
             "start a new cluster with only this member and its data; only if the other members are lost permanently"),
+        .init(.ignoresAlarm, "", "with --force-new-cluster: use this member's data although it has a CORRUPT alarm"),
         .init(.learnersMax, "N", "maximum number of learners; the leader's value counts", default: .value("1")),
         .init(
             .heartbeatInterval, "MS",

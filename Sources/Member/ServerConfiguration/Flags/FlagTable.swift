@@ -9,6 +9,9 @@ enum FlagTable {
 
     private static let rulesByName = Dictionary(rules.map { ($0.name, $0) }, uniquingKeysWith: { first, _ in first })
 
+    /// The rules of the flags that have an effect.
+    static let supportedRules = rules.filter { if case .supported = $0.treatment { true } else { false } }
+
     static func rule(named name: String) -> FlagRule? { rulesByName[name] }
 
     /// Flags of etcd's first releases, which it still accepts on the command line, with or without a value.

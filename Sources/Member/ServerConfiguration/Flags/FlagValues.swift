@@ -12,6 +12,11 @@ struct FlagValues {
 
     func isSet(_ flag: SupportedFlag) -> Bool { given[flag] != nil }
 
+    func isSet(named name: String) -> Bool { SupportedFlag(rawValue: name).map(isSet) ?? false }
+
+    /// Whether the flag is given with another value than its default.
+    func isRequested(_ flag: SupportedFlag) -> Bool { given[flag].map { $0.rule.isRequest($0.value) } ?? false }
+
     func text(_ flag: SupportedFlag) -> String? { given[flag]?.value }
 
     /// The start of a message about the flag: as the user wrote it, or the flag or key if it was not given.

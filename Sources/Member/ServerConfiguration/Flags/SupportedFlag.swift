@@ -13,6 +13,7 @@ enum SupportedFlag: String, CaseIterable {
     case discoveryDomain = "discovery-srv"
     case discoveryService = "discovery-srv-name"
     case forceNewCluster = "force-new-cluster"
+    case ignoresAlarm = "ignore-alarm"
     case heartbeatInterval = "heartbeat-interval"
     case electionTimeout = "election-timeout"
     case autoFinishUpgrade = "auto-finish-upgrade"

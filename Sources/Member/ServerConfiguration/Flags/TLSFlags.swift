@@ -2,6 +2,7 @@ internal import TLS
 
 /// The TLS flags for one kind of connections. Those for clients and those for peers have the same meaning.
 struct TLSFlags {
+    var listen: SupportedFlag
     var certificate: SupportedFlag
     var key: SupportedFlag
     var authorities: SupportedFlag
@@ -15,12 +16,13 @@ struct TLSFlags {
     var folder: String
 
     static let clients = TLSFlags(
-        certificate: .certificateFile, key: .keyFile, authorities: .trustedAuthorities,
+        listen: .listenClientURLs, certificate: .certificateFile, key: .keyFile, authorities: .trustedAuthorities,
         requirement: .clientCertificates,
         selfSigned: .autoTLS, revocations: .clientRevocations, allowedHosts: .clientAllowedHosts,
         folder: "fixtures/client")
     static let peers = TLSFlags(
-        certificate: .peerCertificateFile, key: .peerKeyFile, authorities: .peerTrustedAuthorities,
+        listen: .listenPeerURLs, certificate: .peerCertificateFile, key: .peerKeyFile,
+        authorities: .peerTrustedAuthorities,
         requirement: .peerCertificates, selfSigned: .peerAutoTLS, revocations: .peerRevocations,
         allowedHosts: .peerAllowedHosts, allowedNames: .peerAllowedNames,
         dialling: (.peerClientCertificateFile, .peerClientKeyFile), folder: "fixtures/peer")
@@ -39,15 +41,11 @@ struct TLSFlags {
         try readDialling(values, &options)
         try readSelfSigned(values, for: listening, advertised: advertised, in: dataDirectory, &options, &notes)
         let asks = options.trustedCAFile != nil || options.requiresPeerCertificate
-        let restricting = [revocations, allowedHosts, allowedNames].compactMap(\.self).filter {
-            values.text($0)?.isEmpty == false
-        }
-        if !asks, let without = restricting.first {
-            notes.append(
-                SettingsNote(
-                    .warning,
-                    "\(values.subject(without)) has no effect: certificates are only requested with --\(authorities.rawValue)"
-                ))
+        if !asks, let without = [revocations, allowedHosts, allowedNames].compactMap(\.self).first(where: values.isSet)
+        {
+            throw SettingsError(
+                values.subject(without),
+                "requires --\(authorities.rawValue), without which no certificate is requested")
         }
         guard options.selfSigned == nil, options.certificateFile == nil || options.keyFile == nil else {
             return options
@@ -58,6 +56,38 @@ struct TLSFlags {
             throw SettingsError(values.subject(flag), "requires \(missing.joined(separator: " and "))")
         }
         return nil
+    }
+
+    /// Throws if the flags ask for encryption or for certificates, and connections would get in without.
+    ///
+    /// A URL without TLS beside one with TLS is what the user asked for. But if certificates are required, only this machine may reach it.
+    ///
+    /// - Parameters:
+    ///   - ports: the URLs that serve these connections, each with its flag.
+    ///   - hasSecureFile: whether a Unix socket with TLS serves them too.
+    ///   - hasSecureMetrics: whether the certificate is used for metrics.
+    func checkEnforced(
+        _ values: FlagValues, on ports: [(flag: SupportedFlag, url: Endpoint)], hasSecureFile: Bool = false,
+        hasSecureMetrics: Bool = false
+    ) throws(SettingsError) {
+        let encrypting = hasSecureMetrics ? [] : [certificate, selfSigned]
+        if !hasSecureFile, !ports.contains(where: \.url.isSecure),
+            let unused = ([requirement, authorities] + encrypting).first(where: values.isRequested)
+        {
+            throw SettingsError(
+                values.subject(unused),
+                "would have no effect: no URL of --\(listen.rawValue) is https; change them to https, or remove the settings of TLS"
+            )
+        }
+        // Members that change to TLS one by one listen on both, and need the CA to verify those that they connect to.
+        let requiring = dialling == nil ? [requirement, authorities] : [requirement]
+        guard let required = requiring.first(where: values.isRequested),
+            let open = ports.first(where: { !$0.url.isSecure && !$0.url.isLoopback })
+        else { return }
+        throw SettingsError(
+            values.subject(required),
+            "would have no effect on \(open.url), which other machines can reach without a certificate; "
+                + "in --\(open.flag.rawValue), change that URL to https or to a loopback address")
     }
 
     private func readAllowedNames(_ values: FlagValues) throws(SettingsError) -> TLSOptions.AllowedNames {
@@ -89,14 +119,10 @@ struct TLSFlags {
         guard options.certificateFile == nil, options.keyFile == nil else {
             notes.append(
                 SettingsNote(
-                    .warning, "\(values.subject(selfSigned)) has no effect: --\(certificate.rawValue) is given"))
+                    .information, "\(values.subject(selfSigned)) has no effect: --\(certificate.rawValue) is given"))
             return
         }
-        guard listening.contains(where: \.isSecure) else {
-            notes.append(
-                SettingsNote(.warning, "\(values.subject(selfSigned)) has no effect: no URL to listen on is https"))
-            return
-        }
+        guard listening.contains(where: \.isSecure) else { return }
         if dialling != nil, options.trustedCAFile != nil || options.requiresPeerCertificate,
             options.diallingCertificateFile == nil
         {

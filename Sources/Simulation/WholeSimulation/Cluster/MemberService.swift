@@ -91,6 +91,10 @@ final class MemberService: Service, @unchecked Sendable {
     }
 
     override func run(in process: SimulatedProcess) {
+        // As the manual says, the operator removes the flag once it has taken effect.
+        if data.disk.fileNames.contains(FileName("force-new-cluster.done")) {
+            features.flags.removeAll { $0 == "--force-new-cluster" }
+        }
         guard let settings = settings() else { return }
         hadDiskFault = diskFaults > 0
         let (kernel, name) = (kernel, machine.name)

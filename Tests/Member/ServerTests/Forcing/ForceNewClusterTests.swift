@@ -42,7 +42,7 @@ import TimeTestKit
             #expect(cluster.members[0]?.log.contains("before-force-new-cluster-") == true)
             try cluster.stop(0)
 
-            // The flag may stay in a unit file.
+            // While the member is alone, the flag may stay in a unit file.
             try cluster.start(0, among: [0, 1, 2], forcing: true)
             #expect(try cluster.status(0).header?.clusterID == new?.clusterID)
             #expect(cluster.members[0]?.log.contains("ignoring --force-new-cluster") == true)
@@ -59,14 +59,35 @@ import TimeTestKit
             try cluster.eventually("the new member is not known") { try cluster.list(at: 0).count == 2 }
             #expect(try has("later", at: 3, cluster))
 
-            // Without the flag the member starts normally. After that, the flag would take effect again.
             try cluster.stop(0)
+            let grown = #expect(throws: StartError.self) { try cluster.start(0, among: [0, 1, 2], forcing: true) }
+            #expect(grown?.message.contains("members were added since") == true)
+
+            // Without the flag the member starts normally. After that, the flag would take effect again.
             try cluster.start(0, among: [0, 1, 2])
             #expect(try has("again", at: 0, cluster))
             for number in [0, 3] { try cluster.stop(number) }
             try cluster.start(0, among: [0], forcing: true)
             #expect(try has("again", at: 0, cluster))
             #expect(try cluster.status(0).header?.clusterID != new?.clusterID)
+        }
+    }
+
+    @Test("a member with a CORRUPT alarm is used only on request")
+    func corrupt() throws {
+        try ServedCluster.with(places: 1) { cluster in
+            try cluster.start(0, among: [0])
+            _ = try put("k", at: 0, cluster)
+            let id = try #require(try cluster.status(0).header?.memberID)
+            #expect(
+                try cluster.rejection(of: .alarm, AlarmRequest(action: .activate, memberID: id, alarm: .corrupt), at: 0)
+                    == nil)
+            try cluster.stop(0)
+            let error = #expect(throws: StartError.self) { try cluster.start(0, among: [0], forcing: true) }
+            #expect(
+                error?.message.contains("CORRUPT alarm") == true && error?.message.contains("--ignore-alarm") == true)
+            try cluster.start(0, among: [0], forcing: true) { $0.ignoresAlarm = true }
+            #expect(try has("k", at: 0, cluster))
         }
     }
 

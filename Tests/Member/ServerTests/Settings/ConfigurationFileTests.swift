@@ -6,30 +6,9 @@ import TimeTestKit
 @testable import Server
 @testable import ServerConfiguration
 
-/// Returns the settings and notes that result from a configuration file with flags and environment variables.
-private func read(
-    _ text: String, _ arguments: [String] = [], environment: [String: String] = [:]
-) throws(SettingsError) -> (settings: ServerSettings, notes: [String]) {
-    guard case .request(let request) = SettingsRequest.read(arguments: arguments, environment: environment) else {
-        throw SettingsError("arguments", "make no request")
-    }
-    let file = try ConfigurationFile(Array(text.utf8), path: "e.yml")
-    let (settings, notes) = try request.settings(file)
-    return (settings, notes.map { "\($0.severity): \($0.text)" })
-}
-
 private let noBreakSpace = "has a no-break space (U+00A0), as web pages do; replace it by an ordinary space"
 private let foreignComment =
     "has a comment with // or /*, which neither JSON nor YAML allows; remove it, or begin it with #"
-
-private func rejected(_ text: String, _ arguments: [String] = []) -> String? {
-    do throws(SettingsError) {
-        _ = try read(text, arguments)
-        return nil
-    } catch {
-        return error.description
-    }
-}
 
 @Suite struct ConfigurationFileTests {
     private static let member = """
@@ -82,7 +61,7 @@ private func rejected(_ text: String, _ arguments: [String] = []) -> String? {
 
     @Test("a file in the form of etcd's sample starts a member, however it was saved")
     func sample() throws {
-        let (settings, notes) = try read(Self.member)
+        let (settings, notes) = try accepted(file: Self.member)
         #expect(
             settings.name == "m1" && settings.dataDirectory == "/var/lib/holdfast" && settings.snapshotCount == 5_000)
         #expect(settings.advertisePeerURLs.map(\.description) == ["http://m1.example:2380"])
@@ -91,13 +70,13 @@ private func rejected(_ text: String, _ arguments: [String] = []) -> String? {
         #expect(settings.logLevel == .debug)
         #expect(notes.allSatisfy { $0.hasPrefix("information: e.yml, line ") }, "\(notes)")
         for saved in ["\u{FEFF}" + Self.member, Self.member.replacing("\n", with: " \r\n")] {
-            #expect(try read(saved).settings == settings)
+            #expect(try accepted(file: saved).settings == settings)
         }
         let json = """
             {\n\t"name": "m1",\n\t"client-transport-security": {"cert-file": "/c", "key-file": "/k"},
             \t"listen-client-urls": "https://127.0.0.1:2379"\n}
             """
-        #expect(try read(json).settings.clientTLS?.keyFile == "/k")
+        #expect(try accepted(file: json).settings.clientTLS?.keyFile == "/k")
     }
 
     @Test("every key of etcd 3.4 to 3.6 is known")
@@ -137,30 +116,31 @@ private func rejected(_ text: String, _ arguments: [String] = []) -> String? {
             (texts, "x"), (empty, ""), (integers, "7"), (truths, "false"), (durations, "5000000000"), (durations, "5s"),
         ] {
             for name in names.split(whereSeparator: \.isWhitespace) {
-                #expect(rejected("\(name): \(value)") == nil, "\(name)")
-                #expect(rejected("\(name.uppercased()):") == nil, "\(name)")
+                #expect(rejection(ofFile: "\(name): \(value)") == nil, "\(name)")
+                #expect(rejection(ofFile: "\(name.uppercased()):") == nil, "\(name)")
             }
         }
     }
 
     @Test("sections stand for the flags of their keys, and our own flags are keys as well")
     func sections() throws {
-        let (settings, _) = try read(
-            """
-            listen-client-urls: [https://127.0.0.1:1, https://127.0.0.1:2]
-            listen-peer-urls: https://127.0.0.1:3
-            client-transport-security: {cert-file: /c, key-file: /k, client-cert-auth: true, trusted-ca-file: /a}
-            peer-transport-security:
-              cert-file: /pc
-              key-file: /pk
-              trusted-ca-file: /pa
-              client-cert-auth: yes
-            lease-min-ttl: 1500ms
-            watch-progress-notify-interval: 60000000000
-            quota-compaction: 'false'
-            max-txn-ops: '1_000'
-            initial-cluster-token: 7
-            """)
+        let (settings, _) = try accepted(
+            file:
+                """
+                listen-client-urls: [https://127.0.0.1:1, https://127.0.0.1:2]
+                listen-peer-urls: https://127.0.0.1:3
+                client-transport-security: {cert-file: /c, key-file: /k, client-cert-auth: true, trusted-ca-file: /a}
+                peer-transport-security:
+                  cert-file: /pc
+                  key-file: /pk
+                  trusted-ca-file: /pa
+                  client-cert-auth: yes
+                lease-min-ttl: 1500ms
+                watch-progress-notify-interval: 60000000000
+                quota-compaction: 'false'
+                max-txn-ops: '1_000'
+                initial-cluster-token: 7
+                """)
         #expect(settings.listenClientURLs.count == 2)
         #expect(settings.clientTLS?.certificateFile == "/c" && settings.authenticatesByCertificate)
         #expect(settings.peerTLS?.trustedCAFile == "/pa" && settings.peerTLS?.requiresPeerCertificate == true)
@@ -169,26 +149,32 @@ private func rejected(_ text: String, _ arguments: [String] = []) -> String? {
         #expect(settings.initialCluster.token == "7")
     }
 
-    @Test("with a file nothing else counts, and what is ignored is reported")
-    func alone() throws {
-        let (settings, notes) = try read(
-            "name: f\ndata-dir: d", ["--config-file=e.yml", "--name=a", "--pre-vote=false"],
-            environment: ["ETCD_NAME": "b", "HOLDFAST_LOG_LEVEL": "warn"])
-        #expect(settings == ServerSettings(name: "f", dataDirectory: "d"))
+    @Test("flags and our variables add to a file, and what it overrides is reported")
+    func besideFlags() throws {
+        let (settings, notes) = try accepted(
+            file: "name: f\ndata-dir: d", ["--config-file=e.yml", "--name=a", "--force-new-cluster"],
+            environment: ["ETCD_NAME": "f", "ETCD_SNAPSHOT_COUNT": "5", "HOLDFAST_LOG_LEVEL": "warn"])
+        var expected = ServerSettings(name: "f", dataDirectory: "d")
+        (expected.forcesNewCluster, expected.logLevel) = (true, .warn)
+        #expect(settings == expected)
         #expect(
             notes == [
-                "warning: the settings come from e.yml alone; ignored: --name, --pre-vote, HOLDFAST_LOG_LEVEL, ETCD_NAME"
+                "warning: --name is ignored: e.yml, line 1: name has a different value and takes precedence",
+                "warning: ETCD_SNAPSHOT_COUNT is ignored: as in etcd, ETCD_ variables do not count beside a configuration file",
             ])
         #expect(
-            rejected("name: f", ["--heartbeat-interval=soon"])
+            rejection(ofFile: "name: f", ["--heartbeat-interval=soon"])
                 == "--heartbeat-interval: needs whole milliseconds, as a number or as a duration such as 5s")
-        let (last, replaced) = try read("name: a\nName: b\ndata-dir: d")
+        let (last, replaced) = try accepted(file: "name: a\nName: b\ndata-dir: d")
         #expect(last.name == "b")
-        #expect(replaced == ["warning: e.yml, line 2: Name replaces the same key of line 1"])
-        let (nothing, _) = try read("# nothing\n")
+        #expect(
+            replaced == [
+                "warning: e.yml, line 1: name is ignored: e.yml, line 2: Name has a different value and takes precedence"
+            ])
+        let (nothing, _) = try accepted(file: "# nothing\n")
         #expect(nothing == ServerSettings())
         // In a configuration file, unlike on the command line, the advertised URL has a default.
-        let (wild, _) = try read("listen-client-urls: http://0.0.0.0:2379")
+        let (wild, _) = try accepted(file: "listen-client-urls: http://0.0.0.0:2379")
         #expect(wild.advertiseClientURLs.map(\.description) == ["http://localhost:2379"])
     }
 
@@ -196,6 +182,14 @@ private func rejected(_ text: String, _ arguments: [String] = []) -> String? {
         "an error is reported with its line, its key and what is expected",
         arguments: [
             ("name: a\ndata-dri: b", "e.yml, line 2: data-dri: is not known; did you mean data-dir?"),
+            (
+                "backup-recipients: [age1]",
+                "e.yml, line 1: backup-recipients: is not known; did you mean backup-recipient?"
+            ),
+            (
+                "enable_grpc_gateway: false",
+                "e.yml, line 1: enable_grpc_gateway: is not known; did you mean enable-grpc-gateway?"
+            ),
             ("name: a\ndata-dir:\u{A0}b", "e.yml, line 2: \(noBreakSpace)"),
             ("name:\u{A0}a", "e.yml, line 1: \(noBreakSpace)"),
             ("name: \u{A0}a", "e.yml, line 1: \(noBreakSpace)"), ("name\u{A0}: a", "e.yml, line 1: \(noBreakSpace)"),
@@ -233,21 +227,22 @@ private func rejected(_ text: String, _ arguments: [String] = []) -> String? {
                 "e.yml, line 1: heartbeat-interval: needs --election-timeout to be at least five times as long, that is 1500 milliseconds, which is 1000 by default"
             ),
         ])
-    func mistakes(text: String, line: String) { #expect(rejected(text) == line) }
+    func mistakes(text: String, line: String) { #expect(rejection(ofFile: text) == line) }
 
     @Test("what etcd reads or ignores in the files of installers does not stop the start")
     func installers() throws {
-        let (settings, notes) = try read(
-            """
-            data-dir: d
-            nmae: b
-            quota-backend-bytes: 4.294967296e+09
-            peer-transport-security:
-              peer-client-cert-auth: false
-            """)
+        let (settings, notes) = try accepted(
+            file:
+                """
+                data-dir: d
+                nmae: b
+                quota-backend-bytes: 4.294967296e+09
+                peer-transport-security:
+                  peer-client-cert-auth: false
+                """)
         #expect(settings.quotaBytes == 1 << 32)
-        #expect(notes == ["warning: e.yml, line 2: nmae: is not known and is ignored; did you mean name?"])
-        #expect(rejected("snapshot-count: 1.5") != nil)
+        #expect(notes == ["warning: e.yml, line 2: nmae is not known and is ignored; did you mean name?"])
+        #expect(rejection(ofFile: "snapshot-count: 1.5") != nil)
     }
 
     @Test(
@@ -257,12 +252,12 @@ private func rejected(_ text: String, _ arguments: [String] = []) -> String? {
         ])
     func secondKeys(rest: String) throws {
         let first =
-            "client-transport-security:\n  cert-file: c\n  key-file: k\n  client-cert-auth: true\n  trusted-ca-file: ca\n"
-        let (settings, notes) = try read(first + rest)
+            "listen-client-urls: https://127.0.0.1:1\nclient-transport-security:\n  cert-file: c\n  key-file: k\n  client-cert-auth: true\n  trusted-ca-file: ca\n"
+        let (settings, notes) = try accepted(file: first + rest)
         #expect(settings.authenticatesByCertificate && settings.clientTLS?.trustedCAFile == "ca")
-        #expect(notes.count { $0.contains("has no effect beside") } == 2)
-        #expect(rejected(first + "trusted-ca-file: other")?.contains("contradicts") == true)
-        #expect(rejected("# a\u{2028}client-cert-auth: true")?.contains("line separator") == true)
+        #expect(notes.count { $0.contains("is ignored") } == 2)
+        #expect(rejection(ofFile: first + "trusted-ca-file: other")?.contains("would have no effect") == true)
+        #expect(rejection(ofFile: "# a\u{2028}client-cert-auth: true")?.contains("line separator") == true)
     }
 
     @Test("a program that parses its own flags rejects a configuration file")

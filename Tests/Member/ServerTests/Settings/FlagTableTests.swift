@@ -120,7 +120,10 @@ import Testing
             [settings.requestBytesMax, settings.snapshotCount, settings.bcryptCost, settings.watchProgressMilliseconds]
                 == [33_554_432, 1_000_000_000, 10, 100])
         #expect(notes.count == 4 && notes.allSatisfy { $0.hasPrefix("warning: ") })
-        for unsafe in ["--bcrypt-cost=17", "--discovery=https://d.example/x", "--proxy=on", "--initial-cluster="] {
+        for unsafe in [
+            "--bcrypt-cost=17", "--bcrypt-cost=32", "--discovery=https://d.example/x", "--proxy=on",
+            "--initial-cluster=",
+        ] {
             #expect(rejection([unsafe]) != nil, "\(unsafe)")
         }
     }

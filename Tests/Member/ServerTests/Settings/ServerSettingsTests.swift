@@ -94,8 +94,8 @@ import Testing
             "HOLDFAST_CLIENT_PORT_1_TCP": "tcp://10.0.0.1:1", "HOLDFAST_SHARED": "/shared",
         ]
         let (_, notes) = try accepted(["--data-dir=d"], environment: kubernetes)
-        #expect(notes.count == 8)
-        #expect(notes.allSatisfy { $0.hasSuffix("describes a Kubernetes service and is not a setting") })
+        #expect(notes.count == 9 && notes.last == "information: HOLDFAST_SHARED is not a setting of a member")
+        #expect(notes.dropLast().allSatisfy { $0.hasSuffix("describes a Kubernetes service and is not a setting") })
         #expect(
             rejection([], environment: ["HOLDFAST_LISTEN_CLIENT_URL": "http://localhost:1"])
                 == "HOLDFAST_LISTEN_CLIENT_URL: is not known; did you mean HOLDFAST_LISTEN_CLIENT_URLS?")
@@ -108,11 +108,11 @@ import Testing
         let (_, etcd) = try accepted(
             ["--data-dir=d"],
             environment: [
-                "ETCD_PORT": "tcp://10.0.0.1:2379", "ETCD_LISTEN_CLIENT_URL": "x", "ETCD_UNSUPPORTED_ARCH": "arm",
+                "ETCD_PORT": "tcp://10.0.0.1:2379", "ETCD_LOG_LEVL": "x",
             ])
         #expect(
             etcd == [
-                "warning: ETCD_LISTEN_CLIENT_URL is not known and is ignored; did you mean ETCD_LISTEN_CLIENT_URLS?",
+                "warning: ETCD_LOG_LEVL is not known and is ignored; did you mean ETCD_LOG_LEVEL?",
                 "warning: ETCD_PORT is not known and is ignored; see holdfast serve --help",
             ])
     }
@@ -159,6 +159,20 @@ import Testing
         let (peers, warnings) = try accepted(["--listen-peer-urls=http://0.0.0.0:2380", "--data-dir=d"])
         #expect(peers.advertisePeerURLs.map(\.description) == ["http://0.0.0.0:2380"])
         #expect(warnings.contains { $0.contains("holdfast member update") })
+    }
+
+    @Test("a wildcard serves the other URLs of its port, and no two lists share a port")
+    func sharedPorts() throws {
+        let (settings, _) = try accepted([
+            "--listen-client-urls=http://[::1]:1,http://0.0.0.0:1,http://[::]:1,http://localhost:2,http://127.0.0.1:2",
+            "--advertise-client-urls=http://a:1", "--listen-client-http-urls=http://127.0.0.1:1",
+        ])
+        #expect(settings.listenClientURLs.map(\.description) == ["http://0.0.0.0:1", "http://localhost:2"])
+        #expect(settings.listenHTTPURLs.isEmpty)
+        #expect(
+            rejection(["--listen-metrics-urls=http://[::]:2380"])
+                == "--listen-metrics-urls: http://[::]:2380 needs the same port as http://localhost:2380 of --listen-peer-urls; give one of them another port"
+        )
     }
 
     @Test("the system may choose any ports that need not be advertised")

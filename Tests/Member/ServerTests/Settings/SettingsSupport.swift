@@ -23,3 +23,23 @@ func rejection(_ arguments: [String], environment: [String: String] = [:]) -> St
     }
     return error.description
 }
+
+/// Returns the settings and notes that result from a configuration file with flags and environment variables.
+func accepted(
+    file text: String, _ arguments: [String] = [], environment: [String: String] = [:]
+) throws(SettingsError) -> (settings: ServerSettings, notes: [String]) {
+    guard case .request(let request) = SettingsRequest.read(arguments: arguments, environment: environment) else {
+        throw SettingsError("arguments", "make no request")
+    }
+    let (settings, notes) = try request.settings(try ConfigurationFile(Array(text.utf8), path: "e.yml"))
+    return (settings, notes.map { "\($0.severity): \($0.text)" })
+}
+
+func rejection(ofFile text: String, _ arguments: [String] = [], environment: [String: String] = [:]) -> String? {
+    do throws(SettingsError) {
+        _ = try accepted(file: text, arguments, environment: environment)
+        return nil
+    } catch {
+        return error.description
+    }
+}

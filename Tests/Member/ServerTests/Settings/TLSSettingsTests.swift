@@ -37,9 +37,9 @@ import Testing
         }
     }
 
-    @Test("certificates that no URL needs are reported")
+    @Test("a URL that does not use the certificates is reported")
     func unused() throws {
-        let (_, notes) = try accepted(Self.files + ["--listen-client-urls=http://127.0.0.1:2379"])
+        let (_, notes) = try accepted(Self.files + ["--listen-client-urls=http://127.0.0.1:2379,https://127.0.0.1:1"])
         #expect(notes.contains { $0.hasPrefix("warning: --listen-client-urls") && $0.contains("not used there") })
     }
 
@@ -93,31 +93,24 @@ import Testing
         #expect(settings.clientTLS?.trustedCAFile == nil && settings.clientTLS?.requiresPeerCertificate == false)
     }
 
-    @Test("a given certificate counts before one that the member would make, and without https it makes none")
+    @Test("a given certificate counts before one that the member would make")
     func notSelfSigned() throws {
         let (given, notes) = try accepted(Self.files + Self.urls + ["--auto-tls"])
         #expect(given.clientTLS?.selfSigned == nil && given.clientTLS?.certificateFile == "/c")
-        #expect(notes.contains("warning: --auto-tls has no effect: --cert-file is given"), "\(notes)")
-        let (plain, others) = try accepted(["--auto-tls"])
-        #expect(plain.clientTLS == nil)
-        #expect(others.contains("warning: --auto-tls has no effect: no URL to listen on is https"), "\(others)")
+        #expect(notes.contains("information: --auto-tls has no effect: --cert-file is given"), "\(notes)")
     }
 
-    @Test("revocation lists and allowed names apply where certificates are required, and cause a note elsewhere")
+    @Test("revocation lists and allowed names apply where certificates are required")
     func restrictions() throws {
         let flags = [
-            "--client-crl-file=/r", "--client-cert-allowed-hostname=a.example,10.0.0.1", "--peer-cert-file=/p",
+            "--trusted-ca-file=/a", "--client-crl-file=/r", "--client-cert-allowed-hostname=a.example,10.0.0.1",
+            "--peer-cert-file=/p",
             "--peer-key-file=/q", "--peer-trusted-ca-file=/t", "--peer-crl-file=/s", "--peer-cert-allowed-cn=member",
             "--peer-client-cert-file=/x", "--peer-client-key-file=/y", "--listen-peer-urls=https://127.0.0.1:2380",
         ]
-        let (settings, notes) = try accepted(Self.files + Self.urls + flags)
+        let (settings, _) = try accepted(Self.files + Self.urls + flags)
         #expect(settings.clientTLS?.revocationsFile == "/r")
         #expect(settings.clientTLS?.allowedNames == .hosts(["a.example", "10.0.0.1"]))
-        #expect(
-            notes.contains(
-                "warning: --client-crl-file has no effect: certificates are only requested with --trusted-ca-file"),
-            "\(notes)")
-        #expect(!notes.contains { $0.contains("--peer-crl-file") })
         let peers = try #require(settings.peerTLS)
         #expect(peers.revocationsFile == "/s" && peers.allowedNames == .commonNames(["member"]))
         #expect(peers.certificateFile == "/p" && peers.forDialling.certificateFile == "/x")
