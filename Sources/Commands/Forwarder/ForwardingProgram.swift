@@ -67,7 +67,7 @@ public enum ForwardingProgram {
             loop.closeAll()
             withExtendedLifetime(proxy) {}
         } catch {
-            throw StartError("--listen-addr: \(error)")
+            throw StartError(error.call == "bind" ? "--listen-addr: \(error)" : "\(error)")
         }
     }
 
@@ -75,15 +75,18 @@ public enum ForwardingProgram {
         _ settings: ForwardingSettings, _ endpoints: [String]
     ) throws(StartError) -> SocketAddress {
         let text = settings.listenAddress
-        guard case .success(let addresses) = SocketAddress.resolve(text.hasPrefix(":") ? "0.0.0.0\(text)" : text),
-            let address = addresses.first
-        else {
-            throw StartError("--listen-addr: \"\(text)\" is not an address of the form host:port")
+        let address: SocketAddress
+        switch SocketAddress.resolve(text) {
+        case .success(let addresses): address = addresses[0]
+        case .failure(let failure): throw StartError("--listen-addr: \(failure)")
         }
+        // A wildcard includes the loopback addresses.
+        let loopback =
+            address.isWildcard ? ["127.0.0.1", "[::1]"].compactMap { SocketAddress("\($0):\(address.port)") } : []
         for endpoint in endpoints {
-            guard case .success(let places) = SocketAddress.resolve(endpoint), places.contains(address) else {
-                continue
-            }
+            guard case .success(let places) = SocketAddress.resolve(endpoint),
+                places.contains(where: ([address] + loopback).contains)
+            else { continue }
             throw StartError("--endpoints: \(endpoint) is the address on which the gateway itself listens")
         }
         return address

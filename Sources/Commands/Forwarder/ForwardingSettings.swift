@@ -27,7 +27,7 @@ struct ForwardingSettings: Equatable {
         static let service = Flag("discovery-srv-name", .text("NAME"))
         static let acceptsInsecure = Flag("insecure-discovery")
         static let retryDelay = Flag("retry-delay", .timeLimit.limited(to: .zero ... .seconds(86_400)))
-        /// Has no effect: clients verify the members through the gateway, which decrypts nothing.
+        /// etcd verifies the members that it finds in DNS with it. Here clients verify the members through the gateway, which decrypts nothing.
         static let authorities = Flag("trusted-ca-file", .text("FILE"))
     }
 
@@ -61,6 +61,13 @@ struct ForwardingSettings: Equatable {
         settings.discoveryService = try given.value(of: Flags.service) ?? ""
         settings.takesInsecureRecords = try given.has(Flags.acceptsInsecure)
         settings.retryDelay = try given.value(of: Flags.retryDelay) ?? settings.retryDelay
+        if !settings.discoveryDomain.isEmpty, !settings.takesInsecureRecords,
+            try given.value(of: Flags.authorities)?.isEmpty == false
+        {
+            throw given.problem(
+                "--trusted-ca-file would have no effect: the gateway does not verify the members that it finds in DNS. Give the file to the clients, which verify them through the gateway, and remove the flag"
+            )
+        }
         return given.words.isEmpty ? nil : settings
     }
 

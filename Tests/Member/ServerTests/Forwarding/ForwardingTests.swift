@@ -33,6 +33,7 @@ import TimeTestKit
                 "--endpoints=http://10.0.0.1:2379, b:1,[::1]:2,b:1", "--retry-delay=0", "start", "--retry-delay", "10s",
                 "--insecure-discovery")
                 == settings)
+        #expect(throws: UsageError.self) { try parsed("start", "--discovery-srv=a.example", "--trusted-ca-file=/ca") }
         #expect(try parsed() == nil && parsed("start", "--help") == nil)
         for wrong in [
             ["stop"], ["start", "start"], ["--endpoints=a", "start"], ["--endpoints="], ["--x=1"],
