@@ -19,9 +19,13 @@ def listed(lab, directory):
     return json.loads(done.stdout) if done.returncode == 0 else []
 
 
+def without_lease(keys):
+    return [key for key in keys if not int(key.get("lease", 0))]
+
+
 def restored_keys(lab, name, directory, *flags):
     member = lab.member(name=name)
-    output = member.restore(directory, "--keep-revisions", *flags)
+    output = member.restore(directory, *flags)
     keys = member.start().keys()
     member.kill()
     return keys, output
@@ -59,10 +63,12 @@ def test_moments(lab):
 
     print("\n".join(f"      {line}" for line in run(lab.holdfast, "snapshot", "list", "backups").splitlines()))
     expect("only the owner can read the files", {stat.S_IMODE(os.stat(path).st_mode) & 0o077 for path in glob.glob("backups/**", recursive=True)}, {0})
-    expect("a restore to a revision", restored_keys(lab, "revision", "backups", "--to-revision", f"{revisions[30]}")[0], middle)
+    expect("a restore to a revision", restored_keys(lab, "revision", "backups", "--to-revision", f"{revisions[30]}")[0], without_lease(middle))
+    expect("rejected: an earlier moment with its revisions",
+           "fencing tokens twice" in rejected(lab, "backups", "--to-revision", f"{revisions[30]}", "--keep-revisions"))
     keys, output = restored_keys(lab, "time", "backups", "--to-time", moment)
-    expect("a restore to the moment before all keys were deleted, across a crash of the member", (keys, "log entries; the hashes" in output), (before, True))
-    expect("a clean stop keeps the last write", restored_keys(lab, "last", "backups", "--to-revision", f"{last}")[0], [])
+    expect("a restore to the moment before all keys were deleted, across a crash of the member", (keys, "log entries; the hashes" in output), (without_lease(before), True))
+    expect("a clean stop keeps the last write", restored_keys(lab, "last", "backups", "--to-revision", f"{last}", "--keep-revisions")[0], [])
     expect("rejected: a revision after the end", "snapshot list" in rejected(lab, "backups", "--to-revision", f"{last + 1}"))
     expect("rejected: a time before the first backup", "snapshot list" in rejected(lab, "backups", "--to-time", "2001-01-01T00:00:00Z"))
     expect("rejected: a time without a zone", "a zone" in rejected(lab, "backups", "--to-time", "2026-03-01 12:00"))

@@ -41,7 +41,7 @@ def wait_for_revision(lab: Lab, directory: str, revision: int, *flags: Word) -> 
 
 def restored(lab: Lab, source: Word, *flags: Word) -> list[Message]:
     member = lab.member()
-    member.restore(source, "--keep-revisions", *flags)
+    member.restore(source, *flags)
     keys = member.start().keys()
     member.kill()
     return keys

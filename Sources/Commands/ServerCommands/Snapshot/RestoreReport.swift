@@ -10,6 +10,8 @@ struct RestoreReport {
     let restored: CoordinationState
     let options: SnapshotRestoreCommand
 
+    static let registries = "topics, unique names, partitions, fenced locks and request IDs"
+
     /// The end of the first line.
     var summary: String {
         let revision = stored.contents.revision.number
@@ -40,16 +42,14 @@ struct RestoreReport {
                 "rebuilt from \(point.backup) and \(point.entries) log entries; the hashes of the state match the member's"
             )
         }
-        let registries = "topics, unique names, partitions, fenced locks and request IDs"
         switch stored.contents.source {
         case .holdfast, .etcd(.none), .etcd(.current): break
         case .etcd(.dropped(let revision)):
-            notes.append(
-                "the file has \(registries) as of revision \(revision.number), and etcd has written or raised its revision since, so they were left out; "
-                    + "--keep-registries restores them")
+            notes.append("left out the \(Self.registries) of revision \(revision.number), as --drop-registries says")
         case .etcd(.outdated(let revision)):
             notes.append(
-                "\(registries) are as of revision \(revision.number); etcd has written or raised its revision since")
+                "\(Self.registries) are as of revision \(revision.number); etcd has written or raised its revision since"
+            )
         }
         if stored.contents.detachedKeys > 0 {
             notes.append(

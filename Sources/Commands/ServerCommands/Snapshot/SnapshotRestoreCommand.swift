@@ -40,6 +40,7 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
         static let keepsRegistries = Flag(
             "keep-registries", "keep topics, unique names, partitions and fenced locks, although etcd has written since"
         )
+        static let dropsRegistries = Flag("drop-registries", "leave them out in that case")
         static let skipsHash = Flag(
             "skip-hash-check", "accept a wrong or missing SHA-256, or an etcd database that is behind its log")
         static let marksCompacted = Flag(
@@ -56,7 +57,8 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
     static let flags: [any FlagDescription] =
         Flags.ofServe + [
             Flags.isSingle, Flags.time, Flags.revision, Flags.raise, Flags.keepsRevisions, Flags.expiresLeases,
-            Flags.keepsRegistries, Flags.allowsNoAuthentication, Flags.skipsHash, Flags.marksCompacted, Flags.mapSize,
+            Flags.keepsRegistries, Flags.dropsRegistries, Flags.allowsNoAuthentication, Flags.skipsHash,
+            Flags.marksCompacted, Flags.mapSize,
             Flags.logDirectory, IdentityFiles.flag,
         ]
 
@@ -90,6 +92,7 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
     let ignoresLogDirectory: Bool
     private let allowsNoAuthentication: Bool
     private let keepsRegistries: Bool
+    private let dropsRegistries: Bool
     private let expiresLeases: Bool
     /// The moment to restore, if `file` is a directory of scheduled backups.
     private let target: RecoveryPoint.Target?
@@ -113,6 +116,8 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
         checksHash = try !given.has(Flags.skipsHash)
         keepsRevisions = try given.has(Flags.keepsRevisions)
         keepsRegistries = try given.has(Flags.keepsRegistries)
+        dropsRegistries = try given.has(Flags.dropsRegistries)
+        try given.reject([Flags.keepsRegistries, Flags.dropsRegistries])
         expiresLeases = try given.has(Flags.expiresLeases)
         if keepsRevisions, raise > 0 || expiresLeases {
             throw given.problem("--keep-revisions cannot be used with --bump-revision or --expire-leases")
@@ -159,6 +164,12 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
             }
         let latest = RecoveryPoint.latestStates(
             after: stored.contents.state, of: stored.contents.clusterID, around: file, identities: identities)
+        if case .etcd(.dropped(let revision)) = stored.contents.source, !dropsRegistries {
+            throw SnapshotError(
+                "\(file) has \(RestoreReport.registries) as of revision \(revision.number), and etcd has written or raised its revision since, so they may contradict the keys. Add --keep-registries or --drop-registries; nothing was changed"
+            )
+        }
+        if keepsRevisions { try checkIsLatest(stored, among: latest) }
         // A single backup is what people fall back on when the other files are damaged.
         let ignoresLater = latest == nil && target == nil && !stored.contents.state.auth.isEnabled
         var warnings: [String] = []
@@ -178,6 +189,26 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
             """ + (report.notes + warnings).map { "note: \($0)\n" }.joined()
     }
 
+    /// Rejects `--keep-revisions` if the files show that the old cluster went on, or may have.
+    ///
+    /// - Parameter latest: nil if the later files cannot be read.
+    private func checkIsLatest(_ stored: StoredBackup, among latest: [CoordinationState]?) throws(SnapshotError) {
+        let revision = stored.contents.state.revision
+        let cause: String
+        if let last = latest?.map(\.revision).max(), last > revision {
+            cause = "the cluster went on from revision \(revision.number) to \(last.number)"
+        } else if latest == nil {
+            cause = "later files are damaged or need another --identity, and may have further writes"
+        } else if stored.lacksEntries {
+            cause = "the log of etcd has writes that its database lacks"
+        } else {
+            return
+        }
+        throw SnapshotError(
+            "\(cause), so --keep-revisions would use revisions and fencing tokens twice. Leave that flag out; nothing was changed"
+        )
+    }
+
     /// Rejects what the later files show to be unsafe, and returns notes.
     ///
     /// - Parameter latest: nil if the later files cannot be read.
@@ -192,12 +223,6 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
             )
         }
         var notes: [String] = []
-        // People also restore an earlier moment only to read it.
-        if keepsRevisions, latest.map({ $0.revision > state.revision }) ?? true {
-            notes.append(
-                "the files go on after this moment, so --keep-revisions would use fencing tokens twice: let no clients write to this cluster"
-            )
-        }
         if let latest,
             latest.quotas.quotas != state.quotas.quotas
                 || latest.audit.ranges.map(\.settings) != state.audit.ranges.map(\.settings)

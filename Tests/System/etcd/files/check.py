@@ -167,9 +167,10 @@ def back_to_etcd(lab, etcd, member, compacted):
     run(etcd.client, *as_root(member), "snapshot", "save", "changed.db")
     member.stop()
 
+    expect_rejected(lab, "registries that may contradict the keys", "changed.db", "--keep-registries or --drop-registries")
     cases = [
         ("etcd has not written", "unchanged.db", [], "", True, expected, compacted),
-        ("etcd has written", "changed.db", [], "--keep-registries restores them", False, changed, later - 1),
+        ("etcd has written", "changed.db", ["--drop-registries"], "left out", False, changed, later - 1),
         ("with --keep-registries", "changed.db", ["--keep-registries"], "etcd has written or raised its revision since", True, changed, later - 1),
     ]
     for number, (what, file, flags, words, has_topic, state, floor) in enumerate(cases):
