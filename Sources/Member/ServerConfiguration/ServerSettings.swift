@@ -118,8 +118,8 @@ public struct ServerSettings: Hashable, Sendable {
         quotaBytes = Self.quotaDefault
         compactsNearQuota = true
         autoCompaction = .off
-        origins = .all
-        hosts = .all
+        origins = .only([])
+        hosts = .own
         servesGateway = true
         listenMetricsURLs = []
         authenticatesByCertificate = false

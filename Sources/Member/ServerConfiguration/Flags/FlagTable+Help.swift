@@ -101,12 +101,12 @@ extension FlagTable {
         .init(.enableGateway, "BOOL", "accept calls as JSON under /v3/", default: .value("true")),
         .init(.webPage, "BOOL", "serve the web page that shows the cluster and its data", default: .value("true")),
         .init(
-            .crossOrigins, "ORIGINS", "web origins allowed by CORS, separated by commas, or *",
-            default: .value("*")),
+            .crossOrigins, "ORIGINS", "origins of other web pages that may make calls, separated by commas, or *",
+            default: .text("none")),
         .init(
             .hostWhitelist, "HOSTS",
-            "host names allowed in the Host field of HTTP/1.1 requests, separated by commas, or *",
-            default: .value("*")),
+            "the only host names that HTTP requests may use, separated by commas, or *",
+            default: .text("any for programs, the member's own for browsers")),
         .init(
             .listenHTTPURLs, "URLS", "additional URLs to listen on that serve everything but gRPC",
             default: .text("none")),

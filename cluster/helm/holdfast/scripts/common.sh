@@ -1,5 +1,5 @@
 # Functions for the scripts beside this file, to be sourced. POSIX sh, with the applets of busybox.
-# The chart's own variables begin with CHART_, because a member rejects unknown HOLDFAST_ variables.
+# The chart's own variables begin with CHART_, because a member rejects HOLDFAST_ variables that resemble its settings.
 
 set -eu
 

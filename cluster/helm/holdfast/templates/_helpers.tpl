@@ -52,7 +52,7 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{/* Fields that all pods have. */}}
 {{- define "holdfast.pod" -}}
 automountServiceAccountToken: false
-# A service named holdfast would set HOLDFAST_PORT, and a member rejects unknown HOLDFAST_ variables.
+# Members need no variables for services.
 enableServiceLinks: false
 securityContext: {{ .Values.podSecurityContext | default dict | toJson }}
 {{- with .Values.image.pullSecrets }}
