@@ -40,9 +40,24 @@ package final class ServiceListing: Sendable {
         }
     }
 
-    /// Runs the program whatever happens to the key, and writes that again. Even a permission that is missing may be granted.
+    /// Fails if the cluster rejects this user. The program does not wait for a cluster that is unavailable.
+    private func checkPermission(_ client: HoldfastClient) async throws {
+        try await withThrowingTaskGroup(of: Void.self) { [key] race in
+            race.addTask {
+                do throws(HoldfastError) { try await Registration.checkPermission(for: key, client) } catch {
+                    if error.kind == .permissionDenied || error.isLoginFailure { throw error }
+                }
+            }
+            race.addTask { try await client.clock.sleep(for: .seconds(1)) }
+            defer { race.cancelAll() }
+            try await race.next()
+        }
+    }
+
+    /// Runs the program whatever happens to the key, and writes that again. Even a permission that is revoked may be granted again.
     package func runThroughOutages(with client: HoldfastClient) async throws -> Int32 {
-        try await run(with: client) {
+        try await checkPermission(client)
+        return try await run(with: client) {
             try await runner.runOnce(in: nil, variables: [:])
         } keep: { [self] in
             var backoff = Backoff(to: .seconds(5))

@@ -38,7 +38,12 @@ package final class RevocationWorkload: Workload {
                 }
             }
             try await HoldfastClient.connected(with: configuration) {
-                if worker.happens(oneIn: 2) { try await resignWithoutPermission(as: name, $0, worker) }
+                switch worker.draw(below: 6) {
+                case 0..<3: try await resignWithoutPermission(as: name, $0, worker)
+                case 3: try await leadWithoutReading(as: name, $0, worker)
+                case 4: try await followWithoutLock(key, as: name, $0, worker)
+                default: break
+                }
                 try await watch(key, as: name, $0, worker)
             }
         }
@@ -101,6 +106,51 @@ package final class RevocationWorkload: Workload {
             }
             let second = try await session.withLeadership(of: election, announcing: "") { $0.token }
             if second == first.value { host.violate(.fencing, "\(name) has led twice with \(second)") }
+        }
+    }
+
+    /// The user can still renew its lease, but would not notice the deletion of its key. So it must stop leading.
+    private func leadWithoutReading(as name: String, _ user: HoldfastClient, _ worker: Worker) async throws {
+        let (users, election, isLeading) = (worker.client.users, Key("private/\(name)/leader"), Guarded(false))
+        try await users.grantPermission(.readAndWrite, on: .prefix(Key("\(election)/")), to: name)
+        try await withThrowingTaskGroup(of: Void.self) { [host] group in
+            group.addTask {
+                try await user.withSession { session in
+                    try await session.withLeadership(of: election, announcing: "") { _ in
+                        isLeading.change { $0 = true }
+                        defer { isLeading.change { $0 = false } }
+                        try await user.clock.sleep(for: .seconds(3_600))
+                    }
+                }
+            }
+            group.addTask {
+                while !isLeading.value { try await user.clock.sleep(for: .milliseconds(20)) }
+                try await users.grantPermission(.write, on: .prefix(Key("\(election)/")), to: name)
+                var (since, pauses) = (host.now, host.pausesOfCaller)
+                while isLeading.value, !host.isCallerDead {
+                    if pauses != host.pausesOfCaller { (since, pauses) = (host.now, host.pausesOfCaller) }
+                    if let calm = host.calmSince, max(calm, since) + .seconds(10) < host.now {
+                        return host.violate(.permission, "\(name) still leads, although it may not read its key")
+                    }
+                    try await user.clock.sleep(for: .milliseconds(200))
+                }
+            }
+            defer { group.cancelAll() }
+            try await group.next()
+        }
+    }
+
+    /// The user may write the position of a feed, but not take its lock. So it must process nothing.
+    private func followWithoutLock(_ key: Key, as name: String, _ user: HoldfastClient, _ worker: Worker) async throws {
+        try await worker.client.users.grantPermission(.readAndWrite, on: .key(Key("holdfast/feeds/\(name)")), to: name)
+        do {
+            try await user.changeFeed(name, of: .key(key)).follow { _ in
+                host.violate(.permission, "\(name) follows a feed without its lock")
+                throw CancellationError()
+            } apply: { _, _ in
+            }
+        } catch let error as HoldfastError where error.kind == .permissionDenied {
+            host.log("\(name) may not follow")
         }
     }
 

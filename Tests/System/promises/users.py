@@ -234,7 +234,7 @@ def test_advice_grants_no_existing_role(lab: Lab) -> None:
     sh.fails("HOLDFAST_USER=deploy:pw holdfast put prod/a b", "permission denied")
 
 
-def test_leader_notices_a_deletion_after_its_role_is_back(lab: Lab) -> None:
+def test_leader_ends_when_it_may_no_longer_read(lab: Lab) -> None:
     sh = Shell(lab.member("--bcrypt-cost", "4").start())
     sh.log_in_as_root()
     sh.add_user("app", "readwrite app/ --prefix")
@@ -242,5 +242,14 @@ def test_leader_notices_a_deletion_after_its_role_is_back(lab: Lab) -> None:
         "app/e", "first", ttl=600
     ) as leader:
         wait_until("it watches", lambda: sh.member.metrics()["etcd_debugging_mvcc_watcher_total"] == 1)
-        sh("holdfast user revoke-role app app; sleep 1; holdfast user grant-role app app; holdfast del app/ --prefix")
+        sh("holdfast role grant-permission app write app/ --prefix")
         wait_until("it has lost", lambda: not leader.valid)
+
+
+def test_service_that_may_not_read_does_not_start(lab: Lab) -> None:
+    sh = Shell(lab.member("--bcrypt-cost", "4").start())
+    sh.log_in_as_root()
+    sh.add_user("app", "write services/web/ --prefix")
+    for flag in ["", "--keep-running"]:
+        sh.fails(f"holdfast service register web one --user app:pw {flag} -- touch ran", "readwrite services/web/")
+    expect("nothing has happened", sh("holdfast get services/ --prefix; test ! -e ran"), "")

@@ -2,11 +2,13 @@
     internal import Mutations
 #endif
 
+internal import LinuxSystem
+
 extension ChangeFeed {
     /// Reads the feed until the task is cancelled or a closure throws. It waits through outages, and starts from a snapshot whenever it must.
     ///
     /// Of several processes one follows, and the others wait for the lock `holdfast/feeds/NAME`. The writes of both closures carry its token, and they
-    /// are cancelled when it is lost. A user without permission for the lock follows without it, and a warning is logged.
+    /// are cancelled when it is lost. The user needs the permission `readwrite --feed NAME`, and must be able to read the keys.
     ///
     /// Writes wait for the rate of a quota, also those of the closures.
     ///
@@ -30,17 +32,14 @@ extension ChangeFeed {
             try await withFollowerLock(timeToLive: timeToLive, afterEntry: { wasAdmitted = true }) { _, _ in
                 try await followAlone(rebuild: rebuild, apply: apply)
             }
-        } catch let error as HoldfastError {
-            // Also for a name that no lock can have, and for a caller that holds the lock itself.
-            guard !wasAdmitted, [.permissionDenied, .invalidArgument, .failedPrecondition].contains(error.code) else {
-                throw error
-            }
-            // The time to live may be what is invalid, and then this throws.
-            if error.code == .invalidArgument { try await client.withSession(timeToLive: timeToLive) { _ in } }
-            client.configuration.log(
-                .warning, "following a change feed without its lock: only commits are fenced",
-                ["feed": name, "reason": error.message])
-            try await followAlone(rebuild: rebuild, apply: apply)
+        } catch var error as HoldfastError where !wasAdmitted && error.code == .permissionDenied {
+            #if Mutations
+                if hasMutation(.followerIgnoresDeniedLock) { return try await followAlone(rebuild: rebuild, apply: apply) }
+            #endif
+            let feed = ShellWord.quoted("\(client.absolute(Key(name)))")
+            error.message +=
+                ". A follower needs the lock \(key): run `holdfast role grant-permission ROLE readwrite --feed \(feed)`"
+            throw error
         }
     }
 

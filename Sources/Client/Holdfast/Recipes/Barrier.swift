@@ -14,9 +14,9 @@ public struct Barrier: Sendable {
                 $0.otherwise { $0.put(key, "", lease: lease) }
             }
         } catch {
-            // A user who may only write cannot compare.
-            guard error.code == .permissionDenied else { throw error }
-            try await client.put(key, "", lease: lease)
+            // A user who may only write cannot compare. Without a lease the result does not depend on that.
+            guard error.code == .permissionDenied, lease == nil else { throw error }
+            try await client.put(key, "")
         }
     }
 

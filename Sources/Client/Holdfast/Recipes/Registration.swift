@@ -17,6 +17,14 @@ package struct Registration: Sendable {
         (self.key, self.value, self.session) = (key, value, session)
     }
 
+    /// Changes nothing, and fails if the user may not read and write the key.
+    package static func checkPermission(for key: Key, _ client: HoldfastClient) async throws(HoldfastError) {
+        _ = try await client.transaction {
+            $0.then { $0.get(.key(key)) }
+            $0.otherwise { $0.delete(.key(key)) }
+        }
+    }
+
     /// Writes the key, unless another session has it. Returns whether it is this session's.
     package func write() async throws(HoldfastError) -> Bool {
         try await session.awaitCleanups(of: subject)
@@ -34,32 +42,21 @@ package struct Registration: Sendable {
                 return try await client.put(key, value, lease: session.lease).number > 0
             }
         #endif
-        do throws(HoldfastError) {
-            let outcome = try await client.transaction {
-                // That is also true of a missing key.
-                $0.when(.comparison(Transaction.Comparison(key, .equal, .lease(nil))))
-                $0.then { $0.put(key, value, lease: session.lease) }
-            }
-            return outcome.isSuccess ? true : try await client.get(key).content?.lease == session.lease
-        } catch {
-            // A user who may only write cannot see the other session.
-            guard error.code == .permissionDenied else { throw error }
-            _ = try await client.put(key, value, lease: session.lease)
-            return true
+        let outcome = try await client.transaction {
+            // That is also true of a missing key.
+            $0.when(.comparison(Transaction.Comparison(key, .equal, .lease(nil))))
+            $0.then { $0.put(key, value, lease: session.lease) }
         }
+        return outcome.isSuccess ? true : try await client.get(key).content?.lease == session.lease
     }
 
     /// Deletes the key, if it is this session's. That goes on when the task is cancelled, and is repeated after an error.
     package func remove() async { await session.cleanUp(subject) { () throws(HoldfastError) in try await delete() } }
 
     private func delete() async throws(HoldfastError) {
+        guard let found = try await session.readInCleanup(key), found.lease == session.lease else { return }
         var transaction = Transaction()
-        do throws(HoldfastError) {
-            guard let found = try await session.readInCleanup(key), found.lease == session.lease else { return }
-            transaction.when(.revision(key, equals: found.modified))
-        } catch {
-            guard error.code == .permissionDenied else { throw error }
-        }
+        transaction.when(.revision(key, equals: found.modified))
         transaction.then { $0.delete(.key(key)) }
         try await session.writeInCleanup(.kvTxn, transaction.request)
     }

@@ -2,6 +2,7 @@
     internal import Mutations
 #endif
 
+internal import EtcdAPI
 internal import Synchronization
 
 extension HoldfastClient {
@@ -72,7 +73,7 @@ extension HoldfastClient {
         }
     }
 
-    /// Returns an error once the key with which this client holds something is gone; nil if the task is cancelled.
+    /// Returns an error once the key with which this client holds something is gone, or may no longer be read; nil if the task is cancelled.
     ///
     /// - Parameters:
     ///   - what: for the error, such as `lock jobs`.
@@ -81,7 +82,7 @@ extension HoldfastClient {
         #if Mutations
             if hasMutation(.holderIgnoresDeletedEntry) { return nil }
         #endif
-        var (pause, hasWarned) = (Holding.unwatchedTime, false)
+        var pause = Holding.unwatchedTime
         while (try? await clock.sleep(for: pause)) != nil {
             do {
                 let read = try await get(key)
@@ -105,11 +106,15 @@ extension HoldfastClient {
                     .sessionExpired, .notApplied,
                     "the password has changed, so this client would not notice the loss of \(what)")
             } catch {
-                if !hasWarned, (error as? HoldfastError)?.code == .permissionDenied {
-                    configuration.log(
-                        .warning, "without permission to read its entry, a holder does not notice a deletion",
-                        ["of": what])
-                    hasWarned = true
+                // Only the read decides, because a member that lags may deny a watch.
+                if (error as? HoldfastError)?.denied?.method == .kvRange {
+                    #if Mutations
+                        if hasMutation(.holderIgnoresDeniedRead) { return nil }
+                    #endif
+                    return HoldfastError(
+                        .sessionExpired, .notApplied,
+                        "the user may no longer read its entry of \(what), so this client would not notice its loss: grant readwrite for it again"
+                    )
                 }
                 // Without a watch, as beyond a quota of watchers, it reads the key again and again.
                 pause = .seconds(1)

@@ -353,8 +353,8 @@ class Locks(Keys):
         """An operator may delete the entry."""
         keys, backoff = _wire.key_range(entry.key, False), Backoff(self._runtime)
         await self._runtime.signal().wait(_WATCH_DELAY)
-        has_warned = False
         while hold.valid:
+            response = None
             try:
                 response = await self._read("/v3/kv/range", keys)
                 if response.get("kvs"):
@@ -366,9 +366,9 @@ class Locks(Keys):
             except PermissionDenied as error:
                 if "authentication failed" in error.message:
                     return hold._lose("the password has changed, so the deletion of its entry would go unnoticed")
-                if not has_warned:
-                    log.warning("while the user may not read the entry of the %s, a deletion is not seen", entry.title)
-                has_warned = True
+                # Only the read decides, because a member that lags may deny a watch.
+                if response is None and "permission denied" in error.message:
+                    return hold._lose("the user may no longer read its entry: grant readwrite for it again")
                 await backoff.pause()
             except HoldfastError:
                 await backoff.pause()

@@ -21,7 +21,13 @@ extension AuthStore {
 
     /// The error if the principal may not read the keys of a range, or their changes.
     public func readError(_ range: KeyRange, _ principal: Principal?) -> AuthError? {
-        evaluate(principal) { $0.permits(.reads(range)) }
+        evaluate(principal) { $0.permits(.reads(range)) || mayTakeLock(ofEntry: range, $0) }
+    }
+
+    /// A holder watches its entry, in order to notice a deletion. So the permission to take a lock includes reading single entries of it.
+    private func mayTakeLock(ofEntry range: KeyRange, _ user: RolesOfUser) -> Bool {
+        guard range.isSingleKey, let (queue, token) = FencedLockQueue.place(ofKey: range.key) else { return false }
+        return queue.key(of: token) == range.key && user.permits(.writes(KeyRange(key: queue.prefix)))
     }
 
     /// The keys outside the registries that the principal may read, as ascending ranges with an end and with gaps between them.
