@@ -28,13 +28,15 @@ struct CacheFile: Sendable {
         (file, self.head, self.configuration) = (ReplacedFile(path), head, configuration)
     }
 
-    /// Nil if the file is missing, damaged, or for another range.
-    func load() -> KeyCache.Contents? {
+    /// Nil if the file is missing, damaged, or for another range. Fails if it may be another kind of file, which ``save(_:)`` would replace.
+    func load() throws(HoldfastError) -> KeyCache.Contents? {
         let bytes: [UInt8]?
         do throws(SystemError) { bytes = try File.contents(of: file.path, bytesMax: Self.bytesMax) } catch {
-            return error.errno == .noSuchFile ? nil : ignore("\(error)")
+            guard error.errno == .noSuchFile else { throw unusable("\(error)") }
+            return nil
         }
-        guard let bytes else { return ignore("it is larger than 2 GiB") }
+        guard let bytes else { throw unusable("it is larger than 2 GiB") }
+        guard zip(bytes, Self.magic).allSatisfy(==) else { throw unusable("it is not the file of a cache") }
         guard bytes.starts(with: head), bytes.count >= head.count + 16 else {
             return ignore("it is not a cache of these keys")
         }
@@ -47,6 +49,11 @@ struct CacheFile: Sendable {
             keys: Dictionary(response.kvs.map { (Key($0.key), KeyValue($0)) }) { _, last in last },
             revision: Revision(response.header?.revision ?? 0),
             checkedAt: body.dropFirst(head.count).prefix(8).reduce(0) { $0 << 8 | UInt64($1) }, isFromFile: true)
+    }
+
+    private func unusable(_ reason: String) -> HoldfastError {
+        HoldfastError(
+            .failed, .notApplied, "cannot save the cache in \(file.path): \(reason). Delete it, or give another path")
     }
 
     private func ignore(_ reason: String) -> KeyCache.Contents? {

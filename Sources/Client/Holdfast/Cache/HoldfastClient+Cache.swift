@@ -28,7 +28,7 @@ extension HoldfastClient {
     }
 
     private func openCache(of range: KeyRange, _ file: CacheFile?) async throws(HoldfastError) -> KeyCache {
-        let (cache, saved) = (KeyCache(), file?.load())
+        let (cache, saved) = (KeyCache(), try file?.load())
         if let saved {
             do throws(HoldfastError) {
                 guard await responds(within: .seconds(1), range) else { return KeyCache(saved) }

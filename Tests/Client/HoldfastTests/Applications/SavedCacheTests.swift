@@ -56,6 +56,11 @@ import TimeTestKit
                 try bytes.write(to: URL(filePath: path))
                 try await client.withCache(of: "a", savedIn: path) { #expect($0["a"]?.value == "value") }
                 #expect(reasons.all == ["it is not a cache of these keys", "it is damaged"])
+                let foreign = Data("the settings of another program".utf8)
+                try foreign.write(to: URL(filePath: path))
+                let rejection = try await failure { try await client.withCache(of: "a", savedIn: path) { _ in } }
+                #expect(rejection?.message.contains("it is not the file of a cache") == true)
+                #expect(try Data(contentsOf: URL(filePath: path)) == foreign)
                 let error = try await failure {
                     try await client.withCache(of: "a", savedIn: "\(path)-missing/file") { _ in }
                 }
