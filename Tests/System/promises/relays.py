@@ -42,7 +42,9 @@ def test_position_deleted_before_the_first_report(lab: Lab) -> None:
     relay = sh.start("relay", line := relay_line(sh))
     sh(f"{line} --wait-for 4")
     relay.stop()
-    sh("holdfast topic reset t relay/u --to 1; holdfast del holdfast/relays/u")
+    sh.fails("holdfast topic reset t relay/u --to 1", "holdfast relay --reset")
+    sh("holdfast topic reset t relay/u --forget; holdfast del holdfast/relays/u")
+    sh.member.call("/holdfast/v1/topics/commit", topic="t", consumer="relay/u", offset=1)
     for words in [f"{line} --reset continue", line]:
         sh.fails(words, "reset it to the first offset that the destination lacks")
 
@@ -93,10 +95,8 @@ def test_reset_that_is_repeated(lab: Lab) -> None:
 
 def test_start_that_the_source_does_not_store(lab: Lab) -> None:
     sh = start(lab)
-    relay = sh.start("relay", line := f"{relay_line(sh)} --name {'n' * 190}")
-    relay.wait_for_output("the source cannot store where a new relay starts")
-    sh(f"{line} --wait-for 4")
-    expect("it copies nevertheless", sh("holdfast topic subscribe u --from oldest --no-follow"), sh("seq 4"))
+    sh.fails(f"{relay_line(sh)} --name {'n' * 190}", "See --name")
+    expect("nothing is created", sh("holdfast get holdfast/relays/ --prefix; holdfast topic list | grep -w u || true"), "")
 
 
 def test_destination_restored_to_before_the_first_reset(lab: Lab) -> None:
@@ -210,10 +210,20 @@ def test_name_of_another_relay_leaves_no_start(lab: Lab) -> None:
     expect("a reset says whose position it takes", "from another" in other(f"{line} --reset next 2>&1"))
 
 
-def test_reset_that_the_source_does_not_store(lab: Lab) -> None:
+def test_relay_needs_the_permissions_of_the_manual(lab: Lab) -> None:
     sh = start(lab)
+    sh.wait_for_history()
     sh.add_user("reader", "read --topic t")
-    expect("it warns", "does not store" in sh(f"{relay_line(sh)} --user reader:pw --reset next 2>&1"))
+    sh.add_user("writer", "readwrite holdfast/relays/u", "readwrite --topic u")
+    line = relay_line(sh).replace("root:pw", "writer:pw") + " --user reader:pw"
+    for flags in ["--reset next", ""]:
+        sh.fails(f"{line} {flags}", "readwrite --consume t")
+    expect("nothing is created", sh("holdfast get holdfast/relays/u; holdfast topic list | grep -w u || true"), "")
+    sh("holdfast role revoke-permission reader --topic t; holdfast role grant-permission reader readwrite --consume t")
+    relay = sh.start("relay", line)
+    expect("they suffice", sh(f"{line} --wait-for 4; {line} --reset continue"), "relay u: next offset 5")
+    sh("holdfast role grant-permission reader read --consume t; holdfast topic publish t 5")
+    expect("it ends without them", (relay.exit_code(), "readwrite --consume t" in relay.output()), (1, True))
 
 
 def test_resets_of_a_running_relay_repeat_nothing(lab: Lab) -> None:

@@ -3,8 +3,10 @@
 import json
 import re
 import shutil
+from contextlib import suppress
 from signal import SIGCONT, SIGSTOP, SIGTERM
 
+from holdfast_client import Client, Conflict, Settings
 from shell import Shell
 
 from harness import Lab, expect
@@ -314,19 +316,22 @@ def test_unknown_outcome_of_lines(lab: Lab) -> None:
     expect("the outcome is true", says_applied, "b" in sh("holdfast topic subscribe t --from 5 --no-follow").split())
 
 
-def test_repeats_are_announced(lab: Lab) -> None:
+def test_nothing_is_repeated_unasked(lab: Lab) -> None:
     sh = start(lab)
     sh.add_user("owner", "readwrite --topic t")
     single = sh.start("single", "holdfast topic consume t g -- cat")
     sh.until("holdfast topic info t | grep -q 'g: next offset 5'")
     single.stop()
-    group = sh.start("group", GROUP)
-    group.wait_for_output("share no position")
-    sh.until("[ $(holdfast topic info t | grep -c 'g/.-of-2: next offset 5') = 2 ]")
+    sh.fails(GROUP, "holdfast topic reset t g --forget")
     sh("holdfast topic reset t g --forget")
+    group = sh.start("group", GROUP)
+    sh.until("[ $(holdfast topic info t | grep -c 'g/.-of-2: next offset 5') = 2 ]")
+    sh.fails("holdfast topic consume t g -- cat", "share no position")
+    client = Client(Settings(sh.member.endpoint, user="root", password="pw"))
+    with client, suppress(Conflict), client.consume("t", "g"):
+        raise AssertionError("a consumer has started beside the group of its name")
     sh.fails("holdfast topic reset t g --forget", "stop it first")
-    expect("a user who cannot see the group is warned",
-           "may not see" in sh("HOLDFAST_USER=owner:pw holdfast topic reset t g --forget 2>&1"))
+    sh.fails("HOLDFAST_USER=owner:pw holdfast topic reset t g --forget", "read --group g")
     group.stop()
     sh("holdfast topic delete t; holdfast topic configure new")
     sh.fails(GROUP.replace(" t ", " new "), "holdfast partition remove")

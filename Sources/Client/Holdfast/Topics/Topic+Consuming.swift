@@ -1,5 +1,6 @@
 internal import Bytes
 internal import HoldfastAPI
+internal import LinuxSystem
 
 extension Topic {
     /// Processes messages in order and commits them, until the task is cancelled or `process` throws. It waits through outages.
@@ -89,7 +90,9 @@ extension Topic {
                     "group \(group) has divided topic \(name) in another way, as its position \(other) shows: use the same partitions and key, or another name"
                 )
             }
-            if status.position(of: group) != nil, !Self.hasGroup(group, in: status) { warnOfNamesake(group) }
+            if status.position(of: group) != nil, !Self.hasGroup(group, in: status) {
+                throw namesakeError(group, of: "consumer")
+            }
             try Self.checkRoom(for: partitions, of: group, division, in: status)
             try await members.require(partitions: partitions, for: use)
             try await session.withPartitions(
@@ -130,7 +133,7 @@ extension Topic {
             if storesToken { try await commit(own > position ? own : 0, of: consumer) }
             return position > 0
         }
-        if Self.hasGroup(consumer, in: status) { warnOfNamesake(consumer) }
+        if Self.hasGroup(consumer, in: status) { throw namesakeError(consumer, of: "group") }
         if status.messages == 0 { try await commit(status.nextOffset, of: consumer) }
         return status.messages == 0
     }
@@ -156,11 +159,12 @@ extension Topic {
         status.consumers.keys.contains { division(of: $0, in: group) != nil }
     }
 
-    private func warnOfNamesake(_ consumer: String) {
-        client.configuration.log(
-            .warning,
-            "a consumer and a group of the same name share no position: this one starts with the oldest message",
-            ["topic": name, "consumer": consumer])
+    private func namesakeError(_ consumer: String, of kind: String) -> HoldfastError {
+        let words = [name, consumer].map(ShellWord.quoted).joined(separator: " ")
+        return HoldfastError(
+            .failedPrecondition, .notApplied,
+            "topic \(name) has a \(kind) \(consumer), and a consumer and a group share no position. To start with the oldest message, use another name, or first run: holdfast topic reset \(words) --forget"
+        )
     }
 
     /// What follows `GROUP/NUMBER` in the name of a position; nil if it is not one of this group.

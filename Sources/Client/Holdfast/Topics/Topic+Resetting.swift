@@ -27,29 +27,27 @@ extension Topic {
                 "topic \(name) has no consumer or group \(consumer); a new one gets its position at its first run")
         }
         if !isSingle, start != nil { found += try await missingPositions(of: consumer, beside: found) }
-        if consumer.hasPrefix("relay/") {
+        if consumer.hasPrefix("relay/"), Self.division(of: consumer, in: "relay") == nil {
+            guard forgets else {
+                throw HoldfastError(
+                    .failedPrecondition, .notApplied,
+                    "consumer \(consumer) only shows the position of a relay, which is stored in its destination: use `holdfast relay --reset`"
+                )
+            }
             client.configuration.log(
                 .warning,
-                forgets
-                    ? "this stops no relay: one that still runs creates its consumer again at its next message, and until then the source shows no lag for it"
-                    : "this moves no relay, whose position is in its destination: use `holdfast relay --reset`")
+                "this stops no relay: one that still runs creates its consumer again at its next message, and until then the source shows no lag for it"
+            )
         }
-        let partitions = topic.consumers.filter { Self.division(of: $0.consumer, in: consumer) != nil }
-        if isSingle, let other = partitions.first {
-            client.configuration.log(
-                .warning,
-                "only the consumer is reset, not the group of the same name: name its positions, or delete the consumer first",
-                ["position": other.consumer])
+        let partition = topic.consumers.first { Self.division(of: $0.consumer, in: consumer) != nil }
+        if isSingle, !forgets, let partition {
+            throw HoldfastError(
+                .failedPrecondition, .notApplied,
+                "topic \(name) has both a consumer and a group \(consumer). Name a position of the group, such as \(partition.consumer), or delete the consumer with --forget. If you use both, give one another name"
+            )
         }
         for position in found where forgets {
-            guard let isRunning = try await isRunning(position) else {
-                client.configuration.log(
-                    .warning,
-                    "this user may not see whether a process runs the consumer: if one does, it may start again with the oldest message",
-                    ["consumer": position.consumer])
-                continue
-            }
-            guard isRunning else { continue }
+            guard try await isRunning(position) else { continue }
             throw HoldfastError(
                 .taken, .notApplied,
                 "a process runs consumer \(position.consumer), and would start again with the oldest message: stop it first"
@@ -73,7 +71,7 @@ extension Topic {
             var commit = CommitRequest()
             (commit.topic, commit.consumer, commit.offset) = (name, position.consumer, offset)
             // The stored token keeps earlier holders rejected. The next one also makes a process that runs start again, at the new position.
-            let evicts = try await isRunning(position) != false && !forgets
+            let evicts = try await isRunningIfVisible(position) != false && !forgets
             (commit.change, commit.token) = (
                 forgets ? .forget : start == nil ? .advance : .reset, position.token + (evicts ? 1 : 0)
             )
@@ -104,7 +102,7 @@ extension Topic {
                 let uses = [false, true].map { GroupUse(topic: name, division: "", hasKey: $0) }
                 if uses.contains(where: { $0.other(in: table) == nil }) { count = table.count }
             } catch {
-                guard [.permissionDenied, .notFound, .invalid].contains(error.kind) else { throw error }
+                guard [.notFound, .invalid].contains(error.kind) else { throw error }
             }
         }
         let names = Set(known.map(\.consumer))
@@ -160,7 +158,7 @@ extension Topic {
         let topic = try await client.unlessRejected { () throws(HoldfastError) in try await description() }
         guard let position = topic?.consumers.first(where: { $0.consumer.utf8.elementsEqual(consumer.utf8) }),
             position.token > 0, !tokens.contains(where: { $0.number == position.token }),
-            let isRunning = try await isRunning(position)
+            let isRunning = try await isRunningIfVisible(position)
         else { return 0 }
         guard !isRunning else {
             throw HoldfastError(.taken, .notApplied, "another process is running consumer \(consumer) of topic \(name)")
@@ -168,8 +166,16 @@ extension Topic {
         return position.token
     }
 
-    /// Whether a process holds the lock or the partition of a consumer; nil if this user may not find out.
-    private func isRunning(_ position: ConsumerPosition) async throws(HoldfastError) -> Bool? {
+    /// Nil if this user may not find out.
+    private func isRunningIfVisible(_ position: ConsumerPosition) async throws(HoldfastError) -> Bool? {
+        do throws(HoldfastError) { return try await isRunning(position) } catch {
+            guard error.kind == .permissionDenied else { throw error }
+            return nil
+        }
+    }
+
+    /// Whether a process holds the lock or the partition of a consumer.
+    private func isRunning(_ position: ConsumerPosition) async throws(HoldfastError) -> Bool {
         let (consumer, client) = (position.consumer, client.withoutPrefix)
         guard position.token > 0 else { return false }
         var request = DescribeLockRequest()
@@ -183,8 +189,8 @@ extension Topic {
             let table = try await client.partitions(of: group).table()
             return number < table.count && table[number].owner != nil && !GroupUse.isOfOtherTopic(than: name, table)
         } catch {
-            guard [.permissionDenied, .notFound, .invalid].contains(error.kind) else { throw error }
-            return error.kind == .permissionDenied ? nil : false
+            guard [.notFound, .invalid].contains(error.kind) else { throw error }
+            return false
         }
     }
 }

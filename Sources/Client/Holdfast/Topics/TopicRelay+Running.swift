@@ -340,7 +340,8 @@ extension TopicRelay {
                 (reported, hasWarned) = ((position.next, history), false)
                 continue
             }
-            guard !hasWarned, [.limit, .permissionDenied].contains(error.kind) else { continue }
+            if error.kind == .permissionDenied { return Self.restart("the source has denied the relay's report") }
+            guard !hasWarned, error.kind == .limit else { continue }
             hasWarned = true
             warnOfMissingConsumer(after: error)
         } while (try? await destination.pause(for: Self.checkInterval)) != nil

@@ -39,6 +39,7 @@ extension TopicRelay {
 
     private func recordStart() async throws -> SourceState {
         let (status, history) = try await sourceState()
+        try await checkPermissionToReport()
         let isNew = status.position(of: consumer) == nil
         if let recorded = atRecordedStart(status) {
             // The record does not say which message was the oldest then.
@@ -52,8 +53,8 @@ extension TopicRelay {
         }
         guard isNew else { return (status, history) }
         do throws(HoldfastError) { try await changeStart(.advance, to: status.nextOffset) } catch {
-            // The source may be full, or the name too long. An error that matters comes again with the first report.
-            guard error.kind == .limit || !error.isPassing else { throw SourceError(error: error) }
+            // A source that is full can still be read.
+            guard error.kind == .limit else { throw SourceError(error: error) }
             destination.configuration.log(
                 .warning,
                 "the source cannot store where a new relay starts: if it is restarted before it reaches the destination, it skips the messages that were deleted meanwhile",

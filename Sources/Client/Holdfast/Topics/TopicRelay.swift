@@ -103,6 +103,7 @@ public struct TopicRelay: Sendable {
         // The caller's tokens are of one of the two clusters.
         if await destination.staleTokenError() != nil, let error = await topic.client.staleTokenError() { throw error }
         return try await namingCluster {
+            try await checkPermissionToReport()
             let mayRepeat = start == nil ? try await checkContinuesWithoutPosition(into: target) : false
             if let target, try await lacksPosition() {
                 try await warnOfOtherDestination(try await reportedPosition(), than: target)
@@ -170,6 +171,15 @@ public struct TopicRelay: Sendable {
             // With an assumed position, the consumer is the only record of how far the relay had come.
             if !stored.isAssumed { await moveConsumer(to: next) }
             return next
+        }
+    }
+
+    /// Changes nothing: the member checks the permission first, and then rejects the offset.
+    func checkPermissionToReport() async throws {
+        var request = CommitRequest()
+        (request.topic, request.consumer, request.offset) = (topic.name, consumer, .max)
+        do throws(HoldfastError) { _ = try await topic.client.write(.topicsCommit, request) } catch {
+            if error.kind == .permissionDenied { throw SourceError(error: error) }
         }
     }
 
@@ -244,8 +254,8 @@ public struct TopicRelay: Sendable {
         do throws(HoldfastError) {
             return position.lacksCopies(in: try await destination.topic(target).description())
         } catch {
-            guard error.kind == .notFound || error.kind == .permissionDenied else { throw error }
-            return error.kind == .notFound
+            guard error.kind == .notFound else { throw error }
+            return true
         }
     }
 

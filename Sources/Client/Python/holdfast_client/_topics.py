@@ -2,6 +2,7 @@
 
 import contextlib
 import math
+import re
 from collections.abc import AsyncIterator, Awaitable, Callable
 from dataclasses import dataclass
 from typing import Literal
@@ -14,9 +15,10 @@ from ._locks import Locks
 from ._runtime import Backoff
 from ._streams import OTHER_HISTORY
 from ._wire import JSON, Bytes
-from .errors import HistoryGone, LockLost
+from .errors import Conflict, HistoryGone, LockLost
 
 _TOPICS = "/holdfast/v1/topics"
+_PARTITIONS_MAX = 1024
 # How often a consumer without messages looks for a reset.
 _RESET_SECONDS = 2.0
 
@@ -80,6 +82,13 @@ class Consumer(_Subscription):
         for known in status.get("consumers", []):
             if known["consumer"] == self._name:
                 return _wire.number(known, "token"), _wire.number(known, "offset") or int(status["first"])
+        group = re.compile(rf"{re.escape(self._name)}/([0-9]+)(-of-.*)?", re.DOTALL)
+        positions = (group.fullmatch(known["consumer"]) for known in status.get("consumers", []))
+        if any(found and int(found[1]) < _PARTITIONS_MAX for found in positions):
+            raise Conflict(
+                f"topic {self._topic} has a group {self._name}, and a consumer and a group share no position. "
+                "To start with the oldest message, use another name, or delete the group: holdfast topic reset --forget"
+            )
         return None, int(status["first"])
 
     def _move_to(self, token: int | None, offset: int) -> None:

@@ -67,7 +67,21 @@ struct RelayCommand: TwoClusterCommand {
         goal = try line.value(of: Self.reset) ?? offset.map { .wait(Int64($0)) } ?? .copy
     }
 
+    private var grants: String {
+        "A relay needs `role grant-permission ROLE readwrite --consume \(ShellWord.quoted(topic))` in the source. In the destination it needs readwrite "
+            + "for the key \(ShellWord.quoted("holdfast/relays/\(name)")) and for --topic \(ShellWord.quoted(target))."
+    }
+
     func run(in context: CommandContext) async throws -> ExitCode {
+        do {
+            try await pursueGoal(context)
+        } catch let error as HoldfastError where error.code == .permissionDenied {
+            throw CommandError("\(error.codeAndMessage)\n\(grants)")
+        }
+        return .done
+    }
+
+    private func pursueGoal(_ context: CommandContext) async throws {
         var other = context
         other.options = try await destination.options(context)
         try await HoldfastClient.connected(with: try other.loggingConfiguration()) { destination in
@@ -95,7 +109,6 @@ struct RelayCommand: TwoClusterCommand {
                 }
             }
         }
-        return .done
     }
 
     private func copy(_ relay: TopicRelay, _ context: CommandContext) async throws {
@@ -116,9 +129,7 @@ struct RelayCommand: TwoClusterCommand {
                 case .exists: "See --name, --into and --reset, and `holdfast topic reset --forget`."
                 case _ where error.message.contains("the message at offset"):
                     "Raise --max-request-bytes in the destination, or skip the message: run this command once with --reset and the next offset."
-                case .permissionDenied:
-                    "A relay needs `role grant-permission ROLE readwrite --consume \(ShellWord.quoted(topic))` in the source. In the destination it needs readwrite "
-                        + "for the key \(ShellWord.quoted("holdfast/relays/\(name)")) and for --topic \(ShellWord.quoted(target))."
+                case .permissionDenied: grants
                 case .invalidArgument where error.isLoginFailure:
                     "Log in to the source with --user, and to the destination with --dest-user."
                 case .invalidArgument: "See --name and --into."
