@@ -34,6 +34,18 @@ final class Attempt {
         _ = try await migrator.target.apply(.step(attempt: stop.attempt, number: steps, step))
     }
 
+    /// What a migration would lose although the operator has not accepted that, and the way out.
+    private func loss(from snapshot: SourceSnapshot) -> String? {
+        let move = "move it with `holdfast snapshot save` and `holdfast snapshot restore"
+        if snapshot.view.count(.prefix(ClaimName.sequenceKey([]))) > 0 {
+            return " with sequences, whose numbers a live migration would use again: \(move)`"
+        }
+        guard snapshot.hasRegistries, !migrator.dropsRegistries else { return nil }
+        return
+            ". A live migration would drop the topics, unique names, partitions, quotas, audit log and request IDs of that backup. "
+            + "To keep them, \(move) --keep-registries`. To migrate without them, add --drop-registries"
+    }
+
     /// Copies a snapshot, unless the source still has all changes since an earlier copy.
     func prepare(mayResume: Bool) async throws {
         // A watch from the compacted revision itself is not enough: etcd before 3.5.16 omits its deletions.
@@ -46,12 +58,11 @@ final class Attempt {
         let snapshot = try await source.snapshot()
         let view = snapshot.view
         auth = snapshot.auth
-        guard view.count(.prefix(ClaimName.sequenceKey([]))) == 0 else {
-            throw ClusterFailure.unusable(
-                "this etcd was restored from a backup of Holdfast with sequences, whose numbers a live migration would use again: move it with `holdfast snapshot save` and `holdfast snapshot restore`"
-            )
+        if let loss = loss(from: snapshot) {
+            // The target serves clients again, unless it has the copy of an earlier run.
+            if complete == .zero { try await send(.abort) }
+            throw ClusterFailure.unusable("this etcd was restored from a backup of Holdfast\(loss)")
         }
-        if snapshot.hasRegistries { migrator.report(.leavesOutRegistries) }
         try await send(.restart(compacted: view.compacted))
         var versions = VersionsByRevision(view)
         while !versions.prepare(budget: 1 << 16) { try Task.checkCancellation() }

@@ -5,8 +5,6 @@ public enum MigrationEvent: Hashable, Sendable {
     /// The target serves no clients from here on.
     case claimed
     case downloading
-    /// See ``SourceSnapshot/hasRegistries``.
-    case leavesOutRegistries
     /// So many versions of the snapshot, which has `keys` current keys, are in the target.
     case copying(versions: Int, keys: Int)
     /// An earlier run has copied everything up to this revision.

@@ -12,14 +12,17 @@ public struct Migrator: Sendable {
 
     let source: any MigrationSource
     let target: any MigrationTarget
+    let dropsRegistries: Bool
     let report: @Sendable (MigrationEvent) -> Void
 
+    /// - Parameter dropsRegistries: whether to accept a source with ``SourceSnapshot/hasRegistries``.
     public init(
-        from source: any MigrationSource, to target: any MigrationTarget,
+        from source: any MigrationSource, to target: any MigrationTarget, dropsRegistries: Bool = false,
         report: @escaping @Sendable (MigrationEvent) -> Void
     ) {
         self.source = source
         self.target = target
+        self.dropsRegistries = dropsRegistries
         self.report = report
     }
 

@@ -186,13 +186,15 @@ final class MirrorCopy {
         guard !claimed.mirrorsUsers else { throw MirrorError.outdatedUsers(because: reason) }
         // Earlier releases do not say it in their response.
         let isProtected = claimed.authenticates ? true : try await target.users.status().mustLogIn
-        guard !isProtected, !options.allowsNoAuthentication else {
+        guard !options.allowsNoAuthentication, !isProtected || rulesReader.rules == nil else {
             return observer.note("users, roles and quotas are not mirrored: \(reason)")
         }
         if complete == .zero { try await send(.abort) }
+        let remedy = rulesReader.rules == nil ? "Run `holdfast user grant-role USER root` there" : "Upgrade it"
         throw MirrorError(
-            "the first site has authentication, and the second would have none: users cannot be mirrored, because \(reason). "
-                + "Enable authentication at the second site before it becomes a mirror, or use --allow-no-auth")
+            "users, roles and quotas cannot be mirrored, because \(reason)."
+                + (isProtected ? "" : " The second site would have no authentication.")
+                + " \(remedy), or use --allow-no-auth to mirror without them")
     }
 
     /// Two clusters with the same peer addresses and token have the same ID. They differ if the claim has not closed the first site.

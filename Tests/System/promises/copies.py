@@ -42,6 +42,15 @@ def test_mirror_without_root(lab: Lab) -> None:
     sh.fails(f"{line} --user admin:pw", "outdated permissions")
 
 
+def test_mirror_without_root_into_a_protected_site(lab: Lab) -> None:
+    sh, second = (Shell(lab.member("--bcrypt-cost", "4").start()) for _ in range(2))
+    for site in [sh, second]:
+        site.log_in_as_root()
+    line = f"holdfast mirror start --from {sh.member.endpoint} --to {second.member.endpoint} --prefix app/"
+    sh.fails(line := f"{line} --user admin:pw --dest-user root:pw", "grant-role USER root")
+    sh.start("mirror", f"{line} --allow-no-auth").wait_for_output("and following")
+
+
 def test_make_mirror(lab: Lab) -> None:
     sh, second = Shell(lab.member().start()), lab.member().start()
     for flags in ["", "--prefix app/ --no-dest-prefix"]:
@@ -255,7 +264,11 @@ def test_migrate_after_return_to_etcd(lab: Lab) -> None:
     sh("holdfast unique configure n; holdfast unique claim n ann first; holdfast snapshot save holdfast.db")
     etcd.restore("holdfast.db")
     etcd.start()
-    expect("it warns", "are not migrated" in sh(f"holdfast migrate --from {etcd.endpoint} --to {new.endpoint} 2>&1"))
+    etcd.put("key")
+    sh.fails(line := f"holdfast migrate --from {etcd.endpoint} --to {new.endpoint}", "--keep-registries")
+    expect("both sides stay open", (etcd.put("key") > 0, new.get("key")), (True, None))
+    sh(f"{line} --drop-registries")
+    expect("the flag accepts the loss", new.get("key"), "value")
 
 
 def test_folder_is_listed_a_few_times(lab: Lab) -> None:

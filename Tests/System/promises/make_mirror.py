@@ -79,6 +79,30 @@ def test_warns_of_an_earlier_copy(lab: Lab) -> None:
     expect("it gives no advice for the wrong cluster", "holdfast outcome" in copy.output(), False)
 
 
+def test_protects_what_it_copies(lab: Lab) -> None:
+    sh = Shell(lab.member("--bcrypt-cost", "4").start())
+    sh.log_in_as_root()
+    sh.add_user("reader", "read k/ --prefix")
+    sh.member.put("k/1")
+    for number, server in enumerate([None, programs.etcd_3_4(), programs.etcd_3_5()]):
+        there = Shell((lab.member(server=server) if server else lab.member()).start())
+        line = f"holdfast make-mirror {there.member.endpoint} --prefix k/ --user reader:pw"
+        sh.fails(line, "--allow-no-auth")
+        expect("nothing is written", there("holdfast get '' --prefix"), "")
+        copy = sh.start(f"open{number}", f"{line} --allow-no-auth")
+        there.until("holdfast get k/1 | grep value")
+        copy.stop()
+
+        there("holdfast del k/1")
+        there.log_in_as_root()
+        there.add_user("writer", "readwrite k/ --prefix")
+        sh.fails(line := f"{line} --dest-user writer:pw", "grant-permission ROLE readwrite holdfast/mirrors/ --prefix")
+        expect("nothing is written", there("holdfast get '' --prefix"), "")
+        there("holdfast role grant-permission writer readwrite holdfast/mirrors/ --prefix")
+        sh.start(f"closed{number}", line)
+        there.until("holdfast get k/1 | grep value")
+
+
 def test_deletes_only_the_position_of_a_function_relay(lab: Lab) -> None:
     sh, there = Shell(lab.member().start()), Shell(lab.member().start())
     position = "next=2 since=1 known-end=1 history=1 topic=t into="

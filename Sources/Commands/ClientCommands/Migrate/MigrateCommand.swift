@@ -11,6 +11,10 @@ struct MigrateCommand: TwoClusterCommand {
     private static let leaseGrace = Flag(
         "lease-grace", .timeLimit,
         "extra time for leases until their first renewal in the new cluster; stop etcd within it (default: 5m)")
+    private static let dropsRegistries = Flag(
+        "drop-registries",
+        "if etcd was restored from a backup of Holdfast: leave out the topics, unique names and other data of that backup that etcd does not serve"
+    )
 
     static let entry = CommandEntry(
         "migrate", [], "move a running etcd into a new Holdfast cluster",
@@ -19,7 +23,7 @@ struct MigrateCommand: TwoClusterCommand {
             cluster, which serves no clients until then. etcd stays closed; if a step fails, it is opened again. An interrupted migration continues when you run it again.
             The flags for TLS and users apply to etcd; those that begin with --dest- apply to the new cluster. With authentication, both users need the role root.
             """,
-        flags: [from, to, followsOnly, aborts, leaseGrace] + DestinationCluster.flags,
+        flags: [from, to, followsOnly, aborts, leaseGrace, dropsRegistries] + DestinationCluster.flags,
         examples: [
             .init("migrate --from 10.0.0.1:2379 --to 10.0.1.1:2379 --follow-only", "copy in advance"),
             .init("migrate --from 10.0.0.1:2379 --to 10.0.1.1:2379", "copy what is missing, and switch over"),
@@ -35,6 +39,7 @@ struct MigrateCommand: TwoClusterCommand {
     private let sourceEndpoints: [String]?
     private let destination: DestinationCluster
     private let goal: Goal
+    private let dropsRegistries: Bool
 
     init(_ line: ParsedArguments) throws(UsageError) {
         try line.reject([Self.followsOnly, Self.aborts, Self.leaseGrace])
@@ -44,6 +49,7 @@ struct MigrateCommand: TwoClusterCommand {
         destination = try DestinationCluster(endpoints, line)
         let isSecure = try line.value(of: ClientOptions.isPlain) == false
         sourceEndpoints = try line.value(of: Self.from)?.map { isSecure && !$0.contains("://") ? "https://\($0)" : $0 }
+        dropsRegistries = try line.has(Self.dropsRegistries)
         let grace = try line.value(of: Self.leaseGrace) ?? .seconds(300)
         goal = try line.has(Self.aborts) ? .abort : line.has(Self.followsOnly) ? .follow : .move(leaseGrace: grace)
     }
@@ -59,7 +65,9 @@ struct MigrateCommand: TwoClusterCommand {
             try await context.withClient(of: sourceEndpoints) { source in
                 try await other.withClient { target in
                     let etcd = EtcdSource(source, timeout: context.options.timeout)
-                    let migrator = Migrator(from: etcd, to: HoldfastTarget(target), report: progress.report)
+                    let migrator = Migrator(
+                        from: etcd, to: HoldfastTarget(target), dropsRegistries: dropsRegistries,
+                        report: progress.report)
                     // The clients outlive the cancellation, so that the source can be opened again.
                     try await context.interruption.cancelling {
                         try await etcd.checkIsEtcd()
@@ -69,8 +77,8 @@ struct MigrateCommand: TwoClusterCommand {
                             )
                         }
                         if grace != nil, (try? await HoldfastTarget(target).knowsInheritedLocks()) == false {
-                            context.note(
-                                "warning: the new cluster runs an older release, whose fenced locks do not wait for holders from etcd: stop those before others use it"
+                            throw CommandError(
+                                "the new cluster runs an older release, whose locks would not wait for holders from etcd: upgrade its members, and run `holdfast upgrade finish`"
                             )
                         }
                         try await run(migrator, context)

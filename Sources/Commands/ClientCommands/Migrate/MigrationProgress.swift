@@ -38,11 +38,6 @@ final class MigrationProgress: Sendable {
             switch event {
             case .claimed: state.situation = "This run has not stopped the writes of etcd. \(Self.again)"
             case .downloading: note("downloading a snapshot of etcd")
-            case .leavesOutRegistries:
-                note(
-                    "warning: this etcd was restored from a backup of Holdfast. Its topics, unique names, partitions, quotas, audit log with its settings, and request IDs are not migrated. "
-                        + "To keep them, restore a snapshot of etcd with `holdfast snapshot restore --keep-registries` instead"
-                )
             case .resuming(let revision): note("continuing the copy after revision \(revision.number)")
             case .copying(let versions, let keys):
                 note("copying \(keys) keys with their history: \(versions) versions so far", isFrequent: true)

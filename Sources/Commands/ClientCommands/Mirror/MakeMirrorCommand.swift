@@ -23,6 +23,8 @@ struct MakeMirrorCommand: TwoClusterCommand {
         "dest-prefix", .text("PREFIX"), "prefix in the destination instead of --prefix")
     private static let hasNoPrefix = Flag(
         "no-dest-prefix", "remove --prefix from the keys in the destination; a key that equals it is left out")
+    private static let allowsNoAuthentication = Flag(
+        "allow-no-auth", "copy from a cluster with authentication to one without, where every client can read the keys")
 
     static let entry = CommandEntry(
         "make-mirror", ["DESTINATION"], "copy keys to another cluster, and follow their changes",
@@ -30,7 +32,8 @@ struct MakeMirrorCommand: TwoClusterCommand {
             DESTINATION is the endpoint of the other cluster, or several, separated by commas. Keys that exist only in the destination are kept. Leases are not copied: a key that
             expires is deleted in both. It prints the number of copied changes every 30 seconds, and runs until Ctrl-C or an error; the message then names the revision from which to continue.
             """,
-        flags: [prefix, revision, operationsMax, newPrefix, hasNoPrefix] + DestinationCluster.flags,
+        flags: [prefix, revision, operationsMax, newPrefix, hasNoPrefix, allowsNoAuthentication]
+            + DestinationCluster.flags,
         examples: [
             .init("make-mirror 10.1.0.1:2379", "copy all keys to a second cluster"),
             .init(
@@ -45,12 +48,14 @@ struct MakeMirrorCommand: TwoClusterCommand {
     private let destination: DestinationCluster
     /// The prefix that replaces the source's prefix.
     private let newPrefix: Key
+    private let allowsNoAuthentication: Bool
 
     init(_ line: ParsedArguments) throws(UsageError) {
         let prefix = Key(try line.bytes(of: Self.prefix) ?? [])
         self.prefix = prefix
         start = try line.value(of: Self.revision) ?? MakeMirrorCopy.Start(revision: 0)
         operationsMax = try line.value(of: Self.operationsMax) ?? 128
+        allowsNoAuthentication = try line.has(Self.allowsNoAuthentication)
         try line.reject([Self.newPrefix, Self.hasNoPrefix])
         let isRemoved = try line.has(Self.hasNoPrefix)
         newPrefix = isRemoved ? Key("") : try line.bytes(of: Self.newPrefix).map { Key($0) } ?? prefix
@@ -78,16 +83,33 @@ struct MakeMirrorCommand: TwoClusterCommand {
         }
     }
 
-    private func check(_ source: HoldfastClient, _ target: HoldfastClient, _ context: CommandContext) async throws {
+    private func check(_ source: HoldfastClient, _ target: HoldfastClient) async throws {
         let overlaps = newPrefix.bytes.starts(with: prefix.bytes) || prefix.bytes.starts(with: newPrefix.bytes)
         if overlaps, try await isOneCluster(source, target) {
             throw CommandError(
                 "the destination is the same cluster, so copies could replace the source's keys and be copied again: use a --dest-prefix that does not overlap --prefix"
             )
         }
-        if context.options.user != nil, try await target.unlessRejected(target.users.status)?.mustLogIn == false {
-            context.note(
-                "the destination has no authentication: everybody who reaches it can read the copied keys")
+        guard !allowsNoAuthentication, try await requiresLogin(source), try await !requiresLogin(target) else { return }
+        throw CommandError(
+            "the source has authentication, and the destination has none, so every client there could read the copied keys. Nothing was copied. Enable authentication in the destination, or use --allow-no-auth"
+        )
+    }
+
+    /// etcd 3.4 has no call for the status, but its error for a login shows it. Only a cluster with authentication denies a call.
+    private func requiresLogin(_ client: HoldfastClient) async throws -> Bool {
+        do throws(HoldfastError) { return try await client.users.status().mustLogIn } catch {
+            if error.code == .permissionDenied { return true }
+            guard error.code == .unsupported else { throw error }
+        }
+        let user = client.configuration.user
+        do throws(HoldfastError) {
+            _ = try await client.ask(
+                .authenticate, AuthenticateRequest(name: user?.name ?? "", password: user?.password ?? ""))
+            return true
+        } catch {
+            guard !error.isPassing else { throw error }
+            return error.isWrongPassword
         }
     }
 
@@ -120,7 +142,7 @@ struct MakeMirrorCommand: TwoClusterCommand {
             group.addTask { try await destination.watch() }
             group.addTask {
                 try await copy.run(from: start) {
-                    try await check(source, target, context)
+                    try await check(source, target)
                 }
             }
             defer { group.cancelAll() }

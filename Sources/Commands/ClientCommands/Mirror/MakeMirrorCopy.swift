@@ -70,12 +70,7 @@ final class MakeMirrorCopy: Sendable {
         let own = MakeMirrorFence(source: source, target: target, prefix: prefix, newPrefix: newPrefix)
         // A write that fails may be applied.
         fence.withLock { $0 = own }
-        if try await !own.create() {
-            fence.withLock { $0 = nil }
-            note(
-                "warning: without permission for the prefix \(Key(MirrorFenceKey.prefix)) in the destination, an earlier run can overwrite newer values"
-            )
-        }
+        try await own.create()
         try await own.rejectLoop()
     }
 

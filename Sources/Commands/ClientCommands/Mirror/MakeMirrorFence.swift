@@ -13,16 +13,21 @@ struct MakeMirrorFence: Sendable {
 
     var isHeld: Transaction.Condition { .exists(key) }
 
-    /// Returns false if the user has no permission for such keys.
-    func create() async throws(HoldfastError) -> Bool {
+    /// Reads the keys of other runs first, so that a user who may only write them changes nothing.
+    func create() async throws {
         let route = try await route()
         do throws(HoldfastError) {
             _ = try await Self.runs(in: target)
             try await target.put(key, Value(route.encoded))
-            return true
         } catch {
             guard error.code == .permissionDenied else { throw error }
-            return false
+            let prefix = Key(MirrorFenceKey.prefix)
+            throw CommandError(
+                """
+                permission denied for the prefix \(prefix) in the destination. A run needs a key there, so that an earlier run cannot overwrite newer values. Nothing was copied.
+                A user with the role root can grant it in the destination:
+                  holdfast role grant-permission ROLE readwrite \(prefix) --prefix
+                """)
         }
     }
 

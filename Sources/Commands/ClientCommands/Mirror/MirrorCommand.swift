@@ -11,7 +11,9 @@ struct MirrorCommand: TwoClusterCommand {
         "prefix", .text("PREFIX"),
         "mirror only the keys with this prefix (default: all keys, and topics, unique names and partitions)")
     private static let allowsNoAuthentication = Flag(
-        "allow-no-auth", "go on although users cannot be mirrored, and the second site will have no authentication")
+        "allow-no-auth",
+        "go on although users, roles and quotas cannot be mirrored; the second site then has its own authentication, or none"
+    )
     private static let isForced = Flag("force", "take over although the first site responds, or without asking it")
 
     static let group = CommandEntry(
