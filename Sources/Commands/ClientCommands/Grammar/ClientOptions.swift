@@ -150,6 +150,10 @@ struct ClientOptions: Hashable, Sendable {
         if security.skipsCertificateVerification { values.append((Self.skipsCertificateVerification, "true")) }
         // Otherwise the endpoints contain everything that the child needs.
         var variables = discovery.flatMap { $0.acceptsInsecure ? nil : $0.variables } ?? [:]
+        // A flag may have replaced this variable, and the child must use the same members.
+        if discovery == nil, let name = MemberDiscovery.domain.etcdctlVariable, environment[name] != nil {
+            variables[name] = ""
+        }
         for (flag, value) in values {
             guard let value else { continue }
             if let name = flag.variable { variables[name] = value }

@@ -12,15 +12,17 @@ struct MemberDiscovery: Hashable, Sendable {
     ).known(hasVariable: false)
     static let acceptsInsecure = Flag(
         "insecure-discovery",
-        "also use members without TLS (default: true); =false uses only members with TLS, and verifies that certificates are for the domain"
+        "also use members without TLS (default: only without --user and flags for TLS); =false also verifies that certificates are for the domain"
     ).known(hasVariable: false)
     /// The server uses the variable `HOLDFAST_DISCOVERY_SRV`, so for these flags only etcdctl's variables exist.
     static let flags: [any FlagDescription] = [domain, service, acceptsInsecure]
 
     var domain: String
     var service: String
-    /// Whether to use endpoints without TLS.
+    /// Whether DNS may name any host. Otherwise the members' certificates must be valid for the domain.
     var acceptsInsecure: Bool
+    /// Whether to leave out endpoints without TLS.
+    var requiresTLS: Bool
 
     /// Nil if no domain is given.
     init?(_ line: ParsedArguments) throws(UsageError) {
@@ -30,9 +32,27 @@ struct MemberDiscovery: Hashable, Sendable {
             }
             return nil
         }
+        if let endpoints = line.flags[ClientOptions.endpoints.name], !endpoints.isVariable {
+            // A flag replaces a variable.
+            if line.flags[Self.domain.name]?.isVariable == true { return nil }
+            throw line.problem("\(endpoints.origin) cannot be used with --discovery-srv: give one of them")
+        }
         self.domain = domain
         service = try line.value(of: Self.service) ?? ""
-        acceptsInsecure = try line.value(of: Self.acceptsInsecure) ?? true
+        if let given = try line.value(of: Self.acceptsInsecure) {
+            (acceptsInsecure, requiresTLS) = (given, !given)
+            return
+        }
+        // DNS is not authenticated, so it must not decide who gets a password, or whether a certificate is verified.
+        func has(_ flag: Flag<String>) throws(UsageError) -> Bool { try line.value(of: flag)?.isEmpty == false }
+        let (hasCA, skipsVerification) = (
+            try has(ClientOptions.authorities), try line.has(ClientOptions.skipsCertificateVerification)
+        )
+        let hasLogin = try [has(ClientOptions.user), has(ClientOptions.certificate)].contains(true)
+        let asksForTLS = try line.value(of: ClientOptions.isPlain) == false
+        requiresTLS = hasCA || skipsVerification || hasLogin || asksForTLS
+        // The system's CAs sign for anybody's host.
+        acceptsInsecure = !requiresTLS || hasCA
     }
 
     /// The environment variables with which a child process finds the same members and verifies their certificates in the same way.
@@ -52,10 +72,15 @@ struct MemberDiscovery: Hashable, Sendable {
         case .success(let found): urls = found
         case .failure(let failure): throw CommandError("--discovery-srv: \(failure)")
         }
-        let used = acceptsInsecure ? urls : urls.filter { $0.hasPrefix("https://") }
+        return try select(from: urls)
+    }
+
+    func select(from urls: [String]) throws(CommandError) -> (used: [String], ignored: [String]) {
+        let used = requiresTLS ? urls.filter { $0.hasPrefix("https://") } : urls
         guard !used.isEmpty else {
             throw CommandError(
-                "--discovery-srv: \(domain) has only members without TLS, which --insecure-discovery=false excludes")
+                "--discovery-srv: \(domain) has only members without TLS, which would get passwords and data unencrypted. Add SRV records for _etcd-client-ssl, or allow that with --insecure-discovery"
+            )
         }
         return (used, urls.filter { !used.contains($0) })
     }

@@ -55,12 +55,9 @@ struct CommandContext: Sendable {
         return context
     }
 
-    /// A copy with the endpoints from DNS, if `--discovery-srv` is given. They replace those of `--endpoints`, as in etcdctl.
+    /// A copy with the endpoints from DNS, if `--discovery-srv` is given. They replace those of a variable.
     func withDiscoveredMembers(for line: ParsedArguments) async throws -> CommandContext {
         guard let discovery = options.discovery else { return self }
-        if let given = line.flags[ClientOptions.endpoints.name], !given.isVariable {
-            note("warning: \(given.origin) is ignored because of --discovery-srv")
-        }
         let found = try await discovery.endpoints(within: options.timeout)
         for url in found.ignored { note("ignoring discovered insecure endpoint \(url)") }
         var context = self
