@@ -93,7 +93,7 @@ extension ServedCommands {
                 )
                 let watcher = TestShell(endpoint: server.endpoint, input: Array("stop\nwatch k --rev 1 --prev-kv".utf8))
                 let seen = await watcher.run("watch", "-i")
-                #expect(seen.code == 0 && seen.errors.contains("stop: use progress, or watch KEY"))
+                #expect(seen.code == 1 && seen.errors.contains("stop: use progress, or watch KEY"))
                 // The request comes before the watch has started.
                 let requester = TestShell(
                     endpoint: server.endpoint, input: Array("watch k\nprogress".utf8),

@@ -38,13 +38,7 @@ struct MemberAddCommand: ResponseCommand {
         let request = MemberAddRequest(peerURLs: peerURLs.split(separator: ",").map(String.init), isLearner: isLearner)
         let response: MemberAddResponse = try await context.withClient {
             // etcdctl accepts it, and the name is not part of the request.
-            if context.dialect == .holdfast,
-                (try? await $0.members(.local))?.contains(where: { $0.name == name }) == true
-            {
-                context.note(
-                    "warning: a member is called \(name) already: remove it first, or start the new one with another name"
-                )
-            }
+            if context.dialect == .holdfast { try await checkName($0) }
             return try await $0.changeMembers(.memberAdd, request)
         }
         guard let added = response.member else {
@@ -77,6 +71,21 @@ struct MemberAddCommand: ResponseCommand {
             response, lines, adding: [("start", .text(start))],
             table: TextTable(["id", "start it with"], [[String(added.id, radix: 16), start]]))
         return .done
+    }
+
+    /// The printed command would not start a member whose name another has. If that one has the same peer URL, the cluster rejects the request.
+    private func checkName(_ client: HoldfastClient) async throws {
+        let urls = peerURLs.split(separator: ",").map(String.init)
+        // The cluster has the better error if it lacks a quorum, and a member that lags may list one that was removed.
+        for consistency in [Consistency.local, .linearizable] {
+            let members = try await client.members(consistency)
+            guard members.contains(where: { $0.name == name && !$0.peerURLs.contains(where: urls.contains) }) else {
+                return
+            }
+        }
+        throw CommandError(
+            "a member is called \(UsageError.quoted(name)) already, so none was added. Use another name, or first remove that one with `holdfast member remove`"
+        )
     }
 
     /// The format of etcdctl in sentences: padded with spaces on the left.

@@ -22,9 +22,6 @@ struct LockListCommand: ClientCommand {
             }
             return (locks, isIncomplete)
         }
-        if isIncomplete {
-            context.note("there are too many leases to find all locks of etcd's API; --who NAME finds each")
-        }
         let now = Clocks.realtime() / 1_000_000_000
         let rows = locks.map { lock in
             let holder = lock.entries.first(where: \.held)
@@ -48,10 +45,15 @@ struct LockListCommand: ClientCommand {
             ])
         }
         try context.show(
-            locks.isEmpty
+            locks.isEmpty && !isIncomplete
                 ? Lines("no lock is held" + (context.options.user == nil ? "" : " that this user may read"))
                 : table.lines, json: .members(["locks": .array(objects)]),
             table: table)
+        guard !isIncomplete else {
+            throw CommandError(
+                "the list is incomplete: there are too many leases to find all locks of etcd's API. Use --who NAME for each of those"
+            )
+        }
         return .done
     }
 

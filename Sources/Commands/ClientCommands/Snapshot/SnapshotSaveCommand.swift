@@ -27,9 +27,16 @@ package struct SnapshotSaveCommand: ClientCommand {
             flags: [timeout, connectTimeout, ignoresAlarm, recipient],
             examples: [.init("snapshot save backup.db --endpoints 10.0.0.1:2379", "back up one member")]
         ) { line throws(UsageError) in
-            SnapshotSaveCommand(
-                file: try SnapshotPath.read(line.given), ignoresAlarm: try line.has(Self.ignoresAlarm),
-                recipients: try recipients(in: line.given))
+            let (file, recipients) = (try SnapshotPath.read(line.given), try recipients(in: line.given))
+            guard file != "-" else {
+                throw line.problem("a backup cannot go to standard output: name a file, or ./- for one called -")
+            }
+            guard !file.lowercased().hasSuffix(".age") || !recipients.isEmpty else {
+                throw line.problem(
+                    "\(UsageError.quoted(file)) would not be encrypted: add --recipient, or use a name without .age")
+            }
+            return SnapshotSaveCommand(
+                file: file, ignoresAlarm: try line.has(Self.ignoresAlarm), recipients: recipients)
         }
         // A time limit that was set for requests is much too short for a backup.
         let variables = (unusedFlags + [ClientOptions.timeout]).flatMap { [$0.variable, $0.etcdctlVariable] }
@@ -113,10 +120,6 @@ package struct SnapshotSaveCommand: ClientCommand {
             context.note(
                 "warning: no member that sends a backup has proved to be current; the cluster may have no quorum. The backup has the state of \(source.address), at revision \(status.revision) or later, and may lack acknowledged writes."
             )
-        }
-        if file == "-" { context.note("warning: the backup is in a file named -, and not on standard output") }
-        if file.hasSuffix(".age"), recipients.isEmpty {
-            context.note("warning: \(file) is not encrypted, because --recipient is missing")
         }
         try context.write(Lines("Snapshot saved at \(file)"))
         return .done

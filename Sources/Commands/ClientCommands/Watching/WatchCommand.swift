@@ -155,10 +155,19 @@ struct WatchCommand: ResponseCommand {
             while let line = (try? console.readLine()) ?? nil { reported.yield(line) }
             reported.finish()
         }
+        // At a terminal a person sees an error, and can type the line again. A script would go on without that watch.
+        let endsAtError = context.dialect == .holdfast && !context.console.isTerminal(.error)
+        let hasFailed = Atomic(false)
+        let fail: @Sendable (String) -> Void = { problem in
+            context.note("holdfast watch: \(problem)")
+            guard endsAtError else { return }
+            hasFailed.store(true, ordering: .releasing)
+            reported.finish()
+        }
         var watches: [RunningWatch] = []
         await withTaskGroup(of: Void.self) { group in
             defer { group.cancelAll() }
-            for await line in lines {
+            for await line in lines where !hasFailed.load(ordering: .acquiring) {
                 let text = String(decoding: line, as: UTF8.self)
                 do throws(UsageError) {
                     let words = try words(text)
@@ -169,25 +178,27 @@ struct WatchCommand: ResponseCommand {
                     guard let watch = try parse(words) else { continue }
                     let running = RunningWatch()
                     watches.append(running)
-                    group.addTask { await report(watch, client, context, as: running) }
+                    group.addTask { await report(watch, client, context, as: running, orElse: fail) }
                 } catch {
-                    context.note("holdfast watch: \(error.problem)")
+                    fail(error.problem)
                 }
             }
         }
-        // After a cancellation the thread may still be blocked in a read, which only the end of the process interrupts.
+        // After a cancellation or an error the thread may still be blocked in a read, which only the end of the process interrupts.
+        guard !hasFailed.load(ordering: .acquiring) else { return .failed }
         if !Task.isCancelled { reader.join() }
         return .done
     }
 
-    /// Runs one of several watches. An error in it does not end the others.
+    /// Runs one of several watches.
     private func report(
-        _ watch: Watch, _ client: HoldfastClient, _ context: CommandContext, as running: RunningWatch
+        _ watch: Watch, _ client: HoldfastClient, _ context: CommandContext, as running: RunningWatch,
+        orElse fail: (String) -> Void
     ) async {
         do {
             _ = try await follow(watch, client, context, as: running)
         } catch {
-            if !Task.isCancelled { context.note("holdfast watch: \((error as? HoldfastError)?.message ?? "\(error)")") }
+            if !Task.isCancelled { fail((error as? HoldfastError)?.message ?? "\(error)") }
         }
     }
 

@@ -1,0 +1,63 @@
+import Holdfast
+import HoldfastTestKit
+import Testing
+import TimeTestKit
+
+@testable import ClientCommands
+
+/// Command lines that cannot be carried out as they are.
+@Suite struct ContradictionTests {
+    private func options(_ words: String, _ environment: [String: String] = [:]) throws -> ClientOptions {
+        let parser = ArgumentParser(commands: CommandTable(others: []).commands, environment: environment)
+        let arguments = ["get", "k"] + words.split(separator: " ").map(String.init)
+        guard case .run(_, let line) = try parser.parse(arguments) else { throw UsageError("", "that is help") }
+        return line.options
+    }
+
+    @Test(arguments: [
+        ("--cacert ca", nil), ("--cacert ca --user a:b", nil), ("--user a:b", "a.test"), ("--user a", "a.test"),
+        ("--cert c --cert-key k", "a.test"), ("--insecure-transport=false", "a.test"),
+        ("--cacert ca --insecure-discovery=false", "a.test"),
+    ])
+    func `DNS cannot turn TLS off`(flags: String, certificateName: String?) throws {
+        let options = try options("-d a.test \(flags)")
+        let discovery = try #require(options.discovery)
+        #expect(try discovery.select(from: ["https://a:1", "http://b:1"]).used == ["https://a:1"])
+        #expect(throws: CommandError.self) { try discovery.select(from: ["http://b:1"]) }
+        #expect(options.security.serverName == certificateName)
+    }
+
+    @Test(arguments: ["", "--user a:b --insecure-discovery"])
+    func `DNS may name members without TLS if nothing asks for it, or a flag allows it`(flags: String) throws {
+        let discovery = try #require(try options("-d a.test \(flags)").discovery)
+        #expect(try discovery.select(from: ["http://b:1"]).used == ["http://b:1"])
+    }
+
+    @Test func `the flag for endpoints is never ignored`() throws {
+        #expect(throws: UsageError.self) { try options("-d a.test --endpoints a:1") }
+        let environment = ["ETCDCTL_DISCOVERY_SRV": "a.test"]
+        let parent = try options("--endpoints a:1", environment)
+        let child = try options("", environment.merging(parent.variables(beside: environment)) { $1 })
+        for options in [parent, child] { #expect(options.discovery == nil && options.endpoints == ["a:1"]) }
+    }
+
+    @Test(arguments: [("-", "standard output"), ("backup.db.age", "--recipient")])
+    func `a backup is not saved under a name that promises something else`(file: String, advice: String) async {
+        let result = await TestShell(endpoint: "127.0.0.1:1").run("snapshot", "save", file)
+        #expect(result.code == 2 && result.errors.contains(advice))
+    }
+}
+
+extension ServedCommands {
+    @Suite struct AsAskedTests {
+        @Test func `no member is added under the name of another`() async throws {
+            try await TestServer.run { server in
+                let name = try await server.withClient { try await $0.members()[0].name }
+                let result = await TestShell(endpoint: server.endpoint)
+                    .run("member", "add", name, "--learner", "--peer-urls", "http://127.0.0.1:1")
+                #expect(result.code == 1 && result.errors.contains("holdfast member remove"))
+                #expect(try await server.withClient { try await $0.members().count } == 1)
+            }
+        }
+    }
+}
