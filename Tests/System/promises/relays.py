@@ -96,7 +96,7 @@ def test_reset_that_is_repeated(lab: Lab) -> None:
 def test_start_that_the_source_does_not_store(lab: Lab) -> None:
     sh = start(lab)
     sh.fails(f"{relay_line(sh)} --name {'n' * 190}", "See --name")
-    expect("nothing is created", sh("holdfast get holdfast/relays/ --prefix; holdfast topic list | grep -w u || true"), "")
+    expect("nothing is created", sh("holdfast get holdfast/relays/ --prefix; holdfast topic list | grep -w u || :"), "")
 
 
 def test_destination_restored_to_before_the_first_reset(lab: Lab) -> None:
