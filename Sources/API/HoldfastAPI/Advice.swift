@@ -20,10 +20,10 @@ package enum Advice {
     package static func corrupt(_ member: String?) -> String {
         guard let member else {
             return
-                "CORRUPT alarm: all requests are rejected. If an operator has raised it for a move, finish the move or run `holdfast alarm disarm`. If the log says that the members' data differs and no version has a majority, stop all members, keep every data directory and restore a backup."
+                "CORRUPT alarm: all requests are rejected. If an operator has raised it for a move, finish the move or give it up with `holdfast alarm disarm --force`. If the log says that the members' data differs and no version has a majority, stop all members, keep every data directory and restore a backup."
         }
         return
-            "CORRUPT alarm: the data of \(member) differs from the other members'. Remove the member, add it again with an empty data directory, and run: holdfast alarm disarm"
+            "CORRUPT alarm: the data of \(member) differs from the other members'. Remove the member, and add it again with an empty data directory"
     }
 
     /// Nil while the member has enough memory.
@@ -61,7 +61,7 @@ package enum Advice {
         "no write succeeds: the leader has no quorum that can store entries. Start the missing members, and free or repair the disks of the others."
 
     package static func corruptAndRemoved(_ member: String) -> String {
-        "CORRUPT alarm of \(member), which was removed. Run: holdfast alarm disarm"
+        "CORRUPT alarm of \(member), which was removed. Unless it stops writes for a move, run: holdfast alarm disarm --force"
     }
 
     package static func slowness(of member: String, _ cause: String) -> String {

@@ -77,6 +77,22 @@ extension CallCheck {
                 topic.text == request.topic && retention == asked && says(.topic(.configured(isNew: response.created))),
                 (request.transaction, response.transaction)
             )
+        case .topic(.update(let topic, let update)):
+            let (request, response): (UpdateTopicRequest, UpdateTopicResponse) = (
+                try decode(call.message), try decode(message)
+            )
+            func limit(_ name: String, _ value: UInt64) -> UInt64? {
+                value == 0 && !request.clear.contains(name) ? nil : value
+            }
+            let asked = TopicUpdate(
+                messages: limit("messages", request.messages), bytes: limit("bytes", request.bytes),
+                milliseconds: limit("milliseconds", request.milliseconds))
+            let shown = TopicRetention(
+                messages: response.messages, bytes: response.bytes, milliseconds: response.milliseconds)
+            return (
+                topic.text == request.topic && update == asked
+                    && says(.topic(.updated(isNew: response.created, shown))), nil
+            )
         case .topic(.publish(let topic, let payloads)):
             let (request, response): (PublishRequest, PublishResponse) = (try decode(call.message), try decode(message))
             return (

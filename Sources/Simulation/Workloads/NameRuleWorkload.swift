@@ -122,6 +122,10 @@ package struct NameChoices: Sendable {
     package func policy(_ draw: Draw) -> NamePolicy {
         var policy = NamePolicy(comparing: Self.steps[draw(Self.steps.count)])
         policy.reserved = (0..<draw(2) * draw(3)).map { _ in name(draw) }
+        // Members reject a word that the steps reject.
+        if policy.steps.contains("unicode") {
+            policy.reserved.removeAll { $0.unicodeScalars.contains { ["\u{202E}", "\u{2800}"].contains($0) } }
+        }
         (policy.bytesMin, policy.quarantine, policy.indexesOwners) = (draw(6) == 0 ? 2 : 1, unit * draw(3), true)
         (policy.claimsMax, policy.claimsPerOwnerMax) = (draw(4) == 0 ? 4 : nil, draw(4) == 0 ? 2 : nil)
         return policy

@@ -129,6 +129,28 @@ import TimeTestKit
         }
     }
 
+    @Test func `settings that are left out do not change`() async throws {
+        try await withTestServer { client in
+            let (topic, group) = (client.topic("events"), client.partitions(of: "jobs"))
+            try await topic.configure(keeping: .init(messages: 5, bytes: 100))
+            try await topic.configure(keeping: .init(bytes: 0, age: .seconds(9)))
+            try await topic.configure()
+            #expect(try await topic.status().retention == .init(messages: 5, age: .seconds(9)))
+            var (first, second) = (PartitionSettings(partitions: 8), PartitionSettings(partitions: 8))
+            (first.draining, first.isPaused, first.balance, first.splits) = (["bob"], true, .load, true)
+            (second.isPaused, second.note) = (false, "later")
+            for settings in [first, second] { try await group.configure(settings) }
+            try await group.configure(partitions: 8)
+            let table = try await group.table()
+            (first.isPaused, first.note) = (false, "later")
+            #expect(try table.settings == first)
+            var whole = try table.settings
+            (whole.draining, whole.balance, whole.splits) = ([], .count, false)
+            try await group.configure(whole)
+            #expect(try await group.table().settings == whole)
+        }
+    }
+
     @Test func `settings replace those that were read, or nothing`() async throws {
         try await withTestServer { client in
             let group = client.partitions(of: "jobs")

@@ -34,9 +34,9 @@ extension ServedCommands {
                 #expect(await shell.run("alarm", "disarm") == .init(code: 0, output: ""))
 
                 let finished = await shell.run("upgrade", "finish")
-                #expect(finished.code == 0 && finished.output.hasPrefix("feature level 6: no upgrade is in progress\n"))
+                #expect(finished.code == 0 && finished.output.hasPrefix("feature level 7: no upgrade is in progress\n"))
                 #expect(await shell.run("upgrade", "status") == finished)
-                #expect(await shell.run("upgrade", "status", "-w", "json").output.hasPrefix(#"{"feature_level":6,"#))
+                #expect(await shell.run("upgrade", "status", "-w", "json").output.hasPrefix(#"{"feature_level":7,"#))
             }
         }
 

@@ -37,7 +37,7 @@ extension ServedCommands {
             try await TestServer.run { server in
                 let shell = TestShell(endpoint: server.endpoint)
                 let early = await shell.run("partition", "configure", "jobs", "--standbys", "1")
-                #expect(early.code == 1 && early.errors.contains("add --partitions N"))
+                #expect(early.code == 1 && early.errors.contains("to create it, give its number of --partitions"))
                 #expect(await shell.run("partition", "configure", "jobs", "--partitions", "4").output == "OK\n")
                 #expect(await shell.run("partition", "list").output == "jobs\n")
                 try await server.withClient { client in

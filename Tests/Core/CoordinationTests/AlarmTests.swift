@@ -28,6 +28,21 @@ import Testing
         #expect(log.state.revision == Revision(1))
     }
 
+    @Test("from level 7 only an operator's CORRUPT alarm can be cleared", arguments: [6, 7], [8, Alarm.everyone])
+    func lastingCorruption(level: UInt32, member: UInt64) throws {
+        var log = Log()
+        let alarm = Alarm(member: member, kind: .corrupt)
+        let hashes: [UInt64] = member == Alarm.everyone ? [1, 2, 3] : [1, 2, 1]
+        let values = zip(7..., hashes).map { CheckpointResult.Value(member: $0, hash: $1) }
+        try log.add(.raiseFeatureLevel(level))
+        try log.add(raise(alarm))
+        #expect(try log.add(clear(alarm)).result == .success(.alarm(alarm)))
+        try log.add(raise(alarm))
+        try log.add(.compareStates(CheckpointResult(index: 1, voters: 3, values: values)))
+        let isCleared = try log.add(clear(alarm)).result == .success(.alarm(alarm))
+        #expect(isCleared == (level == 6) && log.state.alarms.raised.isEmpty == isCleared)
+    }
+
     @Test("under NOSPACE, requests that grow the store are rejected and those that free space are not")
     func noSpace() throws {
         var log = Log()

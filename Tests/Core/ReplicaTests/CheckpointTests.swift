@@ -106,7 +106,7 @@ import Testing
         let clear = AlarmChange(Alarm(member: member.rawValue, kind: .corrupt), isRaised: false)
         cluster.operate(.write(command: Command.alarm(clear).encode()), at: others[0])
         cluster.run(milliseconds: 500)
-        #expect(cluster[member]?.raft.mayLead == true)
+        #expect(cluster[member]?.raft.mayLead == false, "an operator cannot clear the alarm")
     }
 
     @Test("a changed byte is detected although the followers report before the leader has applied the checkpoint")

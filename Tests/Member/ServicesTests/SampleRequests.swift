@@ -116,6 +116,7 @@ enum SampleRequests {
         .fencesCheck: #"{"resource":"eA==","token":5}"#,
         .fencesAdvance: #"{"resource":"eA==","token":5}"#,
         .topicsConfigure: #"{"topic":"other"}"#,
+        .topicsUpdate: #"{"topic":"events","messages":5,"clear":["bytes"]}"#,
         .topicsPublish: #"{"topic":"events","payloads":["eA=="]}"#,
         .topicsSubscribe: #"{"topics":[{"topic":"events"}]}"#,
         .topicsCommit: #"{"topic":"events","consumer":"c","offset":1}"#,
@@ -133,6 +134,7 @@ enum SampleRequests {
         .uniqueRemove: #"{"name":"users","force":true}"#,
         .uniqueAllocate: #"{"sequence":"orders","count":1}"#,
         .partitionsConfigure: #"{"group":"other","settings":{"partitions":2}}"#,
+        .partitionsUpdate: #"{"group":"work","update":{"settings":{"draining":["w2"]},"undrain":["w1"]}}"#,
         .partitionsJoin: #"{"group":"work","member":{"name":"w1"},"lease":2}"#,
         .partitionsRelease: #"{"group":"work","member":9,"leave":true}"#,
         .partitionsDecide: #"{"group":"work","decision":{"plan":1}}"#,
@@ -148,6 +150,7 @@ enum SampleRequests {
         .inspectMessages: #"{"name":"ZXZlbnRz"}"#,  // events
         .auditConfigure: #"{"prefix":"dC8="}"#,
         .quotasSet: #"{"prefix":"eA==","keys":5}"#,
+        .quotasUpdate: #"{"quota":{"prefix":"eA==","keys":5},"clear":["bytes"]}"#,
         .quotasClear: #"{"table":"client-ids"}"#,
         .reflection: #"{"list_services":"*"}"#,
         .reflectionAlpha: #"{"list_services":"*"}"#,

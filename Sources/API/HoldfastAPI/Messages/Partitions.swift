@@ -2,7 +2,7 @@ public import EtcdAPI
 
 // holdfast.v1.Partitions
 
-/// Changes the settings of a group.
+/// Creates a group, or replaces all its settings.
 public struct ConfigurePartitionsRequest: DescribedMessage {
     public var group = ""
     public var settings: PartitionSettingsMessage?
@@ -13,6 +13,37 @@ public struct ConfigurePartitionsRequest: DescribedMessage {
     public static let name = "holdfast.v1.ConfigurePartitionsRequest"
     public static let fields: MessageFields<Self> = [
         .string(1, "group", \.group), .message(2, "settings", \.settings), .bytes(15, "transaction", \.transaction),
+    ]
+}
+
+/// Creates a group, or changes some of its settings.
+public struct UpdatePartitionsRequest: DescribedMessage {
+    public var group = ""
+    public var update: PartitionUpdateMessage?
+
+    public init() {}
+
+    public static let name = "holdfast.v1.UpdatePartitionsRequest"
+    public static let fields: MessageFields<Self> = [.string(1, "group", \.group), .message(2, "update", \.update)]
+}
+
+/// First clears and removes what it names, and then sets and adds `settings`.
+public struct PartitionUpdateMessage: DescribedMessage {
+    /// Settings that have their default here do not change. Members and pins are added to the lists.
+    public var settings: PartitionSettingsMessage?
+    /// The names of settings that get their default again. `balance` ends the assignor LOAD.
+    public var clear: [String] = []
+    /// The names of members that leave the lists.
+    public var uncordon: [String] = []
+    public var undrain: [String] = []
+    public var unpin: [String] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.PartitionUpdate"
+    public static let fields: MessageFields<Self> = [
+        .message(1, "settings", \.settings), .strings(2, "clear", \.clear), .strings(3, "uncordon", \.uncordon),
+        .strings(4, "undrain", \.undrain), .strings(5, "unpin", \.unpin),
     ]
 }
 
@@ -187,11 +218,14 @@ public struct PartitionPlaceMessage: DescribedMessage {
 extension AnyMethod {
     static let ofPartitions: [AnyMethod] = [
         .partitionsConfigure, .partitionsJoin, .partitionsRelease, .partitionsDecide, .partitionsRemove,
-        .partitionsTable, .partitionsPlan, .partitionsFind, .partitionsReport, .partitionsLoads,
+        .partitionsTable, .partitionsPlan, .partitionsFind, .partitionsReport, .partitionsLoads, .partitionsUpdate,
     ]
 
     public static let partitionsConfigure = Method<ConfigurePartitionsRequest, PartitionsResponse>(
         "/holdfast.v1.Partitions/Configure", .unary, json: .standard, page: .none,
+        access: .byContents, effect: .conditionalWrite, needs: .write)
+    public static let partitionsUpdate = Method<UpdatePartitionsRequest, PartitionsResponse>(
+        "/holdfast.v1.Partitions/Update", .unary, json: .standard, page: .none,
         access: .byContents, effect: .conditionalWrite, needs: .write)
     public static let partitionsJoin = Method<JoinPartitionsRequest, PartitionsResponse>(
         "/holdfast.v1.Partitions/Join", .unary, json: .standard, page: .none,

@@ -14,6 +14,7 @@ public struct AuditedRange: DescribedMessage {
     /// No more records are made. The others stay until they are too old.
     public var disabled = false
     /// Only in requests, from feature level 6: what an existing range keeps, as a sum of 1 for `milliseconds`, 2 for `bytes` and 4 for `values`.
+    /// From level 7 a new range takes these from the range around it.
     public var kept: UInt64 = 0
     /// Only in responses.
     public var records: UInt64 = 0
@@ -186,6 +187,19 @@ public struct TenantQuota: DescribedMessage {
     ]
 }
 
+/// Changes some limits of a quota. One without limits is deleted.
+public struct UpdateQuotaRequest: DescribedMessage {
+    /// A limit of 0 does not change, unless `clear` names it.
+    public var quota: TenantQuota?
+    /// The names of limits to remove.
+    public var clear: [String] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.UpdateQuotaRequest"
+    public static let fields: MessageFields<Self> = [.message(1, "quota", \.quota), .strings(2, "clear", \.clear)]
+}
+
 public struct TenantQuotas: DescribedMessage {
     public var header: ResponseHeader?
     public var quotas: [TenantQuota] = []
@@ -215,10 +229,13 @@ extension AnyMethod {
 
 /// holdfast.v1.Quotas.
 extension AnyMethod {
-    static let ofQuotas: [AnyMethod] = [.quotasSet, .quotasList, .quotasClear]
+    static let ofQuotas: [AnyMethod] = [.quotasSet, .quotasList, .quotasClear, .quotasUpdate]
 
     public static let quotasSet = Method<TenantQuota, PolicyResponse>(
         "/holdfast.v1.Quotas/Set", .unary, json: .standard, page: .none,
+        access: .root, effect: .plainWrite, needs: .write)
+    public static let quotasUpdate = Method<UpdateQuotaRequest, PolicyResponse>(
+        "/holdfast.v1.Quotas/Update", .unary, json: .standard, page: .none,
         access: .root, effect: .plainWrite, needs: .write)
     public static let quotasList = Method<PolicyListRequest, TenantQuotas>(
         "/holdfast.v1.Quotas/List", .unary, json: .standard, page: .events,

@@ -3,7 +3,7 @@ public import Protobuf
 
 // holdfast.v1.Topics: changes of a topic, and their responses.
 
-/// Creates a topic, or changes its retention settings. A limit of 0 means no limit.
+/// Creates a topic, or replaces all its limits. A limit of 0 means no limit.
 public struct ConfigureTopicRequest: DescribedMessage {
     public var topic = ""
     /// The maximum number of stored messages.
@@ -34,6 +34,42 @@ public struct ConfigureTopicResponse: DescribedMessage {
     public static let name = "holdfast.v1.ConfigureTopicResponse"
     public static let fields: MessageFields<Self> = [
         .header(\.header), .bool(2, "created", \.created), .bytes(15, "transaction", \.transaction),
+    ]
+}
+
+/// Creates a topic, or changes some of its limits. A limit of 0 does not change, unless `clear` names it.
+public struct UpdateTopicRequest: DescribedMessage {
+    public var topic = ""
+    public var messages: UInt64 = 0
+    public var bytes: UInt64 = 0
+    public var milliseconds: UInt64 = 0
+    /// The names of limits to remove.
+    public var clear: [String] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.UpdateTopicRequest"
+    public static let fields: MessageFields<Self> = [
+        .string(1, "topic", \.topic), .uint64(2, "messages", \.messages), .uint64(3, "bytes", \.bytes),
+        .uint64(4, "milliseconds", \.milliseconds), .strings(5, "clear", \.clear),
+    ]
+}
+
+/// Has all limits of the topic after the change.
+public struct UpdateTopicResponse: DescribedMessage {
+    public var header: ResponseHeader?
+    /// Whether the request created the topic.
+    public var created = false
+    public var messages: UInt64 = 0
+    public var bytes: UInt64 = 0
+    public var milliseconds: UInt64 = 0
+
+    public init() {}
+
+    public static let name = "holdfast.v1.UpdateTopicResponse"
+    public static let fields: MessageFields<Self> = [
+        .header(\.header), .bool(2, "created", \.created), .uint64(3, "messages", \.messages),
+        .uint64(4, "bytes", \.bytes), .uint64(5, "milliseconds", \.milliseconds),
     ]
 }
 
@@ -147,10 +183,14 @@ public struct DeleteTopicResponse: DescribedMessage {
 extension AnyMethod {
     static let ofTopics: [AnyMethod] = [
         .topicsConfigure, .topicsPublish, .topicsSubscribe, .topicsCommit, .topicsDescribe, .topicsDelete,
+        .topicsUpdate,
     ]
 
     public static let topicsConfigure = Method<ConfigureTopicRequest, ConfigureTopicResponse>(
         "/holdfast.v1.Topics/Configure", .unary, json: .standard, page: .none,
+        access: .byContents, effect: .conditionalWrite, needs: .write)
+    public static let topicsUpdate = Method<UpdateTopicRequest, UpdateTopicResponse>(
+        "/holdfast.v1.Topics/Update", .unary, json: .standard, page: .none,
         access: .byContents, effect: .conditionalWrite, needs: .write)
     public static let topicsPublish = Method<PublishRequest, PublishResponse>(
         "/holdfast.v1.Topics/Publish", .unary, json: .standard, page: .none,

@@ -49,7 +49,9 @@ extension HoldfastClient {
         return response.alarms.map(Alarm.init)
     }
 
-    /// Clears an alarm. Remove its cause first: otherwise the alarm is raised again or, worse, the problem stays undetected.
+    /// Clears an alarm. Remove its cause first: otherwise the alarm is raised again.
+    ///
+    /// It fails for a CORRUPT alarm that the cluster has raised, which ends when its member is removed.
     public func disarm(_ alarm: Alarm) async throws(HoldfastError) {
         let request = AlarmRequest(action: .deactivate, memberID: alarm.member.number, alarm: alarm.type)
         _ = try await write(.alarm, request)

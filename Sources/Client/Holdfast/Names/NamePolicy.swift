@@ -4,7 +4,7 @@ internal import HoldfastAPI
 /// Which values a namespace allows, and when two of them are the same.
 public struct NamePolicy: Hashable, Sendable {
     /// How values are normalized before they are compared: `trim`, `ascii-lowercase`, `email`, `email-without-tag`, `email-without-dots`,
-    /// `unicode`, `lookalike`. Use the last two for user names.
+    /// `unicode`, `lookalike`. Use the last two for user names. `email` includes `ascii-lowercase`.
     public var steps: [String]
     /// The ASCII characters that a value can contain, such as `a-z0-9._-`; if empty, all characters are allowed.
     /// With the step `unicode` it may be a list with scripts, such as `Latin,Greek,0-9._-`.
@@ -19,7 +19,8 @@ public struct NamePolicy: Hashable, Sendable {
     public var claimsPerOwnerMax: Int?
     /// How long only the former owner can claim a value that was released.
     public var quarantine = Duration.zero
-    /// Whether the error for a taken value omits the owner.
+    /// Whether the error for a taken value omits the owner. With authentication, only users that may change the policy can then list all claims.
+    /// Other users get claims with an empty ``Claim/owner``, unless they are the owner.
     public var hidesOwners = false
     /// Whether users can claim values only under their own names, while authentication is enabled.
     public var ownersAreUsers = false
@@ -46,7 +47,8 @@ public struct NamePolicy: Hashable, Sendable {
 
     /// Whether this policy has the same effect as `other`, which may omit values that the cluster fills in.
     package func meansSame(as other: NamePolicy) -> Bool {
-        guard Set(steps) == Set(other.steps) else { return false }
+        let included = other.steps.contains("email") ? ["ascii-lowercase"] : []
+        guard Set(steps) == Set(other.steps) || Set(steps) == Set(other.steps + included) else { return false }
         var other = other
         other.steps = steps
         other.bytesMin = max(other.bytesMin, 1)

@@ -4,7 +4,7 @@
 
 internal import ClientCore
 internal import EtcdAPI
-internal import HoldfastAPI
+package import HoldfastAPI
 internal import Protobuf
 internal import Synchronization
 
@@ -32,7 +32,7 @@ public struct PartitionGroup: Sendable {
         try await createIfMissing(PartitionSettings(partitions: partitions))
     }
 
-    /// Creates the group with this number of partitions, or replaces its settings by the defaults: pins, drains and approval are removed.
+    /// Creates the group with this number of partitions, and fails if it exists with another. Its other settings do not change.
     public func configure(partitions: Int) async throws(HoldfastError) {
         try await configure(PartitionSettings(partitions: partitions))
     }
@@ -172,28 +172,56 @@ public struct PartitionTables: AsyncSequence, Sendable {
 }
 
 extension PartitionGroup {
-    /// Creates the group, or replaces its settings.
+    /// Creates the group, or changes the settings that were assigned to `settings`. The others do not change.
     ///
-    /// - Parameter table: the table from which the old settings were read. If they have changed since,
+    /// - Parameter table: the table from which the old settings were read, to replace all of them. If they have changed since,
     ///   the call changes nothing and fails with ``HoldfastError/Code/failedPrecondition``.
     public func configure(
         _ settings: PartitionSettings, replacingThoseOf table: PartitionTable? = nil
     ) async throws(HoldfastError) {
-        var request = ConfigurePartitionsRequest()
-        request.group = name
-        request.settings = settings.message
-        if let table {
-            var condition = Transaction()
-            condition.when(.unchanged(Key(table.routes.prefix + Array("settings".utf8)), since: table.revision))
-            request.transaction = condition.request.encoded()
+        guard let table else {
+            return try await update(settings.update) { old throws(HoldfastError) in
+                guard let old else { return settings.message }
+                return settings.merged(into: try PartitionSettings(old)).message
+            }
         }
-        let response: PartitionsResponse = try await client.write(.partitionsConfigure, request)
-        // The response contains the result of a transaction only if the request had a condition.
-        guard table != nil, (try? TxnResponse(decoding: response.transaction))?.succeeded != true else { return }
+        guard try await !replace(table, by: settings.message) else { return }
         throw HoldfastError(
             .failedPrecondition, .notApplied,
             "the settings of group \(name) have changed since they were read: read them again, and retry"
         )
+    }
+
+    /// - Parameter merge: makes the same change below feature level 7. It gets nil for a new group.
+    package func update(
+        _ update: PartitionUpdateMessage,
+        merge: (PartitionSettingsMessage?) throws(HoldfastError) -> PartitionSettingsMessage
+    ) async throws(HoldfastError) {
+        var request = UpdatePartitionsRequest()
+        (request.group, request.update) = (name, update)
+        do throws(HoldfastError) {
+            _ = try await client.write(.partitionsUpdate, request)
+            return
+        } catch {
+            guard error.lacksUpdates else { throw error }
+        }
+        while true {
+            var known: PartitionTable?
+            do throws(HoldfastError) { known = try await table() } catch { if error.code != .notFound { throw error } }
+            if try await replace(known, by: merge(known?.routes.settings)) { return }
+        }
+    }
+
+    /// Returns false, and changes nothing, if the settings are no longer those of the table. Nil stands for a missing group.
+    private func replace(_ table: PartitionTable?, by settings: PartitionSettingsMessage) async throws(HoldfastError)
+        -> Bool
+    {
+        let key = Key("\0holdfast/partition/\(name)/settings")
+        var (condition, request) = (Transaction(), ConfigurePartitionsRequest())
+        condition.when(table.map { .unchanged(key, since: $0.revision) } ?? .revision(key, equals: Revision(0)))
+        (request.group, request.settings, request.transaction) = (name, settings, condition.request.encoded())
+        let response: PartitionsResponse = try await client.write(.partitionsConfigure, request)
+        return (try? TxnResponse(decoding: response.transaction))?.succeeded == true
     }
 
     /// Deletes the group. Fails with ``HoldfastError/Code/taken`` while it has members.

@@ -1,7 +1,9 @@
 internal import EtcdAPI
-internal import HoldfastAPI
+package import HoldfastAPI
 
 /// The settings of a partition group.
+///
+/// A value remembers which settings were assigned, and ``PartitionGroup/configure(_:replacingThoseOf:)`` changes only those. One from a table has all.
 public struct PartitionSettings: Hashable, Sendable {
     public enum Assignor: Int32, CaseIterable, Sendable {
         /// Divides partitions by weight, with as few moves as possible.
@@ -44,27 +46,44 @@ public struct PartitionSettings: Hashable, Sendable {
     /// The number of partitions before any split. It cannot be changed later, and neither can the boundaries.
     public var partitions: Int
     /// The first key of the second partition, the third and so on, if partitions are key ranges. If empty, a hash of the key selects the partition.
-    public var boundaries: [Key] = []
-    public var assignor = Assignor.sticky
-    public var approval = Approval.none
+    public var boundaries: [Key] = [] { didSet { given.all.insert(.boundaries) } }
+    public var assignor = Assignor.sticky { didSet { given.all.insert(.assignor) } }
+    public var approval = Approval.none { didSet { given.all.insert(.approval) } }
     /// The maximum number of partitions that move between live members at the same time; nil for no limit.
-    public var movesMax: Int?
+    public var movesMax: Int? { didSet { given.all.insert(.movesMax) } }
     /// Whether moves between live members are stopped: no owner is asked to release another partition.
-    public var isPaused = false
+    public var isPaused = false { didSet { given.all.insert(.paused) } }
     /// Names of members that keep their partitions but get no new ones.
-    public var cordoned: [String] = []
+    public var cordoned: [String] = [] { didSet { given.all.insert(.cordoned) } }
     /// Names of members that release all their partitions.
-    public var draining: [String] = []
-    public var pins: [Pin] = []
+    public var draining: [String] = [] { didSet { given.all.insert(.draining) } }
+    public var pins: [Pin] = [] { didSet { given.all.insert(.pins) } }
     /// The number of standbys for each partition, up to 4.
-    public var standbys = 0
+    public var standbys = 0 { didSet { given.all.insert(.standbys) } }
     /// The reason for the settings.
-    public var note = ""
-    public var balance = Balance.count
+    public var note = "" { didSet { given.all.insert(.note) } }
+    public var balance = Balance.count { didSet { given.all.insert(.balance) } }
     /// With ``Balance/load``: whether hot partitions are split, and cold neighbours merged. The work must then use ``Partition/contains(_:)``.
-    public var splits = false
+    public var splits = false { didSet { given.all.insert(.split) } }
     /// With ``Balance/load``: the time between two plans, in whole seconds up to an hour; nil for 30 seconds.
-    public var round: Duration?
+    public var round: Duration? { didSet { given.all.insert(.round) } }
+
+    /// The settings by their names in the API.
+    enum Setting: String, CaseIterable {
+        case boundaries, assignor, approval, paused, cordoned, draining, pins, standbys, note, balance, split
+        case movesMax = "moves_max"
+        case round = "round_seconds"
+    }
+
+    /// The settings that were assigned. They do not count for equality.
+    struct Given: Hashable {
+        var all: Set<Setting> = []
+
+        static func == (_: Self, _: Self) -> Bool { true }
+        func hash(into hasher: inout Hasher) {}
+    }
+
+    var given = Given()
 
     static let defaultRound = Duration.seconds(30)
 
@@ -90,9 +109,42 @@ public struct PartitionSettings: Hashable, Sendable {
         note = message.note
         splits = message.splits
         round = message.roundSeconds == 0 ? nil : .seconds(message.roundSeconds)
+        given.all = Set(Setting.allCases)
     }
 
-    var message: PartitionSettingsMessage {
+    /// Replaces the settings that were assigned.
+    var update: PartitionUpdateMessage {
+        var update = PartitionUpdateMessage()
+        (update.settings, update.clear) = (message, Setting.allCases.filter(given.all.contains).map(\.rawValue))
+        return update
+    }
+
+    /// What ``update`` makes of the settings of a group.
+    func merged(into old: PartitionSettings) -> PartitionSettings {
+        var next = old
+        next.partitions = partitions
+        if given.all.contains(.balance), balance == .count { (next.splits, next.round) = (false, nil) }
+        for setting in given.all {
+            switch setting {
+            case .boundaries: next.boundaries = boundaries
+            case .assignor: next.assignor = assignor
+            case .approval: next.approval = approval
+            case .paused: next.isPaused = isPaused
+            case .cordoned: next.cordoned = cordoned
+            case .draining: next.draining = draining
+            case .pins: next.pins = pins
+            case .standbys: next.standbys = standbys
+            case .note: next.note = note
+            case .balance: next.balance = balance
+            case .split: next.splits = splits
+            case .movesMax: next.movesMax = movesMax
+            case .round: next.round = round
+            }
+        }
+        return next
+    }
+
+    package var message: PartitionSettingsMessage {
         var message = PartitionSettingsMessage()
         message.partitions = UInt32(clamping: partitions)
         message.boundaries = boundaries.map(\.bytes)

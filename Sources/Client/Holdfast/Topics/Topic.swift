@@ -45,20 +45,45 @@ public struct Topic: Sendable {
         return response.created
     }
 
-    /// Creates the topic, or replaces its retention: limits that are not given are removed.
+    /// Creates the topic, or changes the limits that are given. Nil leaves a limit as it is, and zero removes it.
     public func configure(keeping retention: Retention = Retention()) async throws(HoldfastError) {
-        _ = try await client.write(.topicsConfigure, configuring(retention))
+        _ = try await update(retention)
     }
 
-    /// Creates the topic, or changes some of its limits without undoing a concurrent change of others.
-    package func changeRetention(_ change: (inout Retention) -> Void) async throws(HoldfastError) -> Retention {
+    /// The same. Returns all limits that the topic has then.
+    package func update(_ limits: Retention) async throws(HoldfastError) -> Retention {
+        var (request, values) = (UpdateTopicRequest(), try configuring(limits))
+        (request.topic, request.messages) = (name, values.messages)
+        (request.bytes, request.milliseconds) = (values.bytes, values.milliseconds)
+        request.clear = [
+            ("messages", limits.messages == 0), ("bytes", limits.bytes == 0), ("milliseconds", limits.age == .zero),
+        ].filter(\.1).map(\.0)
+        do throws(HoldfastError) {
+            let response = try await client.write(.topicsUpdate, request)
+            (values.messages, values.bytes) = (response.messages, response.bytes)
+            values.milliseconds = response.milliseconds
+        } catch {
+            guard error.lacksUpdates else { throw error }
+            values = try await replaceRetention(merging: limits)
+        }
+        return Retention(
+            messages: values.messages == 0 ? nil : Int(clamping: values.messages),
+            bytes: values.bytes == 0 ? nil : Int(clamping: values.bytes),
+            age: values.milliseconds == 0 ? nil : .milliseconds(Int64(clamping: values.milliseconds)))
+    }
+
+    /// Below feature level 7 the client merges, and writes if no other has meanwhile.
+    private func replaceRetention(merging limits: Retention) async throws(HoldfastError) -> ConfigureTopicRequest {
         while true {
             let record = try await client.withoutPrefix.get(recordKey).content
-            var retention = record == nil ? Retention() : try await status().retention
-            change(&retention)
-            var request = try configuring(retention)
+            // The registry journal has limits without a record.
+            let old = record == nil && name != "$audit" ? Retention() : try await status().retention
+            var request = try configuring(
+                Retention(
+                    messages: limits.messages ?? old.messages, bytes: limits.bytes ?? old.bytes,
+                    age: limits.age ?? old.age))
             request.transaction = Self.condition(recordKey, isStill: record)
-            if Self.hasHeld(try await client.write(.topicsConfigure, request).transaction) { return retention }
+            if Self.hasHeld(try await client.write(.topicsConfigure, request).transaction) { return request }
         }
     }
 

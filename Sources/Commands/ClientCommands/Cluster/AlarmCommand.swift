@@ -4,6 +4,10 @@ internal import JSON
 
 /// `alarm list` and `alarm disarm`: lists and clears alarms.
 struct AlarmCommand: ResponseCommand {
+    private static let isForced = Flag(
+        "force",
+        "also clear the CORRUPT alarm of an operator or a move; only if no other cluster has taken over the data")
+
     static let group = CommandEntry(
         group: "alarm", "list and clear alarms (NOSPACE, CORRUPT)",
         [
@@ -16,17 +20,20 @@ struct AlarmCommand: ResponseCommand {
                 examples: [.init("alarm list", "no output means no alarm")]
             ) { line throws(UsageError) in AlarmCommand(mustDisarm: false) },
             CommandEntry(
-                "disarm", [], "clear all alarms",
+                "disarm", [], "clear alarms",
                 details:
                     """
                     Remove the cause first. NOSPACE: delete keys with `del` and old revisions with `compaction`, or raise --quota-backend-bytes.
-                    CORRUPT: remove the member with `member remove`, and add it again with an empty data directory.
+                    CORRUPT: remove the member with `member remove`, and add it again with an empty data directory; that ends its alarm.
+                    While a CORRUPT alarm is active, the command changes nothing and fails.
                     """,
+                flags: [isForced],
                 examples: [.init("alarm disarm", "also prints the alarms that were active")]
-            ) { line throws(UsageError) in AlarmCommand(mustDisarm: true) },
+            ) { line throws(UsageError) in AlarmCommand(mustDisarm: true, isForced: try line.has(isForced)) },
         ])
 
     let mustDisarm: Bool
+    var isForced = false
 
     var changesData: Bool { mustDisarm }
 
@@ -34,11 +41,20 @@ struct AlarmCommand: ResponseCommand {
         let response: AlarmResponse = try await context.withClient { client in
             let found: AlarmResponse = try await client.ask(.alarm, AlarmRequest())
             guard mustDisarm else { return found }
+            let corrupt = found.alarms.filter { $0.alarm == .corrupt }
+            // etcdctl has no --force.
+            guard corrupt.isEmpty || isForced || context.dialect == .etcdctl else { throw Self.corruptAlarm }
             var all = found
-            for alarm in found.alarms {
+            // A member may reject these, and the others then stay too.
+            for (place, alarm) in (corrupt + found.alarms.filter { $0.alarm != .corrupt }).enumerated() {
                 let request = AlarmRequest(action: .deactivate, memberID: alarm.memberID, alarm: alarm.alarm)
-                let done: AlarmResponse = try await client.change(.alarm, request)
-                all.header = done.header
+                do throws(HoldfastError) {
+                    all.header = try await client.change(.alarm, request).header
+                } catch {
+                    guard place > 0 else { throw error }
+                    throw CommandError(
+                        error, after: "some alarms were cleared", "`holdfast alarm list` shows the others.")
+                }
             }
             if context.dialect == .etcdctl { all.header = nil }
             return all
@@ -51,6 +67,14 @@ struct AlarmCommand: ResponseCommand {
                 ["member", "alarm"], response.alarms.map { [String($0.memberID, radix: 16), $0.alarm.name] }))
         return .done
     }
+
+    private static let corruptAlarm = CommandError(
+        """
+        a CORRUPT alarm is active. If the members' data differs, `holdfast check` names the member to replace. \
+        If the alarm stops writes for a move, clearing it could leave two clusters that accept writes: \
+        use `holdfast migrate --abort`, or add --force once the other cluster is gone.
+        Nothing was changed.
+        """)
 
     /// Replaces the numbers of alarms by names, which holdfast's JSON has instead.
     private static func withNames(_ json: JSONValue) -> JSONValue {

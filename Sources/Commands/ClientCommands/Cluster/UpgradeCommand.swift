@@ -29,10 +29,12 @@ struct UpgradeCommand: ClientCommand {
     func run(in context: CommandContext) async throws -> ExitCode {
         // A member of the older release would finish at its own level, which cannot be undone.
         if finishes, let status = try? await UpgradeCommand(finishes: false).ask(context),
-            case let levels = Set(status.members.map(\.featureLevel)), levels.count > 1,
-            levels.allSatisfy({ $0 > status.featureLevel })
+            case let levels = Set(status.members.map(\.featureLevel)), levels.allSatisfy({ $0 > status.featureLevel })
         {
-            throw CommandError("the upgrade is not finished: \(Self.summary(of: status))\nNothing was changed.")
+            guard levels.count <= 1 else {
+                throw CommandError("the upgrade is not finished: \(Self.summary(of: status))\nNothing was changed.")
+            }
+            guard levels.allSatisfy({ $0 >= Command.featureLevel }) else { throw Self.membersAreOlder }
         }
         let response: UpgradeResponse
         do {
@@ -54,15 +56,17 @@ struct UpgradeCommand: ClientCommand {
         if finishes, response.members.contains(where: { $0.featureLevel > response.featureLevel }) {
             throw CommandError("the upgrade is not finished: \(Self.summary(of: response))")
         }
-        if finishes, response.featureLevel < Command.featureLevel {
-            context.note("warning: no member runs the release of this command, which has level \(Command.featureLevel)")
-        }
+        if finishes, response.featureLevel < Command.featureLevel { throw Self.membersAreOlder }
         let members = response.members.map { [String($0.id, radix: 16), $0.memberName, "\($0.featureLevel)"] }
         try context.show(
             Lines([Self.summary(of: response)] + members.map { "\($0[0]), \($0[1]), supports level \($0[2])" }),
             json: Self.json(of: response), table: TextTable(["id", "name", "supports level"], members))
         return .done
     }
+
+    private static let membersAreOlder = CommandError(
+        "no member runs the release of this command, which has feature level \(Command.featureLevel). Upgrade the members first, or finish with the `holdfast` of their release.\nNothing was changed."
+    )
 
     /// The first release knows neither call.
     private func askAnyMember(_ context: CommandContext) async throws -> UpgradeResponse {

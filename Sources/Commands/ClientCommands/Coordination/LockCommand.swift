@@ -68,25 +68,7 @@ struct LockCommand: SupervisingCommand {
             guard line.child.isEmpty else {
                 throw line.problem("--clear does not take the lock, so it runs no program")
             }
-            return ChangeCommand("Former holders no longer keep lock \(command.name) taken") { client in
-                let delays = try await NameDelays(command.name, client)
-                // With nothing to clear, the delay may be one that this user cannot see.
-                let isUnseen = delays.denialOfElection != nil && !delays.isLockHeld
-                let unseen = isUnseen ? [client.lockName(ofElection: Key(command.name))] : []
-                let locks = delays.found.map(\.lock)
-                for lock in locks.isEmpty ? [command.name] + unseen : locks {
-                    var request = KeepLockRequest()
-                    request.name = lock
-                    do throws(HoldfastError) {
-                        _ = try await client.change(.locksKeep, request)
-                    } catch {
-                        guard lock != command.name, delays.denialOfLock != nil || locks.contains(command.name) else {
-                            throw error
-                        }
-                        throw CommandError(error, after: "the lock was cleared", "An election of this name was not.")
-                    }
-                }
-            }
+            return LockClearCommand(name: command.name)
         }
         guard try line.has(showsHolders) else { return command }
         guard line.child.isEmpty else { throw line.problem("--who does not take the lock, so it runs no program") }

@@ -20,7 +20,7 @@ struct AuditCommand: ClientCommand {
     static let entry = CommandEntry(
         "audit", ["[configure|disable|ranges|show]", "[PREFIX]"], "show who changed keys, and when",
         details: """
-            `audit configure PREFIX` begins to record every write to these keys, or changes the settings that it names; "" is all keys. `audit disable PREFIX` ends that, and
+            `audit configure PREFIX` begins to record every write to these keys, or changes the settings that it names; "" is all keys. A new range takes the others from the range around it. `audit disable PREFIX` ends a range, and
             `audit ranges` lists the prefixes. `audit PREFIX`, or `audit show PREFIX`, prints the records, newest first. With authentication, all need the role root.
             """,
         flags: [since, limit, isExact, isJSON, keep, size, keepsValues],
@@ -61,20 +61,15 @@ struct AuditCommand: ClientCommand {
             let outer = known.ranges.filter { !$0.disabled && $0.prefix != prefix && prefix.starts(with: $0.prefix) }
                 .max { $0.prefix.count < $1.prefix.count }
             let old = known.ranges.first { $0.prefix == prefix }
-            if !range.disabled, old == nil, let outer, range.milliseconds == 0 {
-                range.milliseconds = outer.milliseconds
-            }
-            if !range.disabled, let old {
+            // Below feature level 7 a member takes nothing from the outer range.
+            if !range.disabled, let old = old ?? outer {
                 if range.milliseconds == 0 { range.milliseconds = old.milliseconds }
                 if range.bytes == 0 { range.bytes = old.bytes }
                 if !namesValues { range.values = old.values }
             }
             _ = try await client.change(.auditConfigure, range)
             guard range.disabled else {
-                let change =
-                    old?.disabled == true
-                    ? " again"
-                    : old == nil && outer?.values == true && !range.values ? ", now without their values" : ""
+                let change = old?.disabled == true ? " again" : ""
                 let age = DurationText.write(.milliseconds(range.milliseconds))
                 let loss =
                     range.bytes < old?.usedBytes ?? 0

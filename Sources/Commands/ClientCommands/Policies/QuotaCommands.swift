@@ -5,33 +5,33 @@ internal import JSON
 
 /// `quota`: limits for a prefix or a user.
 enum QuotaCommands {
-    private static let keys = Flag("keys", .number(in: 1...Int.max), "the most keys with the prefix")
+    private static let keys = Flag(
+        "keys", .number(in: 0...Int.max), "maximum number of keys with the prefix; 0 removes the limit")
     private static let bytes = Flag(
-        "bytes", .number("BYTES", in: 1...Int.max), "the most bytes of these keys and their values")
-    private static let writes = Flag("writes", .number(in: 1...Int.max), "the most writes per second at each member")
-    private static let watchers = Flag("watchers", .number(in: 1...Int.max), "the most watchers at each member")
+        "bytes", .number("BYTES", in: 0...Int.max), "maximum size of these keys and their values; 0 removes the limit")
+    private static let writes = Flag(
+        "writes", .number(in: 0...Int.max), "maximum number of writes per second at each member; 0 removes the limit")
+    private static let watchers = Flag(
+        "watchers", .number(in: 0...Int.max), "maximum number of watchers at each member; 0 removes the limit")
 
     static let group = CommandEntry(
         group: "quota", "limit what a prefix or a user may use",
         [
             CommandEntry(
-                "set", ["prefix|user", "NAME"], "set all limits of a prefix or a user",
+                "set", ["prefix|user", "NAME"], "set limits of a prefix or a user",
                 details:
-                    "Limits that are not given are removed. Keys have no owner, so --keys and --bytes are only for a prefix.",
+                    "Limits that are not given do not change. Keys have no owner, so --keys and --bytes are only for a prefix.",
                 flags: [keys, bytes, writes, watchers],
                 examples: [.init("quota set prefix team-a/ --keys 10000 --writes 500", "limit one tenant")]
             ) { line throws(UsageError) in
-                var quota = try subject(line)
-                (quota.keys, quota.bytes) = (
-                    UInt64(try line.value(of: keys) ?? 0), UInt64(try line.value(of: bytes) ?? 0)
-                )
-                (quota.writesPerSecond, quota.watchers) = (
-                    UInt64(try line.value(of: writes) ?? 0), UInt64(try line.value(of: watchers) ?? 0)
-                )
-                guard quota != (try subject(line)) else {
+                let limits = try [keys, bytes, writes, watchers].map { flag throws(UsageError) in
+                    try line.value(of: flag).map { UInt64($0) }
+                }
+                guard limits.contains(where: { $0 != nil }) else {
                     throw line.problem("give at least one of --keys, --bytes, --writes and --watchers")
                 }
-                return change(quota, "set")
+                let quota = try subject(line)
+                return change(quota, "set") { try await update(quota, limits, $0) }
             },
             CommandEntry(
                 "list", [], "show the quotas and their use",
@@ -40,7 +40,10 @@ enum QuotaCommands {
             CommandEntry(
                 "delete", ["prefix|user", "NAME"], "remove the limits of a prefix or a user",
                 examples: [.init("quota delete prefix team-a/", "remove them")]
-            ) { line throws(UsageError) in change(try subject(line), "deleted") },
+            ) { line throws(UsageError) in
+                let quota = try subject(line)
+                return change(quota, "deleted") { _ = try await $0.change(.quotasSet, quota) }
+            },
             CommandEntry(
                 "clear",
                 ["client-ids|request-ids|tokens|audit|waiting-calls|registry-history|fences|sequences", "[USER]"],
@@ -70,9 +73,33 @@ enum QuotaCommands {
         return quota
     }
 
-    private static func change(_ quota: TenantQuota, _ done: String) -> ChangeCommand {
+    /// - Parameter limits: in the order of their flags; nil for those that do not change.
+    private static func update(_ subject: TenantQuota, _ limits: [UInt64?], _ client: HoldfastClient) async throws {
+        func merged(into old: TenantQuota) -> TenantQuota {
+            var quota = subject
+            (quota.keys, quota.bytes) = (limits[0] ?? old.keys, limits[1] ?? old.bytes)
+            (quota.writesPerSecond, quota.watchers) = (limits[2] ?? old.writesPerSecond, limits[3] ?? old.watchers)
+            return quota
+        }
+        var request = UpdateQuotaRequest()
+        request.quota = merged(into: subject)
+        request.clear = zip(["keys", "bytes", "writes_per_second", "watchers"], limits).filter { $1 == 0 }.map(\.0)
+        do throws(HoldfastError) {
+            _ = try await client.change(.quotasUpdate, request)
+        } catch {
+            guard error.lacksUpdates else { throw error }
+            let old = try await client.ask(.quotasList, PolicyListRequest()).quotas.first {
+                $0.prefix == subject.prefix && $0.user.utf8.elementsEqual(subject.user.utf8)
+            }
+            _ = try await client.change(.quotasSet, merged(into: old ?? subject))
+        }
+    }
+
+    private static func change(
+        _ quota: TenantQuota, _ done: String, _ write: @escaping @Sendable (HoldfastClient) async throws -> Void
+    ) -> ChangeCommand {
         ChangeCommand { client in
-            _ = try await client.change(.quotasSet, quota)
+            try await write(client)
             return "the quota of \(quota.subjectText) is \(done)"
                 + (quota.user.isEmpty ? "" : await remark(onUser: quota.user, client))
         }

@@ -121,11 +121,7 @@ struct TopicConfigureCommand: ClientCommand {
 
     func run(in context: CommandContext) async throws -> ExitCode {
         let retention = try await context.withClient { client in
-            try await client.topic(topic).changeRetention { retention in
-                if let messages { retention.messages = messages == 0 ? nil : messages }
-                if let bytes { retention.bytes = bytes == 0 ? nil : bytes }
-                if let age { retention.age = age == .zero ? nil : age }
-            }
+            try await client.topic(topic).update(Topic.Retention(messages: messages, bytes: bytes, age: age))
         }
         try context.show(
             Lines("topic \(topic) keeps \(retention.text)"),

@@ -66,6 +66,9 @@ extension UniqueNames.Check {
         case .free: return nil
         case .blocked: return VisibleText.cell("blocked: \(blockText)")
         case .taken(let claim):
+            guard !claim.owner.isEmpty else {
+                return VisibleText.cell("taken: \(claim.value) has an owner, which is hidden from this user")
+            }
             let name = lookalike == nil ? claim.value : "it looks like \(claim.value), which"
             return VisibleText.cell("taken: \(name) belongs to \(claim.owner)")
         case .unfit(let reason):

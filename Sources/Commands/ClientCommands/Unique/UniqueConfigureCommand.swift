@@ -16,7 +16,9 @@ struct UniqueConfigureCommand: CheckingCommand {
         "bytes-min", .number(in: 1...512), "minimum length of a name in bytes (default: 1)")
     private static let bytesMax = Flag(
         "bytes-max", .number(in: 1...512), "maximum length of a name in bytes, up to 512 (default: 512)")
-    private static let reserved = Flag("reserved", .names("NAME,…"), "names that cannot be claimed")
+    private static let reserved = Flag(
+        "reserved", .names("NAME,…"), "add names that cannot be claimed; \"\" removes all")
+    private static let unreserved = Flag("unreserve", .names("NAME,…"), "remove these reserved names")
     private static let claimsMax = Flag(
         "claims-max", .number(in: 0...Int.max), "maximum number of claimed names; 0 removes the limit")
     private static let claimsPerOwnerMax = Flag(
@@ -24,7 +26,8 @@ struct UniqueConfigureCommand: CheckingCommand {
         "maximum number of names per owner, up to 1000; 0 removes the limit; requires --index-owners")
     private static let quarantine = Flag(
         "quarantine", .timeLimit, "for this time, only its former owner can claim a released name; 0s disables")
-    private static let hidesOwners = Flag("hide-owners", "errors do not name the owner of a name")
+    private static let hidesOwners = Flag(
+        "hide-owners", "errors do not name the owner of a name, and only users that may change the rules can read it")
     private static let ownersAreUsers = Flag(
         "owners-are-users", "with authentication, users claim names only for themselves")
     private static let indexesOwners = Flag(
@@ -37,7 +40,8 @@ struct UniqueConfigureCommand: CheckingCommand {
             Rules that are not given do not change. A change that would make two claimed names equal is rejected. Non-ASCII characters are normalized only with the step unicode.
             """,
         flags: [
-            steps, allowed, bytesMin, bytesMax, reserved, claimsMax, claimsPerOwnerMax, quarantine, hidesOwners,
+            steps, allowed, bytesMin, bytesMax, reserved, unreserved, claimsMax, claimsPerOwnerMax, quarantine,
+            hidesOwners,
             ownersAreUsers, indexesOwners, isRehearsal,
         ],
         examples: [
@@ -45,7 +49,7 @@ struct UniqueConfigureCommand: CheckingCommand {
                 "unique configure users --steps unicode,lookalike --reserved admin",
                 "user names: those that look the same have one owner"),
             .init(
-                "unique configure mail --steps trim,ascii-lowercase,email --quarantine 30d",
+                "unique configure mail --steps trim,email --quarantine 30d",
                 "email addresses, in any case; a released one is in quarantine for 30 days"),
             .init("unique configure users --steps trim --dry-run", "check a change before you make it"),
         ]
@@ -66,12 +70,18 @@ struct UniqueConfigureCommand: CheckingCommand {
         let (all, own) = (try line.value(of: Self.claimsMax), try line.value(of: Self.claimsPerOwnerMax))
         let (isHiding, areUsers) = (try line.value(of: Self.hidesOwners), try line.value(of: Self.ownersAreUsers))
         let isIndexing = try line.value(of: Self.indexesOwners)
+        let unreserved = try line.value(of: Self.unreserved) ?? []
+        if let word = reserved?.first(where: unreserved.contains) {
+            throw line.problem("\(UsageError.quoted(word)) is both in --reserved and in --unreserve")
+        }
         change = { policy in
             policy.steps = steps ?? policy.steps
             policy.allowed = allowed ?? policy.allowed
             policy.bytesMin = least ?? policy.bytesMin
             policy.bytesMax = most ?? policy.bytesMax
-            policy.reserved = reserved ?? policy.reserved
+            var seen = Set(unreserved.map { Array($0.utf8) })
+            let words = reserved == [] ? [] : policy.reserved + (reserved ?? [])
+            policy.reserved = words.filter { seen.insert(Array($0.utf8)).inserted }
             if let all { policy.claimsMax = all == 0 ? nil : all }
             if let own { policy.claimsPerOwnerMax = own == 0 ? nil : own }
             policy.quarantine = quarantine ?? policy.quarantine
@@ -81,28 +91,29 @@ struct UniqueConfigureCommand: CheckingCommand {
         }
     }
 
-    func run(in context: CommandContext) async throws -> ExitCode {
-        let effect = try await context.withClient { client in
-            let names = client.uniqueNames(in: namespace)
-            let known = try await names.definition()
+    /// A policy replaces only the version that was read, so a concurrent change is never undone: this one is then made on top of it.
+    private func apply(to names: UniqueNames, _ context: CommandContext) async throws -> NamePolicyEffect {
+        defer { context.showProgress("") }
+        var known = try await names.definition()
+        while true {
             var policy = known?.policy ?? NamePolicy()
             change(&policy)
             if let known, Set(known.policy.steps) != Set(policy.steps) {
                 context.showProgress("comparing \(known.claims) names by the new rules")
             }
-            defer { context.showProgress("") }
-            let effect = try await names.define(policy, replacing: known?.version ?? 0, isRehearsal: isRehearsal)
-            if !isRehearsal { context.noteDropped(from: known?.policy.reserved ?? [], by: policy.reserved, "reserved") }
-            for start in stride(from: 0, to: isRehearsal ? 0 : policy.reserved.count, by: 100) {
-                let words = Array(policy.reserved.dropFirst(start).prefix(100))
-                for (word, check) in zip(words, (try? await names.check(words)) ?? []) where check.forms.isEmpty {
-                    context.note(
-                        "warning: the reserved word \(UsageError.quoted(word)) has no effect: the steps reject it, and only whole names are reserved"
-                    )
-                }
+            do throws(HoldfastError) {
+                return try await names.define(policy, replacing: known?.version ?? 0, isRehearsal: isRehearsal)
+            } catch {
+                guard [.stalePolicy, .exists].contains(error.code), let current = try await names.definition(),
+                    current.version != known?.version
+                else { throw error }
+                known = current
             }
-            return effect
         }
+    }
+
+    func run(in context: CommandContext) async throws -> ExitCode {
+        let effect = try await context.withClient { try await apply(to: $0.uniqueNames(in: namespace), context) }
         let moved = effect.moved == 1 ? "1 name" : "\(effect.moved) names"
         var lines = Lines(isRehearsal ? "the normalized form of \(moved) would change" : "OK")
         if !isRehearsal, effect.moved > 0 { lines.add("the normalized form of \(moved) has changed") }

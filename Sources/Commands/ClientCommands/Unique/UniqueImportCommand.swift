@@ -18,6 +18,8 @@ struct UniqueImportCommand: CheckingCommand {
         "dry-run", "change nothing; print the columns, the first rows, and those that would not be claimed")
     private static let isVerbatim = Flag(
         "verbatim", "also claim values that look mangled by an exporter, such as NULL or 1-Mar")
+    private static let keepsRules = Flag(
+        "keep-rules", "import an export into a namespace that has other rules, and claim its names by those")
     private static let fileBytesMax = 1 << 30
     private static let rowsShown = 5
 
@@ -29,7 +31,7 @@ struct UniqueImportCommand: CheckingCommand {
             A file of `holdfast unique export` also creates the namespace, if that does not exist. Of two names that collide, the first in the file is claimed.
             Rows that cannot be claimed are printed with their line, and the exit code is 1. Names that their owners have already lose nothing, so the command can be run again.
             """,
-        flags: [columns, separator, encoding, lacksQuotes, isDryRun, isVerbatim],
+        flags: [columns, separator, encoding, lacksQuotes, isDryRun, isVerbatim, keepsRules],
         examples: [
             .init("unique import users users.csv --dry-run", "see how the file is understood"),
             .init("unique import users users.csv", "name and owner in each row"),
@@ -44,7 +46,7 @@ struct UniqueImportCommand: CheckingCommand {
             namespace: line.words[0], path: line.words[1], columns: columns,
             separator: try line.value(of: separator), encoding: try line.value(of: encoding) ?? .utf8,
             hasQuotes: try !line.has(lacksQuotes), isDryRun: try line.has(isDryRun),
-            isVerbatim: try line.has(isVerbatim))
+            isVerbatim: try line.has(isVerbatim), keepsRules: try line.has(keepsRules))
     }
 
     let namespace: String
@@ -55,6 +57,7 @@ struct UniqueImportCommand: CheckingCommand {
     let hasQuotes: Bool
     let isDryRun: Bool
     let isVerbatim: Bool
+    let keepsRules: Bool
 
     func run(in context: CommandContext) async throws -> ExitCode {
         var table = try read(in: context)
@@ -135,7 +138,11 @@ struct UniqueImportCommand: CheckingCommand {
         }
         if let known = try await names.definition() {
             let isSame = known.policy.meansSame(as: policy)
-            if !isSame { context.note("namespace \(namespace) keeps its rules, which differ from those in the file") }
+            guard isSame || keepsRules else {
+                throw CommandError(
+                    "namespace \(namespace) has other rules than the file. Import into a new namespace, or add --keep-rules to claim the names by the present rules.\nNothing was changed."
+                )
+            }
             guard isSame, known.claims > 0 else { return isSame }
             // An import that was interrupted has left only names of this file.
             var (trial, rows) = (NameImport(names, restores: true, isDryRun: true), table)

@@ -10,7 +10,7 @@ struct AuthCommand: ClientCommand {
         case disable
     }
 
-    private static let addsRoot = Flag("add-root", "first add the user root, if it is missing")
+    private static let addsRoot = Flag("add-root", "first add the user root")
 
     static let group = CommandEntry(
         group: "auth", "turn authentication on or off",
@@ -52,8 +52,8 @@ struct AuthCommand: ClientCommand {
             case .enable(let password):
                 if let password, try await !client.users.list().contains("root") {
                     try await client.users.add("root", password: password.read(for: "root", context))
-                } else if password != nil {
-                    context.note("the user root exists, and keeps its password")
+                } else if let password {
+                    try await checkExistingRoot(password, client, context)
                 }
                 try await enable(client.users)
                 try show("Authentication Enabled", isOn: true, context)
@@ -63,6 +63,24 @@ struct AuthCommand: ClientCommand {
             }
         }
         return .done
+    }
+
+    /// Any client may have added root while authentication was off. Once it is on, the command can be repeated with the same password.
+    private func checkExistingRoot(_ password: PasswordInput, _ client: HoldfastClient, _ context: CommandContext)
+        async throws
+    {
+        if try await client.ask(.authStatus, AuthStatusRequest()).enabled {
+            let request = AuthenticateRequest(name: "root", password: try await password.read(for: "root", context))
+            do throws(HoldfastError) {
+                _ = try await client.ask(.authenticate, request)
+                return
+            } catch {
+                guard ![.unavailable, .cancelled, .limit].contains(error.kind) else { throw error }
+            }
+        }
+        throw CommandError(
+            "user root exists already, so --add-root cannot set its password. Set it with `holdfast user passwd root`, and run `holdfast auth enable` without --add-root.\nNothing was changed."
+        )
     }
 
     private func enable(_ users: Users) async throws {

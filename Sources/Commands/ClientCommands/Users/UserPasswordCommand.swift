@@ -66,7 +66,7 @@ struct PasswordInput: Sendable {
         "interactive", "ask for the password at the terminal; =false reads it from standard input")
     static let flags: [any FlagDescription] = [text, interactive]
     static let details = """
-        Asks for the password at the terminal, twice. If standard input is not a terminal, reads the password from its first line.
+        Asks for the password at the terminal, twice. If standard input is not a terminal, reads the password from its first line. A password can have 72 bytes.
         """
 
     private let given: String?
@@ -81,7 +81,12 @@ struct PasswordInput: Sendable {
     func read(for user: String, _ context: CommandContext) async throws -> String {
         let password = if let given { given } else { try await ask(for: user, context) ?? line(context) }
         guard !password.isEmpty else { throw CommandError("the password is empty\nNothing was changed.") }
-        if password.utf8.count > 72 { context.note("warning: only the first 72 bytes of a password count") }
+        // Members reject it too, but those of earlier releases and of etcd 3.4 do not.
+        guard password.utf8.count <= 72 else {
+            throw CommandError(
+                "a password can have at most 72 bytes, because bcrypt ignores the rest: choose a shorter one\nNothing was changed."
+            )
+        }
         return password
     }
 
@@ -101,7 +106,7 @@ struct PasswordInput: Sendable {
     /// Reads the first line only, as etcdctl does, so that a pipe that stays open does not block the command.
     private func line(_ context: CommandContext) throws -> String {
         let line = try context.console.readLine() ?? []
-        return try Self.text(of: Array(line.prefix { $0 != UInt8(ascii: "\r") }))
+        return try Self.text(of: line.last == UInt8(ascii: "\r") ? line.dropLast() : line)
     }
 
     private static func text(of bytes: [UInt8]) throws -> String {

@@ -46,6 +46,19 @@ public struct AlarmTable: Hashable, Sendable {
         raised.removeAll { $0.alarm.member != Alarm.everyone && !members.contains($0.alarm.member) && $0.isOwn }
     }
 
+    /// The error if the change would clear a CORRUPT alarm that a comparison has raised. A later comparison cannot
+    /// show that the data is right again, because each reads only a part of it.
+    func rejection(of change: AlarmChange) -> RegistryError? {
+        guard !change.isRaised, change.alarm.kind == .corrupt, raised.contains(Raised(alarm: change.alarm, isOwn: true))
+        else { return nil }
+        return RegistryError(
+            .exists,
+            change.alarm.member == Alarm.everyone
+                ? "the members' data differs and no version has a majority, so the CORRUPT alarm cannot be cleared: keep every data directory, and restore a backup"
+                : "the data of member \(String(change.alarm.member, radix: 16)) differs from the others', so its CORRUPT alarm ends only with the member: remove it, and add it again with an empty data directory"
+        )
+    }
+
     /// Returns whether this changed anything.
     mutating func apply(_ change: AlarmChange) -> Bool {
         let place = raised.firstIndex { $0.alarm >= change.alarm } ?? raised.count

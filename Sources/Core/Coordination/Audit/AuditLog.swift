@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Bytes
 internal import MVCC
 
@@ -47,11 +51,24 @@ public struct AuditLog: Sendable {
     }
 
     /// The change is itself recorded. Disabling a range keeps its limits.
-    mutating func configure(_ settings: AuditSettings, at time: UInt64, revision: Revision, sparesRecords: Bool)
-        -> RegistryError?
-    {
+    mutating func configure(
+        _ settings: AuditSettings, at time: UInt64, revision: Revision, sparesRecords: Bool, considersOuter: Bool
+    ) -> RegistryError? {
         var settings = settings
-        settings.takeKept(from: ranges.first { $0.settings.prefix == settings.prefix }?.settings)
+        let all = ranges.map(\.settings)
+        let old = all.first { $0.prefix == settings.prefix }
+        var outer = all.last { $0.isEnabled && $0.prefix != settings.prefix && settings.prefix.starts(with: $0.prefix) }
+        if !considersOuter { outer = nil }
+        #if Mutations
+            if old == nil, outer?.keepsValues == true, hasMutation(.nestedRangeDropsValues) { outer?.keepsValues = false }
+        #endif
+        if let old, old.isEnabled, !settings.isEnabled, !old.keepsValues, outer?.keepsValues == true {
+            return RegistryError(
+                .exists,
+                "the audited range around this one would then record these writes with their values: to allow that, first configure this range with --values"
+            )
+        }
+        settings.takeKept(from: old ?? outer)
         if let limit = settings.totalBytesMax.take(), exceeds(limit, with: settings) {
             return RegistryError(
                 .limit, "the sizes of all audited ranges may add up to \(limit) bytes", current: Int64(clamping: limit))

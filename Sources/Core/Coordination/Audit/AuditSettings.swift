@@ -17,7 +17,7 @@ public struct AuditSettings: Hashable, Sendable {
     /// Only in a command: the limit for the sizes of all ranges, which concurrent commands could otherwise exceed together.
     public var totalBytesMax: UInt64?
 
-    /// Only in a command: the settings that an existing range keeps, as a sum of 1 for the age, 2 for the size and 4 for the values.
+    /// Only in a command: the settings that a range keeps, or a new one takes from the range around it, as a sum of 1 for the age, 2 for the size and 4 for the values.
     public var kept: UInt8 = 0
 
     public init(prefix: [UInt8], milliseconds: UInt64, bytes: UInt64) {

@@ -89,6 +89,7 @@ extension Command {
             return .alarm(AlarmChange(try reader.alarm(), isRaised: flags & 1 != 0, isOwn: flags & 2 != 0))
         case .migration: return .migration(try MigrationCommand(&reader))
         case .policy: return .policy(try PolicyCommand(&reader))
+        case .quotaUpdate: return .policy(.updateQuota(try QuotaUpdate(&reader)))
         case .reclaim, .reclaimKeys:
             let reclaim = try Reclaim(&reader)
             guard reclaim.kind == kind else { throw CommandReader.Malformed() }
@@ -101,7 +102,7 @@ extension Command {
             guard let id = conditions.operation, conditions.fences.isEmpty else { throw CommandReader.Malformed() }
             return .operation(.settle(id))
         case .fence, .hold, .topic, .unique, .partitions, .unicodeNames, .partitionLoad, .keepLock, .partitionSuccessor,
-            .nameRules:
+            .nameRules, .topicUpdate, .partitionUpdate:
             let hasTransaction = try reader.flags(1) != 0
             guard let command = try RegistryCommand(kind, &reader) else { throw CommandReader.Malformed() }
             var own = ReusedFields()

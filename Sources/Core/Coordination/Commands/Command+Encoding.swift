@@ -93,7 +93,7 @@ extension Command {
             bytes.begin(.migration)
             command.encode(to: &bytes)
         case .policy(let command):
-            if case .reclaim(let reclaim) = command { bytes.begin(reclaim.kind) } else { bytes.begin(.policy) }
+            bytes.begin(command.kind)
             command.encode(to: &bytes)
         case .attributed(let origin, let command):
             bytes.begin(.attributed)

@@ -27,9 +27,10 @@ extension RegistryCommand {
         case .partitions(let command):
             switch command.action {
             case .remove, .release, .leave: false
-            case .configure, .join, .succeed, .decide, .propose: true
+            case .configure, .update, .join, .succeed, .decide, .propose: true
             }
-        case .fence, .hold(.acquire), .topic(.configure), .topic(.publish), .unique(.submit), .unique(.allocate),
+        case .fence, .hold(.acquire), .topic(.configure), .topic(.update), .topic(.publish), .unique(.submit),
+            .unique(.allocate),
             .unique(.define),
             .unique(.standStill), .unique(.index), .unique(.redefine):
             true

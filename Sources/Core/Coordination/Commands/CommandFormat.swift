@@ -61,6 +61,10 @@ enum CommandFormat {
         case partitionSuccessor = 72
         case nameRules = 73
         case reclaimKeys = 74
+        case topicUpdate = 75
+        case partitionUpdate = 76
+        /// Like ``policy``, it does not belong to a registry.
+        case quotaUpdate = 77
     }
 
     enum OperationKind: UInt8 {
@@ -87,7 +91,8 @@ enum CommandFormat {
             .authAddUser, .authDeleteUser, .authChangePassword, .authGrantRole, .authRevokeRole, .authAddRole,
             .authDeleteRole, .authGrantPermission, .authRevokePermission, .authAuthenticate, .authExtendToken, .fence,
             .topic, .hold, .unique, .partitions, .migration, .policy, .attributed, .reclaim, .timeOfDay, .batch,
-            .unicodeNames, .partitionLoad, .keepLock, .partitionSuccessor, .nameRules, .reclaimKeys:
+            .unicodeNames, .partitionLoad, .keepLock, .partitionSuccessor, .nameRules, .reclaimKeys, .topicUpdate,
+            .partitionUpdate, .quotaUpdate:
             1
         }
     }
@@ -112,6 +117,7 @@ enum CommandFormat {
         case .partitionSuccessor: Feature.partitionSuccessors.level
         case .reclaimKeys: Feature.reclaimKeys.level
         case .nameRules: Feature.nameRules.level
+        case .topicUpdate, .partitionUpdate, .quotaUpdate: Feature.updates.level
         case .timeOfDay: Feature.timeOfDay.level
         case .batch: Feature.batches.level
         }

@@ -101,6 +101,13 @@ public enum Feature: CaseIterable, Sendable {
     /// A takeover that undoes a part of a revision gives the keys their old revisions and versions, not only their old values.
     case takeoverKeepsRevisions
 
+    /// An entry changes only the settings of a topic, a partition group or a quota that it names: ``TopicUpdate``, ``PartitionUpdate``, ``QuotaUpdate``.
+    case updates
+    /// A new audited range takes the settings that it does not name from the range around it. Disabling a range never begins to record its values.
+    case nestedAuditRanges
+    /// An operator cannot clear a CORRUPT alarm that a comparison of the members' data has raised.
+    case lastingCorruptAlarms
+
     /// The feature level that introduced it. It never changes after a release.
     @inlinable
     public var level: UInt32 {
@@ -118,6 +125,7 @@ public enum Feature: CaseIterable, Sendable {
             .offsetsAfterEtcd, .randomClientIDs, .timelines, .inheritedLocks, .removedNamesOfAnyExpiry,
             .consumersInFullStore, .commitsOfDeletedTopics, .takeoverKeepsRevisions:
             6
+        case .updates, .nestedAuditRanges, .lastingCorruptAlarms: 7
         }
     }
 }

@@ -12,6 +12,7 @@ extension PartitionCommand {
         case decide = 6
         case propose = 7
         case succeed = 8
+        case update = 9
     }
 
     func encode(to bytes: inout [UInt8]) {
@@ -20,6 +21,9 @@ extension PartitionCommand {
         case .configure(let settings):
             bytes.append(Kind.configure.rawValue)
             bytes.appendLengthPrefixed(settings.encoded)
+        case .update(let update):
+            bytes.append(Kind.update.rawValue)
+            bytes.appendLengthPrefixed(update.encoded)
         case .remove: bytes.append(Kind.remove.rawValue)
         case .join(let member, let lease):
             bytes.append(Kind.join.rawValue)
@@ -60,6 +64,9 @@ extension PartitionCommand {
         case .configure:
             guard let settings = PartitionSettings(try reader.bytes()) else { throw CommandReader.Malformed() }
             return .configure(settings)
+        case .update:
+            guard let update = PartitionUpdate(try reader.bytes()) else { throw CommandReader.Malformed() }
+            return .update(update)
         case .remove: return .remove
         case .join:
             guard let member = PartitionMember(try reader.bytes()) else { throw CommandReader.Malformed() }

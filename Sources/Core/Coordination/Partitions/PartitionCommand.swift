@@ -3,8 +3,10 @@ public import MVCC
 /// A request to a partition group.
 public struct PartitionCommand: Hashable, Sendable {
     public enum Action: Hashable, Sendable {
-        /// Creates the group, or changes its settings. The number of initial partitions and their boundaries never change.
+        /// Creates the group, or replaces its settings. The number of initial partitions and their boundaries never change.
         case configure(PartitionSettings)
+        /// Creates the group, or changes some of its settings.
+        case update(PartitionUpdate)
         /// Deletes a group without members.
         case remove
         /// Adds a member, which gets partitions until its lease ends.
@@ -41,6 +43,7 @@ public struct PartitionCommand: Hashable, Sendable {
         case .configure(let settings): settings.assignor == .load ? .partitionLoad : .partitions
         case .join(let member, _):
             member.isAway ? .partitionSuccessor : member.knowsRanges ? .partitionLoad : .partitions
+        case .update: .partitionUpdate
         case .succeed: .partitionSuccessor
         case .propose: .partitionLoad
         case .remove, .release, .leave, .decide: .partitions
@@ -51,7 +54,7 @@ public struct PartitionCommand: Hashable, Sendable {
     var lease: LeaseID? {
         switch action {
         case .join(_, let lease), .succeed(_, let lease): lease
-        case .configure, .remove, .release, .leave, .decide, .propose: nil
+        case .configure, .update, .remove, .release, .leave, .decide, .propose: nil
         }
     }
 }

@@ -6,11 +6,21 @@ public enum PolicyCommand: Hashable, Sendable {
     case audit(AuditSettings)
     /// Sets all limits of a quota. One without limits is deleted.
     case quota(Quota)
-    /// It has a kind of its own in the log, for its feature level.
+    /// Changes some limits of a quota. One without limits is deleted.
+    case updateQuota(QuotaUpdate)
     case reclaim(Reclaim)
 
     /// The maximum length of a prefix or a user's name.
     public static let nameBytesMax = 1_024
+
+    /// It determines the feature level that the command needs.
+    var kind: CommandFormat.Kind {
+        switch self {
+        case .audit, .quota: .policy
+        case .updateQuota: .quotaUpdate
+        case .reclaim(let reclaim): reclaim.kind
+        }
+    }
 
     func encode(to bytes: inout [UInt8]) {
         switch self {
@@ -20,6 +30,7 @@ public enum PolicyCommand: Hashable, Sendable {
         case .quota(let quota):
             bytes.append(2)
             quota.encode(to: &bytes)
+        case .updateQuota(let update): update.encode(to: &bytes)
         case .reclaim(let reclaim): reclaim.encode(to: &bytes)
         }
     }
@@ -56,8 +67,11 @@ extension CoordinationState {
         let rejection =
             switch command {
             case .audit(let settings):
-                audit.configure(settings, at: time(at: place), revision: revision, sparesRecords: allows(.reclaim))
+                audit.configure(
+                    settings, at: time(at: place), revision: revision, sparesRecords: allows(.reclaim),
+                    considersOuter: allows(.nestedAuditRanges))
             case .quota(let quota): quotas.set(quota, in: view)
+            case .updateQuota(let update): quotas.set(update.quota(after: quotas), in: view)
             case .reclaim(let reclaim): apply(reclaim, at: place)
             }
         return finish(rejection.map(CommandResult.rejected) ?? .policy, at: place, about: payload)

@@ -100,6 +100,8 @@ extension CoordinationState {
         case .registry(.topic(.configure(let topic, let retention)), let transaction):
             allows(.promptRetention) && retention.isBounded && transaction?.putCount ?? 0 == 0
                 && view.get(topic.recordKey) != nil
+        case .registry(.topic(.update(let topic, let update)), nil):
+            TopicRecord(of: topic, in: view).map { update.retention(after: $0).isBounded } == true
         case .registry(let command, let transaction):
             allows(.consumersInFullStore) && transaction?.putCount ?? 0 == 0 && command.isOfConsumer(in: view)
         case .conditional(let conditions, let inner): passesNoSpace(inner, hasID: conditions.operation != nil)

@@ -91,7 +91,7 @@ extension RegistryCommand {
     private var isAudited: Bool {
         switch self {
         case .topic(.publish), .topic(.commit), .hold, .fence, .unique(.convert): false
-        case .topic(.configure), .topic(.delete), .unique, .partitions: true
+        case .topic(.configure), .topic(.update), .topic(.delete), .unique, .partitions: true
         }
     }
 

@@ -7,6 +7,7 @@ extension RegistryCommand {
         switch self {
         case .fence: .fence
         case .hold(let command): command.kind
+        case .topic(.update): .topicUpdate
         case .topic: .topic
         case .unique(let command): command.kind
         case .partitions(let command): command.kind
@@ -30,9 +31,10 @@ extension RegistryCommand {
         switch kind {
         case .fence: self = .fence(FenceAdvance(resource: try reader.bytes(), token: try reader.signed()))
         case .hold, .keepLock: self = .hold(try FencedLockCommand(&reader))
-        case .topic: self = .topic(try TopicCommand(&reader))
+        case .topic, .topicUpdate: self = .topic(try TopicCommand(&reader))
         case .unique, .unicodeNames, .nameRules: self = .unique(try UniqueCommand(&reader))
-        case .partitions, .partitionLoad, .partitionSuccessor: self = .partitions(try PartitionCommand(&reader))
+        case .partitions, .partitionLoad, .partitionSuccessor, .partitionUpdate:
+            self = .partitions(try PartitionCommand(&reader))
         default: return nil
         }
         guard self.kind == kind else { return nil }

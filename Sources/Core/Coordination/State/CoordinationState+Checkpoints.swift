@@ -6,7 +6,10 @@ extension CoordinationState {
         _ result: CheckpointResult, at place: Place, about payload: ArraySlice<UInt8>
     ) -> ApplyProgress {
         for member in result.corrupt where !members.isRemoved(member) {
-            _ = alarms.apply(AlarmChange(Alarm(member: member, kind: .corrupt), isRaised: true, isOwn: true))
+            let alarm = Alarm(member: member, kind: .corrupt)
+            // It replaces an operator's alarm, which could be cleared.
+            if allows(.lastingCorruptAlarms) { _ = alarms.apply(AlarmChange(alarm, isRaised: false)) }
+            _ = alarms.apply(AlarmChange(alarm, isRaised: true, isOwn: true))
         }
         return finish(.compareStates(result), at: place, about: payload)
     }

@@ -4,6 +4,7 @@ internal import Bytes
 ///
 ///     1 configure: topic · messages · bytes · milliseconds        2 publish: topic · count · payload …
 ///     3 commit: topic · consumer · offset · change · token        4 delete: topic
+///     5 update: topic · messages · bytes · milliseconds, each optional
 extension TopicCommand {
     func encode(to bytes: inout [UInt8]) {
         switch self {
@@ -11,6 +12,10 @@ extension TopicCommand {
             bytes.append(1)
             bytes.appendLengthPrefixed(topic.name)
             retention.encode(to: &bytes)
+        case .update(let topic, let update):
+            bytes.append(5)
+            bytes.appendLengthPrefixed(topic.name)
+            bytes.append(limits: [update.messages, update.bytes, update.milliseconds])
         case .publish(let topic, let payloads):
             bytes.append(2)
             bytes.appendLengthPrefixed(topic.name)
@@ -49,6 +54,10 @@ extension TopicCommand {
             else { throw CommandReader.Malformed() }
             self = .commit(commit)
         case 4: self = .delete(topic)
+        case 5:
+            let update = TopicUpdate(
+                messages: try reader.limit(), bytes: try reader.limit(), milliseconds: try reader.limit())
+            self = .update(topic, update)
         default: throw CommandReader.Malformed()
         }
     }
@@ -65,6 +74,9 @@ extension TopicResult {
             bytes.append(3)
             bytes.append(signed: offset)
         case .deleted: bytes.append(4)
+        case .updated(let isNew, let retention):
+            bytes += [5, isNew ? 1 : 0]
+            retention.encode(to: &bytes)
         }
     }
 
@@ -74,6 +86,7 @@ extension TopicResult {
         case 2: self = .published(first: try reader.signed())
         case 3: self = .committed(try reader.signed())
         case 4: self = .deleted
+        case 5: self = .updated(isNew: try reader.flags(1) != 0, try TopicRetention(&reader))
         default: throw CommandReader.Malformed()
         }
     }

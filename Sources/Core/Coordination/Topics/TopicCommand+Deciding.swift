@@ -3,7 +3,9 @@ internal import MVCC
 extension TopicCommand {
     func decide(in registry: RegistryView) -> RegistryDecision {
         switch self {
-        case .configure(let topic, let retention): Self.configure(topic, retention, in: registry)
+        case .configure(let topic, let retention):
+            Self.configure(topic, retention, in: registry) { .configured(isNew: $0) }
+        case .update(let topic, let update): Self.update(topic, update, in: registry)
         case .publish(let topic, let payloads): Self.publish(payloads, to: topic, in: registry)
         case .commit(let commit): commit.decide(in: registry)
         case .delete(let topic): Self.delete(topic, in: registry)
@@ -13,14 +15,19 @@ extension TopicCommand {
     /// The key for the permission check.
     var subject: [UInt8] {
         switch self {
-        case .configure(let topic, _), .delete(let topic): topic.recordKey
+        case .configure(let topic, _), .update(let topic, _), .delete(let topic): topic.recordKey
         case .publish(let topic, _): topic.messages.key
         case .commit(let commit): commit.topic.key(ofConsumer: commit.consumer)
         }
     }
 
+    private static func update(_ topic: Topic, _ update: TopicUpdate, in registry: RegistryView) -> RegistryDecision {
+        let retention = update.retention(after: TopicRecord(of: topic, in: registry.store))
+        return configure(topic, retention, in: registry) { .updated(isNew: $0 && topic != .audit, retention) }
+    }
+
     private static func configure(
-        _ topic: Topic, _ retention: TopicRetention, in registry: RegistryView
+        _ topic: Topic, _ retention: TopicRetention, in registry: RegistryView, result: (_ isNew: Bool) -> TopicResult
     ) -> RegistryDecision {
         guard !topic.isReserved || topic == .audit else { return .rejected(topic.reservation) }
         let isNew = registry[topic.recordKey] == nil
@@ -37,7 +44,7 @@ extension TopicCommand {
         {
             registry.trim(topic, to: retention, tail.end, added: 0, &changes)
         }
-        return .done(changes, .topic(.configured(isNew: isNew)))
+        return .done(changes, .topic(result(isNew)))
     }
 
     private static func publish(

@@ -1,7 +1,9 @@
 /// A request to a topic.
 public enum TopicCommand: Hashable, Sendable {
-    /// Creates the topic, or changes its retention.
+    /// Creates the topic, or replaces its retention.
     case configure(Topic, TopicRetention)
+    /// Creates the topic, or changes some of its limits.
+    case update(Topic, TopicUpdate)
     /// Appends messages in this order, with no others in between.
     case publish(Topic, [[UInt8]])
     case commit(TopicCommit)
@@ -13,6 +15,8 @@ public enum TopicCommand: Hashable, Sendable {
 public enum TopicResult: Hashable, Sendable {
     /// Whether the topic is new.
     case configured(isNew: Bool)
+    /// The same, with all limits that the topic has now.
+    case updated(isNew: Bool, TopicRetention)
     /// The offset of the first message; the others follow it.
     case published(first: Int64)
     /// The offset at which the consumer continues.

@@ -16,7 +16,7 @@ public struct NamingPolicy: Hashable, Sendable {
         public static let trim = Self(rawValue: 1)
         /// Changes `A` to `Z` into `a` to `z`.
         public static let lowercase = Self(rawValue: 2)
-        /// Requires an ASCII email address, and changes the part after the `@` to lower case.
+        /// Requires an ASCII email address, and changes the part after the `@` to lower case. Members add ``lowercase`` where this step is new.
         public static let email = Self(rawValue: 4)
         /// Removes `+` and everything after it from the part before the `@`.
         public static let withoutTag = Self(rawValue: 8)

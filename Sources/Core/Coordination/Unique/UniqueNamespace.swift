@@ -12,7 +12,7 @@ public struct UniqueNamespace: Hashable, Sendable {
     public var claimsPerOwnerMax: UInt64
     /// How long a released value is reserved for its former owner.
     public var quarantineMilliseconds: UInt64
-    /// Whether the error for a taken value omits the owner. Reads still return the owner.
+    /// Whether the error for a taken value omits the owner, and reads show it only to users that may change the rules.
     public var hidesOwners: Bool
     /// Whether, while authentication is enabled, users can claim values only under their own names, and cannot transfer them to others.
     public var ownersAreUsers: Bool

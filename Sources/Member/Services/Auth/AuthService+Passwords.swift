@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Bytes
 internal import Coordination
 internal import Credentials
@@ -51,6 +55,12 @@ extension AuthService {
             // Only root may use the processor time of this member for hashes.
             try member.requireRoot(call)
             if case .changePassword(let name) = task.goal { try requirePassword(of: name) }
+            guard Self.fitsIntoHash(task.password) else {
+                throw RequestError(
+                    .invalidArgument,
+                    "holdfast: a password can have at most \(BcryptHash.passwordBytesMax) bytes, because bcrypt ignores the rest: choose a shorter one"
+                )
+            }
             return .hash(salt: SystemRandom.bytes(BcryptHash.saltBytes), cost)
         }
         let auth = member.node.state.auth
@@ -60,6 +70,13 @@ extension AuthService {
         case .noPassword: throw RequestError.passwordForNoPasswordUser
         case .password(let hash): return .check(BcryptHash(text: hash), else: cost, at: auth.revision)
         }
+    }
+
+    private static func fitsIntoHash(_ password: Secret) -> Bool {
+        #if Mutations
+            if password.bytes.count > BcryptHash.passwordBytesMax, hasMutation(.acceptsLongPassword) { return true }
+        #endif
+        return password.bytes.count <= BcryptHash.passwordBytesMax
     }
 
     func requirePassword(of name: UserName) throws(RequestError) {

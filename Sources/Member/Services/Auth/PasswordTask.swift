@@ -14,7 +14,8 @@ struct PasswordTask: Sendable {
     var password: Secret
 
     init(_ goal: Goal, password: String) {
-        self.init(goal, password: Secret(Array(password.utf8.prefix(BcryptHash.passwordBytesMax))))
+        // One more byte shows that it is too long to be set. It can still log in: etcd 3.4 and earlier releases have set such passwords.
+        self.init(goal, password: Secret(Array(password.utf8.prefix(BcryptHash.passwordBytesMax + 1))))
     }
 
     init(_ goal: Goal, password: Secret) {

@@ -36,6 +36,11 @@ enum HoldfastResponse {
             var response = ConfigureTopicResponse()
             (response.header, response.created) = (header, isNew)
             return response.encoded()
+        case .updated(let isNew, let retention):
+            var response = UpdateTopicResponse()
+            (response.header, response.created, response.messages) = (header, isNew, retention.messages)
+            (response.bytes, response.milliseconds) = (retention.bytes, retention.milliseconds)
+            return response.encoded()
         case .published(let first):
             var response = PublishResponse()
             (response.header, response.offset) = (header, first)
@@ -146,6 +151,7 @@ enum HoldfastResponse {
             case .hold(.placed): AcquireResponse.name
             case .hold(.released): PlaceResponse.name
             case .topic(.configured): ConfigureTopicResponse.name
+            case .topic(.updated): UpdateTopicResponse.name
             case .topic(.published): PublishResponse.name
             case .topic(.committed): CommitResponse.name
             case .topic(.deleted): DeleteTopicResponse.name

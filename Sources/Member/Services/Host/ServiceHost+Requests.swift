@@ -39,6 +39,9 @@ extension ServiceHost {
         case .alarm: break
         // A mirror's own users protect its copy, perhaps for years.
         case .auth(.changePassword) where isMigrating: break
+        case .transaction(let transaction), .registry(_, let transaction?):
+            try checkReliable()
+            try requireVisibleOwners(transaction, call)
         default: try checkReliable()
         }
         if flags.hasQuotas, try !services.quotas.admits(command, call) { return }

@@ -16,7 +16,8 @@ final class PartitionsService: Service {
 
     var routes: [Route] {
         [
-            Route(.partitionsConfigure, configure), Route(.partitionsJoin, join), Route(.partitionsDecide, decide),
+            Route(.partitionsConfigure, configure), Route(.partitionsUpdate, update), Route(.partitionsJoin, join),
+            Route(.partitionsDecide, decide),
             Route(.partitionsRelease) { [self] request, call throws(RequestError) in
                 try change(request.group, try release(request), with: request.transaction, call)
             },
@@ -36,12 +37,20 @@ final class PartitionsService: Service {
 
     private func configure(_ request: ConfigurePartitionsRequest, _ call: Call) throws(RequestError) {
         guard let settings = PartitionSettings((request.settings ?? PartitionSettingsMessage()).encoded()) else {
-            throw RequestError(
-                .invalidArgument,
-                "holdfast: a group must have 1 to \(PartitionLimits.partitionsMax) partitions; boundaries, if any, must be ascending and one fewer than partitions; pins must name existing partitions, at most \(PartitionLimits.pinnedMax) in total; split and round_seconds, up to \(PartitionLimits.roundSeconds.upperBound), require the assignor LOAD"
-            )
+            throw RequestError(.invalidArgument, "holdfast: \(PartitionSettings.requirements)")
         }
         try change(request.group, .configure(settings), with: request.transaction, call)
+    }
+
+    private func update(_ request: UpdatePartitionsRequest, _ call: Call) throws(RequestError) {
+        guard let update = PartitionUpdate((request.update ?? PartitionUpdateMessage()).encoded()) else {
+            let names = PartitionUpdate.Setting.allCases.map(\.rawValue).joined(separator: ", ")
+            throw RequestError(
+                .invalidArgument,
+                "holdfast: \(PartitionSettings.requirements); names and the note can have \(PartitionLimits.textBytesMax) bytes; clear can name only \(names)"
+            )
+        }
+        try change(request.group, .update(update), with: [], call)
     }
 
     private func join(_ request: JoinPartitionsRequest, _ call: Call) throws(RequestError) {

@@ -36,7 +36,10 @@ final class QuotasService: Service {
 
     var routes: [Route] {
         [
-            Route(.quotasSet, setQuota),
+            Route(.quotasSet) { [self] request, call throws(RequestError) in
+                try member.write(.policy(.quota(try quota(request))), call)
+            },
+            Route(.quotasUpdate, update),
             Route(.quotasClear) { [self] request, call throws(RequestError) in try member.clear(request, call) },
             Route(.quotasList) { [self] _, call throws(RequestError) in
                 try member.listLocally(call) { [unowned self] () throws(RequestError) in try list(call) }
@@ -45,7 +48,19 @@ final class QuotasService: Service {
     }
 
     @_optimize(none)
-    private func setQuota(_ request: TenantQuota, _ call: Call) throws(RequestError) {
+    private func update(_ request: UpdateQuotaRequest, _ call: Call) throws(RequestError) {
+        guard let named = request.quota else { throw RequestError(.invalidArgument, "holdfast: quota is required") }
+        let quota = try quota(named)
+        let cleared = try ClearedLimits(request.clear, of: ["keys", "bytes", "writes_per_second", "watchers"])
+        var update = QuotaUpdate(quota.subject)
+        (update.keys, update.bytes) = (cleared.limit("keys", quota.keys), cleared.limit("bytes", quota.bytes))
+        update.writesPerSecond = cleared.limit("writes_per_second", quota.writesPerSecond)
+        update.watchers = cleared.limit("watchers", quota.watchers)
+        try member.write(.policy(.updateQuota(update)), call)
+    }
+
+    @_optimize(none)
+    private func quota(_ request: TenantQuota) throws(RequestError) -> Quota {
         var quota = Quota(request.user.isEmpty ? .prefix(request.prefix) : .user(Array(request.user.utf8)))
         (quota.keys, quota.bytes) = (request.keys, request.bytes)
         (quota.writesPerSecond, quota.watchers) = (request.writesPerSecond, request.watchers)
@@ -56,7 +71,7 @@ final class QuotasService: Service {
                 "holdfast: keys have no owner, so the quota of a user can limit only writes and watchers. Give the user's prefix a quota of its own"
             )
         }
-        try member.write(.policy(.quota(quota)), call)
+        return quota
     }
 
     @_optimize(none)

@@ -28,6 +28,13 @@ final class TopicsService: Service {
                     messages: request.messages, bytes: request.bytes, milliseconds: request.milliseconds)
                 try write(.configure(try Topic(named: request.topic), retention), with: request.transaction, call)
             },
+            Route(.topicsUpdate) { [self] request, call throws(RequestError) in
+                let cleared = try ClearedLimits(request.clear, of: ["messages", "bytes", "milliseconds"])
+                let update = TopicUpdate(
+                    messages: cleared.limit("messages", request.messages), bytes: cleared.limit("bytes", request.bytes),
+                    milliseconds: cleared.limit("milliseconds", request.milliseconds))
+                try write(.update(try Topic(named: request.topic), update), with: [], call)
+            },
             Route(.topicsCommit) { [self] request, call throws(RequestError) in
                 let command = TopicCommand.commit(try commit(request))
                 guard try lacks(request.seen) else { return try write(command, with: request.transaction, call) }

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Coordination
 internal import EtcdAPI
 internal import GRPC
@@ -26,7 +30,9 @@ extension NamespaceMessage {
     }
 
     /// The stored form of the namespace. Rejects invalid settings.
-    func namespace() throws(RequestError) -> UniqueNamespace {
+    ///
+    /// - Parameter old: the policy that it replaces.
+    func namespace(replacing old: NamingPolicy?) throws(RequestError) -> UniqueNamespace {
         func require(_ condition: Bool, _ rule: String) throws(RequestError) {
             if !condition { throw RequestError(.invalidArgument, "holdfast: \(rule)") }
         }
@@ -57,9 +63,18 @@ extension NamespaceMessage {
             "reserved words must not be empty or contain line breaks, and can have \(UniqueLimits.reservedBytesMax) bytes together"
         )
         let policy = NamingPolicy(
-            steps: try Self.steps(steps), allowed: Array(allowed.utf8), bytesMin: max(Int(bytesMin), 1), bytesMax: most,
+            steps: try Self.steps(steps).completed(after: old?.steps ?? []), allowed: Array(allowed.utf8),
+            bytesMin: max(Int(bytesMin), 1), bytesMax: most,
             reserved: Array(words.utf8))
         if let problem = policy.problem { throw RequestError(.invalidArgument, "holdfast: \(problem)") }
+        // A stored word that had no effect before may stay.
+        let known = Set(old?.ineffectiveWords ?? [])
+        if let word = policy.ineffectiveWords.first(where: { !known.contains($0) }) {
+            throw RequestError(
+                .invalidArgument,
+                "holdfast: the reserved word \(String(decoding: word, as: UTF8.self)) would have no effect, because the steps reject it: reserve only whole names, and remove others with --unreserve"
+            )
+        }
         return UniqueNamespace(
             version: version, claimsMax: claimsMax, claimsPerOwnerMax: claimsPerOwnerMax,
             quarantineMilliseconds: quarantineMilliseconds, hidesOwners: hidesOwners, ownersAreUsers: ownersAreUsers,
@@ -83,5 +98,25 @@ extension NamespaceMessage {
                 .invalidArgument, "holdfast: the steps email-without-tag and email-without-dots require the step email")
         }
         return steps
+    }
+}
+
+extension NamingPolicy.Steps {
+    /// Mail servers ignore case, so `Ann@` and `ann@` must have one owner. A namespace that tells them apart already keeps doing so,
+    /// because they may have two.
+    fileprivate func completed(after old: Self) -> Self {
+        #if Mutations
+            if keepsCaseOfAddresses, hasMutation(.emailKeepsCase) { return self }
+        #endif
+        return keepsCaseOfAddresses && !old.keepsCaseOfAddresses ? union(.lowercase) : self
+    }
+
+    private var keepsCaseOfAddresses: Bool { contains(.email) && isDisjoint(with: [.lowercase, .unicode]) }
+}
+
+extension NamingPolicy {
+    /// The reserved words that no name can be equal to.
+    fileprivate var ineffectiveWords: [[UInt8]] {
+        reserved.split(separator: UInt8(ascii: "\n")).map(Array.init).filter { (try? normalised($0)) == nil }
     }
 }

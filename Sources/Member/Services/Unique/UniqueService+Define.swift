@@ -34,7 +34,7 @@ extension UniqueService {
         guard let requested = request.namespace else {
             throw RequestError(.invalidArgument, "holdfast: namespace is required")
         }
-        let (name, next) = (Array(requested.name.utf8), try requested.namespace())
+        let name = Array(requested.name.utf8)
         let view = member.node.state.view
         let key = ClaimName.namespaceKey(name)
         if request.dryRun {
@@ -43,6 +43,7 @@ extension UniqueService {
             try member.requireWritable([key], call)
         }
         let old = view.get(key).map { UniqueNamespace($0.value) }
+        let next = try requested.namespace(replacing: old?.policy)
         if request.dryRun, let old, old.indexesOwners != next.indexesOwners,
             view.count(.prefix(ClaimName.claims(in: name))) + view.count(.prefix(ClaimName.blocks(in: name))) > 0
         {
@@ -72,6 +73,10 @@ extension UniqueService {
             var response = DefineNamespaceResponse()
             response.header = member.header()
             response.version = version
+            call.respond(response.encoded())
+        } else if let old, next.isRepeated(requested, as: old) {
+            var response = DefineNamespaceResponse()
+            (response.header, response.version) = (member.header(), old.version)
             call.respond(response.encoded())
         } else {
             try member.write(.registry(.unique(.define(UniqueDefinition(name, next))), nil), call)
@@ -213,6 +218,17 @@ extension UniqueService {
         // Without the call's tokens: a stale one may be the reason, and must not leave the namespace locked.
         let unlock = try member.authorised(.registry(.unique(.define(same)), nil), call)
         try member.propose(unlock, call, .write { _ throws(RequestError) in throw rejection })
+    }
+}
+
+extension UniqueNamespace {
+    /// Whether the request has created the stored namespace, to which a member has added a step. A client that got EXISTS
+    /// would take that step for another policy.
+    fileprivate func isRepeated(_ request: NamespaceMessage, as stored: Self) -> Bool {
+        var same = self
+        same.version = stored.version
+        return version == 0 && same == stored && policy.steps.contains(.lowercase)
+            && !request.steps.contains("ascii-lowercase")
     }
 }
 

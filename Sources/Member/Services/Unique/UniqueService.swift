@@ -84,10 +84,14 @@ final class UniqueService: Service {
         if serializable { try member.listLocally(call, body) } else { member.list(call, body) }
     }
 
-    /// The claims as they are now. Rejects the call if the caller may not read `range`.
-    private func reader(of range: KeyRange, _ call: Call) throws(RequestError) -> ClaimReader {
-        try member.requireReadable(range, call)
-        return reader
+    /// Rejects the call if the caller may not read the claims. If their owners are hidden from it, returns its user and the reason.
+    private func restriction(in namespace: String, _ call: Call) throws(RequestError) -> (
+        user: [UInt8], error: RequestError
+    )? {
+        guard member.isAuthEnabled else { return nil }
+        let (range, principal) = (ClaimReader.claims(in: namespace), try member.principal(of: call))
+        try member.requirePermission(call) { $0.readError(range, $1) }
+        return member.hiddenOwnersError(range, principal).map { (principal?.user.utf8 ?? [], $0) }
     }
 
     private var reader: ClaimReader {
@@ -98,14 +102,22 @@ final class UniqueService: Service {
     }
 
     private func find(_ request: FindClaimsRequest, _ call: Call) throws(RequestError) {
-        let reader = try self.reader(of: ClaimReader.claims(in: request.namespace), call)
+        let restriction = try restriction(in: request.namespace, call)
         var response = try reader.find(request)
+        for place in response.claims.indices {
+            guard let restriction, !response.claims[place].owner.utf8.elementsEqual(restriction.user) else { continue }
+            response.claims[place].owner = ""
+        }
         response.header = member.header()
         call.respond(response.encoded())
     }
 
     private func list(_ request: ListClaimsRequest, _ call: Call) throws(RequestError) {
-        let reader = try self.reader(of: ClaimReader.claims(in: request.namespace), call)
+        if let restriction = try restriction(in: request.namespace, call),
+            !request.owner.utf8.elementsEqual(restriction.user)
+        {
+            throw restriction.error
+        }
         var response = try reader.list(request)
         response.header = member.header()
         call.respond(response.encoded())

@@ -191,10 +191,10 @@ extension WatchService {
             let principal = try member.principal(of: stream.call)
             stream.user = principal?.user
             if let rejection = member.node.state.auth.readError(range, principal) { return RequestError(rejection) }
+            return member.hiddenOwnersError(range, principal)
         } catch {
             return error
         }
-        return nil
     }
 
     /// Calls `body` with the keys and the user of each watcher.
@@ -214,7 +214,10 @@ extension WatchService {
         for stream in writer.ordered {
             for number in watchers.numbers(of: stream.id) {
                 guard let range = watchers.interest(of: number, of: stream.id)?.range,
-                    let reason = auth.openCallError(range, of: stream.user)?.rpcText
+                    let reason =
+                        (auth.openCallError(range, of: stream.user)
+                        ?? member.hiddenOwnersError(range, stream.user.map { Principal($0, at: auth.revision) }))?
+                        .rpcText
                 else { continue }
                 watchers.remove(number, of: stream.id)
                 stream.count(watcherBytes: watchers.watcherBytes(of: stream.id))

@@ -22,15 +22,17 @@ extension RegistryCallWorkload {
         switch worker.draw(below: 20) {
         case 0..<3:
             let (messages, bytes, age) = (
-                worker.pick([nil, 1, 3, 17]), worker.pick([nil, nil, 40]), worker.pick([nil, nil, 1_500])
+                worker.pick([nil, 0, 1, 3, 17]), worker.pick([nil, 0, 0, 40]), worker.pick([nil, 0, 0, 1_500])
             )
             try await topic.configure(
                 keeping: .init(messages: messages, bytes: bytes, age: age.map { .milliseconds($0) }))
-            expect(
-                .configure(
-                    stored,
-                    TopicRetention(
-                        messages: UInt64(messages ?? 0), bytes: UInt64(bytes ?? 0), milliseconds: UInt64(age ?? 0))))
+            let update = TopicUpdate(
+                messages: messages.map { UInt64($0) }, bytes: bytes.map { UInt64($0) },
+                milliseconds: age.map { UInt64($0) })
+            worker.expect(in: window, "\(name) gets \(update)") { _ in
+                window.outputs { if case .topic(let command) = $0 { command.makes(update, of: stored) } else { false } }
+                    .contains { $0 != nil }
+            }
         case 3..<9:
             let payloads = (0..<worker.pick([1, 1, 2, 15, 16, 40])).map { _ in
                 worker.happens(oneIn: 8) ? [] : Array(draw.mark().utf8)

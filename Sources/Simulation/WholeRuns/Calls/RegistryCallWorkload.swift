@@ -122,6 +122,8 @@ final class RegistryCallWorkload: ModelWorkload {
         switch worker.draw(below: 12) {
         case 0..<2:
             var settings = Holdfast.PartitionSettings(partitions: 67)
+            // A pause or an approval would otherwise stay for most of the run.
+            (settings.isPaused, settings.approval) = (false, .none)
             if worker.happens(oneIn: 2) {
                 (settings.assignor, settings.approval) = (
                     worker.pick([.sticky, .range, .rendezvous]), worker.pick([.none, .none, .rebalancing, .everything])

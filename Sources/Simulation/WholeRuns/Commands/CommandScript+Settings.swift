@@ -1,5 +1,7 @@
 internal import Coordination
+internal import EtcdAPI
 internal import Holdfast
+internal import HoldfastAPI
 internal import ResponseChecks
 internal import Workloads
 
@@ -25,6 +27,13 @@ extension CommandScript {
             try await change(arguments)
         }
         return shown
+    }
+
+    /// Neither of two concurrent commands may fail, or undo the other.
+    private func changeAtOnce(_ command: [String], _ first: [String], _ second: [String]) async throws {
+        async let other: Void = change(command + first)
+        try await change(command + second)
+        try await other
     }
 
     func configureTopic() async throws {
@@ -60,11 +69,18 @@ extension CommandScript {
                 ("assignor", "assignor", ["range": "range", "rendezvous": "rendezvous", "sticky": "sticky"]),
                 ("approval", "approval", ["none": "none", "everything": "everything"]),
                 ("moves-max", "moves-max", ["2": "2", "0": ""]), ("pause", "pause", Self.switches),
-                ("cordon", "cordon", ["a,b": "a,b", "": ""]), ("drain", "drain", ["c": "c", "": ""]),
-                ("pins", "pins", ["0-1=d": "0-1=d", "2=e": "2=e"]), ("standbys", "standbys", ["1": "1", "0": ""]),
+                ("cordon", "cordon", ["a,b": "a,b", "": ""]), ("standbys", "standbys", ["1": "1", "0": ""]),
                 ("note", "note", ["x": "x", "y": "y"]),
             ])
-        try await read(["partition", "show", name]) { $0.has(shown.adding(["partitions": "3"])) }
+        try await change(["partition", "configure", name, "--drain=c", "--pins=0-2=d"])
+        try await changeAtOnce(["partition", "configure", name], ["--drain=e"], ["--pins=1=f"])
+        let (flags, lists) = worker.pick([
+            ([], ["drain": "c,e", "pins": "0=d,2=d,1=f"]),
+            (["--undrain=c", "--unpin=d"], ["drain": "e", "pins": "1=f"]),
+            (["--drain=", "--pins="], ["drain": "", "pins": ""]),
+        ])
+        try await change(["partition", "configure", name] + flags)
+        try await read(["partition", "show", name]) { $0.has(shown.adding(["partitions": "3"]).adding(lists)) }
         try await expect(["partition", worker.pick(["table", "members", "plan"]), name], .done())
         try await expect(["partition", "list"], line: name)
         try await change(["partition", "remove", name])
@@ -77,60 +93,92 @@ extension CommandScript {
             [
                 ("steps", "steps", ["trim": "trim", "ascii-lowercase": "ascii-lowercase"]),
                 ("allowed", "allowed", ["a-z": "a-z", "": ""]), ("bytes-min", "bytes-min", ["2": "2", "1": ""]),
-                ("bytes-max", "bytes-max", ["20": "20", "9": "9"]), ("reserved", "reserved", ["admin": "admin"]),
+                ("bytes-max", "bytes-max", ["20": "20", "9": "9"]),
                 ("claims-max", "claims-max", ["5": "5", "0": ""]),
                 ("quarantine", "quarantine", ["2h": "2h", "0s": ""]),
                 ("hide-owners", "hide-owners", Self.switches), ("index-owners", "index-owners", Self.switches),
                 ("owners-are-users", "owners-are-users", Self.switches),
             ])
+        try await change(["unique", "configure", name, "--reserved=admin,root"])
+        try await changeAtOnce(["unique", "configure", name], ["--reserved=staff"], ["--unreserve=root"])
         try await expect(["unique", "configure", name, "--bytes-max=7", "--dry-run"], .done())
         try await read(["unique", "namespaces", name]) {
-            $0.has(shown, below: "namespaces.0.") && !$0.has(["namespaces.0.bytes-max": "7"])
+            $0.has(shown.adding(["reserved": "admin,staff"]), below: "namespaces.0.")
+                && !$0.has(["namespaces.0.bytes-max": "7"])
         }
         try await expect(["unique", "namespaces"], line: name)
     }
 
-    /// Here the second command replaces all limits. `quota list` shows the state of one member, which may be an earlier one.
+    /// An address has one owner in any case, and a program can define its namespace at every start.
+    func claimAddress() async throws {
+        for _ in 0..<2 { try await worker.client.uniqueNames(in: name).define(comparing: ["email"]) }
+        try await change(["unique", "configure", name, "--steps=trim,email"])
+        try await change(["unique", "claim", name, "Ann@example.org", "1"])
+        try await expect(["unique", "claim", name, "ann@example.org", "2"], .failed)
+        try await expect(["unique", "configure", name, "--reserved=admin"], .failed)
+        try await change(["unique", "remove", name, "--force"])
+    }
+
+    /// `quota list` shows the state of one member, which may be an earlier one.
     func setQuota() async throws {
-        var quota = Quota(.prefix(Array("\(name)/".utf8)))
-        func write(_ verb: String, _ flags: [String] = []) async throws {
-            let arguments = ["quota", verb, "prefix", name + "/"] + flags
+        let (subject, isMerged) = (Quota.Subject.prefix(Array("\(name)/".utf8)), Guarded(true))
+        func write(_ verb: String, _ flags: [String] = [], _ isMeant: @escaping (Command) -> Bool) async throws {
             try await run(
-                CommandLineCall(arguments, changesData: true) { [quota] window in
-                    window.applied.contains { $0.command == .policy(.quota(quota)) } ? [.done()] : []
+                CommandLineCall(["quota", verb, "prefix", name + "/"] + flags, changesData: true) { window in
+                    let entries = window.applied.map(\.command).filter(isMeant)
+                    // Below feature level 7 the command merges with such a state.
+                    if entries.contains(where: { if case .policy(.quota) = $0 { true } else { false } }) {
+                        isMerged.change { $0 = false }
+                    }
+                    return entries.isEmpty ? [] : [.done()]
                 })
         }
-        var states: [[String: String]] = []
+        var (states, limits): ([[String: String]], [UInt64]) = ([], [0, 0, 0, 0])
         for _ in 0..<2 {
-            (quota.keys, quota.bytes) = (worker.pick([0, 101, 102]), worker.pick([0, 201, 202]))
-            (quota.writesPerSecond, quota.watchers) = (worker.pick([0, 301, 302]), worker.pick([401, 402]))
-            let values = ["\(quota.keys)", "\(quota.bytes)", "\(quota.writesPerSecond)", "\(quota.watchers)"]
-            let flags = zip(["keys", "bytes", "writes", "watchers"], values).filter { $1 != "0" }
-            try await write("set", flags.map { "--\($0)=\($1)" })
-            let shown = zip(["keys", "bytes", "writes_per_second", "watchers"], values)
+            var update = QuotaUpdate(subject)
+            (update.keys, update.bytes) = (worker.pick([nil, nil, 101, 102]), worker.pick([nil, 0, 201, 202]))
+            (update.writesPerSecond, update.watchers) = (worker.pick([nil, 0, 301]), worker.pick([401, 402]))
+            let named = [update.keys, update.bytes, update.writesPerSecond, update.watchers]
+            let flags = zip(["keys", "bytes", "writes", "watchers"], named).compactMap { flag, limit in
+                limit.map { "--\(flag)=\($0)" }
+            }
+            try await write("set", flags) { [update] in $0.makes(update) }
+            limits = zip(named, limits).map { $0 ?? $1 }
+            let shown = zip(["keys", "bytes", "writes_per_second", "watchers"], limits.map { "\($0)" })
             states.append(Dictionary(uniqueKeysWithValues: shown).adding(["used_keys": "0", "used_bytes": "0"]))
         }
         try await worker.client.put(name + "/a", "12")
         states.append(states[1].adding(["used_keys": "1", "used_bytes": "\(name.utf8.count + 4)"]))
-        try await read(["quota", "list"]) { [states, quota] result in
-            guard let path = result.element(of: "", with: "prefix", quota.name.base64) else { return true }
+        try await read(["quota", "list"]) { [states] result in
+            guard isMerged.value, let path = result.element(of: "", with: "prefix", Quota(subject).name.base64) else {
+                return true
+            }
             return states.contains { result.has($0, below: path) }
         }
-        quota = Quota(quota.subject)
-        try await write("delete")
+        try await write("delete") { $0 == .policy(.quota(Quota(subject))) }
     }
 
     func audit() async throws {
         let (prefix, keepsValues) = (name + "/", worker.happens(oneIn: 2))
         try await change(
             ["audit", "configure", prefix, "--keep=2h", "--size=90000"] + (keepsValues ? ["--values"] : []))
+        // The command would fill in the outer settings itself, which only members below feature level 7 need.
+        var inner = AuditedRange()
+        (inner.prefix, inner.kept, inner.bytes) = (Array("\(prefix)z/".utf8), 7, 1)
+        if try await worker.client.ask(.upgradeStatus, UpgradeRequest()).featureLevel >= Feature.nestedAuditRanges.level
+        {
+            _ = try await worker.client.change(.auditConfigure, inner)
+        } else {
+            try await change(["audit", "configure", prefix + "z/"])
+        }
         try await read(["audit", "ranges"]) { result in
             let shown = ["milliseconds": "7200000", "bytes": "90000", "values": "\(keepsValues)"]
-            return result.element(of: "", with: "prefix", Array(prefix.utf8).base64).map {
-                result.has(shown, below: $0)
+            return [prefix, prefix + "z/"].allSatisfy { prefix in
+                result.element(of: "", with: "prefix", Array(prefix.utf8).base64).map { result.has(shown, below: $0) }
+                    == true
             }
-                == true
         }
+        try await change(["audit", "disable", prefix + "z/"])
         var records: [[String: String]] = []
         for (key, action) in [("a", "create"), ("ab", "create"), ("a", "update")] {
             let revision = try await worker.client.put(prefix + key, action)
@@ -145,10 +193,20 @@ extension CommandScript {
         }
     }
 
+    /// If the member accepts it, the command that adds the user next fails.
+    private func addWithLongPassword() async throws {
+        do throws(HoldfastError) {
+            try await worker.client.users.add(name, password: String(repeating: "é", count: 37))
+        } catch {
+            guard error.code == .invalidArgument else { throw error }
+        }
+    }
+
     func manageUser() async throws {
         let kind = worker.pick(["queue", "feed", "topic", "lock", "namespace", "group", "fence"])
         try await change(["role", "add", name])
         try await change(["role", "grant-permission", name, "readwrite", "--\(kind)", "x"])
+        try await addWithLongPassword()
         try await change(["user", "add", name, "--no-password"])
         try await change(["user", "grant-role", name, name])
         try await expect(["user", "get", name, "--detail"], line: "\t\(kind) x")

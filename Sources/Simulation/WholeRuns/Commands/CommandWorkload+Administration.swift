@@ -64,8 +64,11 @@ extension CommandWorkload {
     /// Each must end as the entry that it means.
     func administer(_ worker: Worker) -> CommandLineCall {
         func call(_ arguments: [String], meaning expected: Command) -> CommandLineCall {
+            call(arguments, where: { $0 == expected })
+        }
+        func call(_ arguments: [String], where isMeant: @escaping (Command) -> Bool) -> CommandLineCall {
             CommandLineCall(arguments, changesData: true) { window in
-                window.applied.filter { $0.command == expected }.map { _, outcome in
+                window.applied.filter { isMeant($0.command) }.map { _, outcome in
                     switch outcome.result {
                     case .success(.rejected), .success(.denied), .failure: .failed
                     case .success: .done()
@@ -80,14 +83,14 @@ extension CommandWorkload {
             return call(
                 ["compaction", "\(revision)"], meaning: .compact(Compaction(revision: MVCC.Revision(revision))))
         case 1:
-            var quota = Quota(.prefix(Array("commands-unused/".utf8)))
+            var quota = QuotaUpdate(.prefix(Array("commands-unused/".utf8)))
             (quota.keys, quota.bytes, quota.writesPerSecond) = (
                 worker.pick([1, 7]), worker.pick([100, 5_000]), worker.pick([20, 30])
             )
-            let limits = [
-                "--keys", "\(quota.keys)", "--bytes", "\(quota.bytes)", "--writes", "\(quota.writesPerSecond)",
-            ]
-            return call(["quota", "set", "prefix", "commands-unused/"] + limits, meaning: .policy(.quota(quota)))
+            let limits = zip(["keys", "bytes", "writes"], [quota.keys, quota.bytes, quota.writesPerSecond]).map {
+                "--\($0)=\($1 ?? 0)"
+            }
+            return call(["quota", "set", "prefix", "commands-unused/"] + limits, where: { [quota] in $0.makes(quota) })
         case 2: return call(["role", "add", role.text], meaning: .auth(.addRole(role)))
         default:
             let (word, access) = worker.pick([

@@ -20,8 +20,9 @@ extension CommandWorkload {
         let (name, mode) = ("commands-\(draw.mark().filter(\.isNumber))", worker.pick(Self.modes))
         try await holding("\(name)-outer", .exclusive, worker) { outer in
             let inner = try await holding(name, mode.asked, worker) { inner in
-                switch worker.draw(below: 3) {
+                switch worker.draw(below: 4) {
                 case 0: try await showHolder(inner, worker)
+                case 2: try await clear(beside: inner, worker)
                 case 1: try await lock(beside: inner, in: mode, worker)
                 default: try await write(under: worker.pick([[inner], [inner, outer]]), worker)
                 }
@@ -69,6 +70,15 @@ extension CommandWorkload {
             window.lacks(lock.key) ? nil : [.done(json: shown.below(isList ? "locks.0" : "entries.0"))]
         }
         try await run(call, worker)
+    }
+
+    /// The lock would stay held, so only its holder can clear it.
+    private func clear(beside holder: HeldLock, _ worker: Worker) async throws {
+        let isOwn = worker.happens(oneIn: 3)
+        let call = CommandLineCall(["lock", holder.name, "--clear"], changesData: true) { window in
+            window.lacks(holder.key) ? nil : [isOwn ? .done() : .failed]
+        }
+        try await run(call, worker, variables: isOwn ? ["HOLDFAST_FENCE": "\(holder.token)"] : [:])
     }
 
     /// The command releases the lock when its output is closed.

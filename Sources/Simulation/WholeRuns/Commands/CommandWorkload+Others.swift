@@ -25,7 +25,7 @@ extension CommandWorkload {
 
     func runScript(_ worker: Worker) async throws {
         let script = CommandScript(self, worker)
-        switch worker.draw(below: isRoot(worker) ? 12 : 9) {
+        switch worker.draw(below: isRoot(worker) ? 13 : 10) {
         case 0: try await script.configureTopic()
         case 1: try await script.configureGroup()
         case 2: try await script.configureNamespace()
@@ -35,8 +35,9 @@ extension CommandWorkload {
         case 6: try await script.listServices()
         case 7: try await script.copyNamespace()
         case 8: try await script.allocateNumbers()
-        case 9: try await script.setQuota()
-        case 10: if !host.hasTinyStore { try await script.audit() }
+        case 9: try await script.claimAddress()
+        case 10: try await script.setQuota()
+        case 11: if !host.hasTinyStore { try await script.audit() }
         default: try await script.manageUser()
         }
     }

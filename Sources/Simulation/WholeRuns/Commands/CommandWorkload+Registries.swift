@@ -82,10 +82,7 @@ extension CommandWorkload {
         case 0:
             let (count, age) = (worker.pick([0, 2, 20]), worker.pick([nil, 0, 2_500]))
             return write(["configure", "--messages", "\(count)"] + (age.map { ["--age", "\($0)ms"] } ?? [])) {
-                command in
-                guard case .configure(topic, let retention) = command else { return false }
-                return retention.messages == count
-                    && retention.milliseconds == age.map(UInt64.init) ?? retention.milliseconds
+                $0.makes(TopicUpdate(messages: UInt64(count), milliseconds: age.map { UInt64($0) }), of: topic)
             }
         case 1 where worker.happens(oneIn: 3): return write(["delete"]) { $0 == .delete(topic) }
         case 1..<7: return publish(worker)

@@ -125,7 +125,7 @@ import TimeTestKit
         try ServedMember.with { member in
             var caller = try Caller(member.address)
             let rules = namespace("names") {
-                ($0.steps, $0.allowed, $0.reserved) = (["trim", "email"], "a-z@.", ["a@b", "c@d"])
+                ($0.steps, $0.allowed, $0.reserved) = (["trim", "ascii-lowercase", "email"], "a-z@.", ["a@b", "c@d"])
                 ($0.bytesMin, $0.bytesMax, $0.claimsMax, $0.quarantineMilliseconds) = (3, 9, 7, 5)
             }
             let _: DefineNamespaceResponse = try ask(.uniqueDefine, rules, &caller)

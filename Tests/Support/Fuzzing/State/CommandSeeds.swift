@@ -7,7 +7,7 @@ enum CommandSeeds {
     /// Short logs, each complete from its first entry.
     static let stories: [[Command]] = [
         keys, leases, topics + fences, claims, partitions, users, members, migration, mirror, policies,
-        operations, nameRules, Array((keys + leases + topics + claims + partitions + users).prefix(60)),
+        operations, nameRules, updates, Array((keys + leases + topics + claims + partitions + users).prefix(60)),
     ]
 
     private static func text(_ text: String) -> [UInt8] { Array(text.utf8) }
@@ -164,6 +164,19 @@ enum CommandSeeds {
             .authorised(Principal(root, at: AuthRevision(9)), .auth(.disable)),
             .auth(.revokePermission(KeyRange(key: key, end: text("kf")), from: reader)),
             .auth(.revokeRole(reader, from: ann)), .auth(.deleteRole(reader)), .auth(.deleteUser(ann)),
+        ]
+    }()
+
+    private static let updates: [Command] = {
+        // Creates a group of two partitions, drains a, clears the pins, and ends the drain of b.
+        let update = PartitionUpdate([10, 5, 8, 2, 66, 1, 97, 18, 4, 112, 105, 110, 115, 34, 1, 98])
+        guard let topic = Topic(text("orders")), let group = update.flatMap({ PartitionCommand(key, .update($0)) })
+        else { return [] }
+        var quota = QuotaUpdate(.prefix(text("ke")))
+        (quota.keys, quota.bytes) = (2, 0)
+        return [
+            .registry(.topic(.update(topic, TopicUpdate(messages: 3, bytes: 0))), nil),
+            .registry(.partitions(group), nil), .policy(.updateQuota(quota)),
         ]
     }()
 

@@ -127,7 +127,8 @@ extension CommandReader {
             .hold, .topic,
             .unique:
             return nil
-        case .partitions, .unicodeNames, .partitionLoad, .keepLock, .partitionSuccessor, .nameRules, .reclaimKeys:
+        case .partitions, .unicodeNames, .partitionLoad, .keepLock, .partitionSuccessor, .nameRules, .reclaimKeys,
+            .topicUpdate, .partitionUpdate, .quotaUpdate:
             return nil
         }
     }

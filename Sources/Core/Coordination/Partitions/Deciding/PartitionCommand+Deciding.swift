@@ -2,6 +2,7 @@
     internal import Mutations
 #endif
 
+internal import Bytes
 internal import MVCC
 
 extension PartitionCommand {
@@ -10,6 +11,16 @@ extension PartitionCommand {
             return .done(changes.map(MVCC.Operation.put), .partitions(.zero))
         }
         let keys = PartitionKeys(group)
+        if case .update(let update) = action {
+            do throws(RegistryError) {
+                var whole = self
+                let old = registry[keys.settings].flatMap { PartitionSettings($0.value) }
+                whole.action = .configure(try update.applied(to: old))
+                return whole.decide(in: registry)
+            } catch {
+                return .rejected(error)
+            }
+        }
         var first: PartitionGroup? {
             if case .configure(let settings) = action { PartitionGroup(keys, settings) } else { nil }
         }
@@ -18,6 +29,7 @@ extension PartitionCommand {
         }
         switch action {
         case .configure(let settings): return configure(settings, &state, registry)
+        case .update: unreachable("an update is decided as the settings that it results in")
         case .remove:
             guard state.members.allSatisfy(\.isAway) else {
                 return .rejected(

@@ -62,6 +62,10 @@ public struct PartitionSettings: Hashable, Sendable {
 
     public init(partitions: Int) { self.partitions = partitions }
 
+    /// What ``init(_:)`` requires. Stored errors contain this text, so it never changes.
+    public static let requirements =
+        "a group must have 1 to 16384 partitions; boundaries, if any, must be ascending and one fewer than partitions; pins must name existing partitions, at most 32768 in 4096 ranges; at most 1024 members can be cordoned, and as many drained; split and round_seconds, up to 3600, require the assignor LOAD"
+
     /// Nil for bytes that are not settings within ``PartitionLimits``.
     public init?(_ bytes: [UInt8]) {
         guard RecordReader.read(bytes, { try read(&$0) }) != nil else { return nil }
@@ -74,7 +78,8 @@ public struct PartitionSettings: Hashable, Sendable {
         else { return nil }
     }
 
-    private mutating func read(_ reader: inout RecordReader) throws(CommandReader.Malformed) {
+    /// Checks each setting, but not whether they fit together.
+    mutating func read(_ reader: inout RecordReader) throws(CommandReader.Malformed) {
         while let (number, field) = try reader.next() {
             switch number {
             case 1: partitions = Int(try field.integer(atMost: UInt64(PartitionLimits.partitionsMax)))

@@ -9,9 +9,19 @@ struct QuotaModel {
 
     init(_ state: CoordinationState) { (quotas, versions) = (state.quotas.quotas, [Set(state.quotas.quotas)]) }
 
+    private func quota(setBy command: Command) -> Quota? {
+        if case .policy(.quota(let quota)) = command { return quota }
+        guard case .policy(.updateQuota(let update)) = command else { return nil }
+        var quota = quotas.first { $0.subject == update.subject } ?? Quota(update.subject)
+        (quota.keys, quota.bytes) = (update.keys ?? quota.keys, update.bytes ?? quota.bytes)
+        quota.writesPerSecond = update.writesPerSecond ?? quota.writesPerSecond
+        quota.watchers = update.watchers ?? quota.watchers
+        return quota
+    }
+
     /// Returns what is wrong. `keys` has the changes of the command already.
     mutating func record(_ command: Command, _ outcome: Outcome, _ keys: KeyVersions) -> String? {
-        if case .policy(.quota(let quota)) = command, outcome.result == .success(.policy) {
+        if let quota = quota(setBy: command), outcome.result == .success(.policy) {
             quotas.removeAll { $0.subject == quota.subject }
             if quota != Quota(quota.subject) { quotas.append(quota) }
             versions.append(Set(quotas))

@@ -218,7 +218,7 @@ extension PartitionCommand.Action {
         case .release(let member, let grants):
             member == old.owner && grants.contains(PartitionGrant(partition, epoch: old.epoch))
         case .leave(let member): member == old.owner
-        case .configure, .remove, .join, .succeed, .decide, .propose: false
+        case .configure, .update, .remove, .join, .succeed, .decide, .propose: false
         }
     }
 }

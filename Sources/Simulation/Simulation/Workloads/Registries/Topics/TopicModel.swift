@@ -48,11 +48,11 @@ struct TopicModel {
     mutating func record(_ command: TopicCommand, _ outcome: Outcome, by user: UserName, _ view: StoreView) -> String? {
         let topic =
             switch command {
-            case .configure(let topic, _), .publish(let topic, _), .delete(let topic): topic
+            case .configure(let topic, _), .update(let topic, _), .publish(let topic, _), .delete(let topic): topic
             case .commit(let commit): commit.topic
             }
         guard !topic.isReserved else { return nil }
-        let obstacle = obstacle(to: command, topics[topic])
+        let (obstacle, isNew) = (obstacle(to: command, topics[topic]), topics[topic] == nil)
         guard case .success(.registry(let whole)) = outcome.result, case .topic(let result)? = whole.result else {
             return obstacle != nil && obstacle == outcome.rejection?.code
                 ? nil : "rejects a request to a topic with \(outcome.result)"
@@ -61,17 +61,15 @@ struct TopicModel {
         let expected: TopicResult
         switch command {
         case .configure(_, let retention):
-            expected = .configured(isNew: topics[topic] == nil)
-            if topics[topic] == nil { read(topic, view) }
-            guard var state = topics[topic],
-                expected == .configured(isNew: false)
-                    || (state.next >= deletedEnd && state.messages.isEmpty && state.consumers.isEmpty)
-            else {
-                return "creates topic \(topic.text) with offsets, messages or consumers of a deleted one"
-            }
-            (state.retention, state.tolerated) = (retention, state.messages.count)
-            if let finding = Self.dropDeleted(of: topic, &state, view) { return finding }
-            topics[topic] = state
+            expected = .configured(isNew: isNew)
+            if let finding = configure(topic, retention, view) { return finding }
+        case .update(_, let update):
+            let old = topics[topic]?.retention ?? TopicRetention()
+            let retention = TopicRetention(
+                messages: update.messages ?? old.messages, bytes: update.bytes ?? old.bytes,
+                milliseconds: update.milliseconds ?? old.milliseconds)
+            expected = .updated(isNew: isNew, retention)
+            if let finding = configure(topic, retention, view) { return finding }
         case .publish(_, let payloads):
             expected = .published(first: topics[topic]?.next ?? 0)
             if let finding = append(payloads, to: topic, by: user, view) { return finding }
@@ -90,6 +88,20 @@ struct TopicModel {
         return result == expected ? compare(topic, view) : "has the result \(result), and the model \(expected)"
     }
 
+    private mutating func configure(_ topic: Topic, _ retention: TopicRetention, _ view: StoreView) -> String? {
+        let isNew = topics[topic] == nil
+        if isNew { read(topic, view) }
+        guard var state = topics[topic],
+            !isNew || (state.next >= deletedEnd && state.messages.isEmpty && state.consumers.isEmpty)
+        else {
+            return "creates topic \(topic.text) with offsets, messages or consumers of a deleted one"
+        }
+        (state.retention, state.tolerated) = (retention, state.messages.count)
+        if let finding = Self.dropDeleted(of: topic, &state, view) { return finding }
+        topics[topic] = state
+        return nil
+    }
+
     /// Whether it is valid, and leaves the position where it is.
     func isRepeated(_ commit: TopicCommit) -> Bool {
         let state = topics[commit.topic]
@@ -99,6 +111,7 @@ struct TopicModel {
 
     private func obstacle(to command: TopicCommand, _ state: State?) -> RegistryError.Code? {
         if case .configure = command { return nil }
+        if case .update = command { return nil }
         guard let state else { return .notFound }
         guard case .commit(let commit) = command else { return nil }
         if commit.token < state.consumers[commit.consumer]?.token ?? .min { return .staleToken }
