@@ -6,7 +6,7 @@ from pathlib import Path
 
 from harness import ROOT, attempt, programs, run, skip
 
-for commit in ["0b02eb4", "abf8708", "dcc07189"]:
+for commit in ["0b02eb4", "abf8708", "dcc07189", "681333c0"]:
     program = Path(programs.released(commit))
     if program.exists():
         continue

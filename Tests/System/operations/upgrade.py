@@ -163,11 +163,53 @@ def test_from_dcc07189(lab: Lab) -> None:
     expect("the older release ends, and logs why", "this release is too old for the cluster" in last.process.output())
 
 
+def test_from_681333c0(lab: Lab) -> None:
+    """Settings are merged at the older members, at level 6 and at level 7."""
+    older, newer = Server(programs.released("681333c0")), programs.holdfast()
+    cluster = lab.cluster(server=older).start()
+    at = ["--endpoints", cluster.endpoints, "--timeout", "60s"]
+    wait_until("there is a topic", lambda: attempt(older.path, "topic", "configure", "events", *at).returncode == 0)
+    for words in ["unique configure users", "unique configure mail --steps email", "unique claim mail Ann@x.org 1"]:
+        run(older.path, *words.split(), *at)
+
+    def new(words: str) -> str:
+        return run(newer.path, *words.split(), *at)
+
+    def check_merging(name: str) -> None:
+        for words in [f"topic configure {name} --messages 5", f"partition configure {name} --partitions 2 --drain a",
+                      f"partition configure {name} --drain b", f"quota set prefix {name} --keys 77"]:
+            new(words)
+        expect(f"{name}: a topic keeps its limit", "5 messages" in new(f"topic configure {name} --age 1h"))
+        expect(f"{name}: so does the journal", "messages" in new("topic configure $audit --age 1h"))
+        expect(f"{name}: both are drained", "a,b" in new(f"partition show {name}"))
+        new(f"quota set prefix {name} --writes 88")
+        wait_until(f"{name}: a quota has both limits", lambda: re.search(f"{name}.* of 77 .* 88 ", new("quota list")))
+
+    check_merging("older")
+    expect("there is no upgrade to finish", "no member runs" in attempt(newer.path, "upgrade", "finish", *at).stderr)
+    with Writer(older.path, cluster.endpoints) as writer:
+        writer.wait_for_writes()
+        restart_each("upgrade", cluster, writer, newer)
+        check_merging("unfinished")
+        for step, server in [("back", older), ("second upgrade", newer)]:
+            restart_each(step, cluster, writer, server)
+    new("upgrade finish")
+    check_merging("finished")
+    new("unique configure mail --steps trim,email")
+    expect("a stored namespace keeps its steps", "ann@x.org" in new("unique claim mail ann@x.org 2"))
+    run(older.path, "partition", "configure", "finished", "--pause", *at)
+    last = cluster[2]
+    last.stop()
+    last.server = older
+    last.launch().process.exit_code()
+    expect("the older release ends, and logs why", "this release is too old for the cluster" in last.process.output())
+
+
 def test_finish_at_an_older_member(lab: Lab) -> None:
     cluster = lab.cluster(server=Server(programs.released("dcc07189")))
     cluster[0].server = programs.holdfast()
     older = cluster.start()[2]
-    wait_until("the releases are recorded", lambda: "supports level 6" in holdfast(older, "upgrade status"))
+    wait_until("the releases are recorded", lambda: "supports level 7" in holdfast(older, "upgrade status"))
     expect("it fails", attempt(lab.holdfast, "upgrade", "finish", "--endpoints", older.endpoint).returncode, 1)
 
 

@@ -420,7 +420,7 @@ def test_retrying_mirror_does_not_undo_a_drop(lab: Lab) -> None:
     mirror.wait_for_output("and following")
     first.call("/v3/maintenance/alarm", action="ACTIVATE", alarm="CORRUPT")
     mirror.wait_for_output("trying again")
-    sh(f"holdfast mirror drop --to {second.endpoint}; holdfast alarm disarm")
+    sh(f"holdfast mirror drop --to {second.endpoint}; holdfast alarm disarm --force")
     expect("it ends", (mirror.exit_code(), "it was dropped" in mirror.output()), (1, True))
 
 

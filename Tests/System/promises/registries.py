@@ -25,10 +25,10 @@ def wait_for_share(sh: Shell, name: str, count: int) -> None:
     sh.until(f"[ $(holdfast partition table g -w json | grep -o '\"owner\": *\"{name}\"' | wc -l) = {count} ]")
 
 
-def test_balance_replaces_the_assignor(lab: Lab) -> None:
+def test_balance_keeps_the_assignor(lab: Lab) -> None:
     sh = Shell(lab.member().start())
     sh("holdfast partition configure g --partitions 4 --assignor manual")
-    expect("it says so", "replaces --assignor manual" in sh("holdfast partition configure g --balance load 2>&1"))
+    sh.fails("holdfast partition configure g --balance load", "add --assignor sticky")
 
 
 def start_group(lab: Lab) -> Shell:
@@ -224,8 +224,8 @@ def test_group_with_another_use(lab: Lab) -> None:
 def test_lookalike_with_email_tag(lab: Lab) -> None:
     sh = Shell(lab.member().start())
     steps = "unicode,lookalike,email,email-without-dots,email-without-tag"
-    notes = sh(f"holdfast unique configure n --steps {steps} --reserved admin,admin@x.org 2>&1")
-    expect("one word has no effect", notes.count("has no effect"), 1)
+    sh.fails(f"holdfast unique configure n --steps {steps} --reserved admin,admin@x.org", "admin would have no effect")
+    sh(f"holdfast unique configure n --steps {steps} --reserved admin@x.org")
     sh("holdfast unique claim n bill@x.org ann")
     sh.fails("holdfast unique claim n b.iII+z@x.org bob", "looks like")
 

@@ -110,8 +110,9 @@ def test_corrupt_member(lab: Lab, logged: Message, readyz: Message, health: Mess
     health.wait_for(lambda: probe(member, "/health"))
     rejected.wait_for(lambda: member.fetch("/v3/maintenance/snapshot", "{}")[1])
     expect("the others have the right data", {value_at(other, KEY) for other in others(member)}, {VALUE})
+    expect("its alarm stays", "remove it" in error_of(others(member), "alarm disarm --force"))
     replace(member)
-    holdfast(others(member), advised("Alarms: holdfast alarm disarm"))
+    expect("it ends with the member", holdfast(others(member), advised("Alarms: holdfast alarm disarm")), "")
     expect_works(cluster)
 
 
