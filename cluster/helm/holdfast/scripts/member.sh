@@ -175,16 +175,12 @@ serve() {
     # Without the file the data directory defines the member, and `existing` cannot form a cluster.
     state=existing cluster=$POD_NAME=$(peer_url_of "$ordinal") token=$CHART_NAME
     if [ -e "$first_start" ]; then { read -r state && read -r cluster && read -r token; } <"$first_start"; fi
-    case $POD_IP in
-    *:*) any='[::]' ;;
-    *) any=0.0.0.0 ;;
-    esac
     touch "$run/served"
     exec holdfast serve --name "$POD_NAME" --data-dir "$data" \
         --initial-cluster-state "$state" --initial-cluster "$cluster" --initial-cluster-token "$token" \
-        --listen-client-urls "$CHART_CLIENT_SCHEME://$any:2379" --advertise-client-urls "$(client_url_of "$ordinal")" \
-        --listen-peer-urls "$CHART_PEER_SCHEME://$any:2380" --initial-advertise-peer-urls "$(peer_url_of "$ordinal")" \
-        --listen-metrics-urls "http://$any:2381"
+        --listen-client-urls "$CHART_CLIENT_SCHEME://0.0.0.0:2379" --advertise-client-urls "$(client_url_of "$ordinal")" \
+        --listen-peer-urls "$CHART_PEER_SCHEME://0.0.0.0:2380" --initial-advertise-peer-urls "$(peer_url_of "$ordinal")" \
+        --listen-metrics-urls "http://0.0.0.0:2381"
 }
 
 # The member list has the peers' URLs, so a pod with another scheme could never join. Helm does not see the volumes.

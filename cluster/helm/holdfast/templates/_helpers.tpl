@@ -122,7 +122,6 @@ securityContext:
 resources: {{ .Values.resources | default dict | toJson }}
 env:
   - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
-  - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
   {{- include "holdfast.scriptEnv" . | nindent 2 }}
   - {name: CHART_RESTORE_FILE, value: "{{ with .Values.restore.file }}/restore/{{ . }}{{ end }}"}
   # For client commands in `kubectl exec`.
