@@ -85,7 +85,7 @@ extension ServedCommands {
         @Test func `transactions and watches can be typed`() async throws {
             try await TestServer.run { server in
                 let script =
-                    "version(\"k\") = \"0\"\r\n\r\nput k 1 --prev-kv\r\n\r\nget k --rev 0\r\n\r\nnobody reads this"
+                    "version(\"k\") = \"0\"\r\n\r\nput k 1 --prev-kv\r\n\r\nget k --rev 0\r\n\r\n"
                 let typist = TestShell(endpoint: server.endpoint, input: Array(script.utf8))
                 #expect(
                     await typist.run("txn", "-i").output

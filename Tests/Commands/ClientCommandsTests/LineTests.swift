@@ -210,7 +210,7 @@ import Testing
                 #expect(help.output.hasPrefix("holdfast \(names.joined(separator: " "))") && !examples.isEmpty)
                 for example in examples {
                     // The shell handles redirections.
-                    let words = try ScriptWords.split(example.line[...]).prefix {
+                    let words = try ScriptWords.split(ArraySlice(example.line.utf8)).prefix {
                         !$0.hasPrefix("<") && $0 != ">"
                     }
                     let request = try ArgumentParser(commands: table.commands, environment: [:]).parse(Array(words))

@@ -64,7 +64,7 @@ import Testing
 
     @Test func `escapes are those of Go, as in etcdctl`() throws {
         #expect(
-            try ScriptWords.split(#"  "\x23\043\u00e4\xc3\xa4" '\x23' "a\tb\"" "\\""#) == [
+            try ScriptWords.split(ArraySlice(#"  "\x23\043\u00e4\xc3\xa4" '\x23' "a\tb\"" "\\""#.utf8)) == [
                 "##ää", "\\x23", "a\tb\"", "\\",
             ])
         for (text, problem) in [
@@ -73,7 +73,7 @@ import Testing
             (#""a\"#, "missing closing quote"), (#""C:\data""#, "unknown escape"), (#""\400""#, "unknown escape"),
             (#""a"b"#, "text follows a closing quote"), ("'it''s'", "text follows a closing quote"),
         ] {
-            let mistake = #expect(throws: ScriptWords.Failure.self) { try ScriptWords.split(text[...]) }
+            let mistake = #expect(throws: ScriptWords.Failure.self) { try ScriptWords.split(ArraySlice(text.utf8)) }
             #expect(mistake?.problem.contains(problem) == true)
         }
     }

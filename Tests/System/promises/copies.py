@@ -103,7 +103,7 @@ def test_restore_of_earlier_moment(lab: Lab) -> None:
     sh("holdfast user delete admin; holdfast del key")
     restore = "holdfast snapshot restore backups --single-member --to-revision"
     sh.until(f"{restore} {revision + 1} --data-dir latest")
-    expect("it warns", "fencing tokens twice" in sh(f"{restore} {revision} --data-dir kept --keep-revisions"))
+    sh.fails(f"{restore} {revision} --data-dir kept --keep-revisions", "fencing tokens twice")
     sh.fails("holdfast snapshot restore $(ls backups/*/*.backup | head -1) --single-member", "--allow-no-auth")
     expect("it names deleted users", "admin" in sh(f"{restore} {revision} --data-dir earlier | grep 'exist again'"))
 
@@ -113,7 +113,7 @@ def test_alarm_after_migration(lab: Lab) -> None:
     line = f"holdfast migrate --from {etcd.endpoint} --to"
     sh(f"{line} {sh.member.endpoint}")
     sh.fails(f"{line} {lab.member().start().endpoint} --abort", "CORRUPT alarm")
-    sh(f"holdfast alarm disarm --endpoints {etcd.endpoint}")
+    sh(f"holdfast alarm disarm --force --endpoints {etcd.endpoint}")
     sh.fails(f"{line} {sh.member.endpoint}", "both clusters accept writes")
 
 
@@ -430,7 +430,7 @@ def test_mirror_waits_through_an_alarm(lab: Lab) -> None:
     mirror.wait_for_output("and following")
     sh.member.call("maintenance/alarm", action="ACTIVATE", alarm="CORRUPT")
     mirror.wait_for_output("trying again.*at the first site")
-    sh("holdfast alarm disarm; holdfast put a b")
+    sh("holdfast alarm disarm --force; holdfast put a b")
     sh.until(f"holdfast mirror status --to {second.endpoint} | grep 'At revision 2'")
 
 

@@ -115,11 +115,13 @@ def test_large_messages_after_small_ones(lab: Lab) -> None:
 def test_reset_of_hung_consumer_beside_group(lab: Lab) -> None:
     sh = Shell(lab.member().start())
     sh("holdfast topic configure t; seq 2 | holdfast topic publish t --lines")
-    sh.member.call("/holdfast/v1/topics/commit", topic="t", consumer="c/0-of-1", offset=1)
+    for consumer in ["c", "c/0-of-1"]:
+        sh.member.call("/holdfast/v1/topics/commit", topic="t", consumer=consumer, offset=1)
     sh.start("consumer", "holdfast topic consume t c --ttl 600 -- sh -c 'touch got-$(cat); sleep 600'")
     sh.until("[ -e got-1 ]")
     sh.fails("holdfast lock other --ttl 600 -- holdfast topic subscribe t --consumer c --no-follow", "is running")
-    expect("the group stays", "c/0" not in sh("holdfast topic reset t c --to 2"))
+    sh.fails("holdfast topic reset t c --to 2", "both a consumer and a group")
+    sh("holdfast topic reset t c/0-of-1 --forget; holdfast topic reset t c --to 2")
     sh.until("[ -e got-2 ]")
 
 

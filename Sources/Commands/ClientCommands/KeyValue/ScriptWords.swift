@@ -22,8 +22,6 @@ struct ScriptWords {
         return words
     }
 
-    static func split(_ line: Substring) throws(Failure) -> [String] { try split(ArraySlice(line.utf8)) }
-
     static func isSpace(_ byte: UInt8) -> Bool { byte == 0x20 || byte == 0x09 || byte == 0x0C || byte == 0x0D }
 
     /// The next word; nil at the end of the line.

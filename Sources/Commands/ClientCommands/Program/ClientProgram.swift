@@ -111,7 +111,7 @@ public struct ClientProgram: Sendable {
             }
         }
         do {
-            context = try await context.withDiscoveredMembers(for: line).withPassword(for: line)
+            context = try await context.withDiscoveredMembers().withPassword(for: line)
             // If this process was started by `holdfast lock` or `elect`, its writes succeed only while the lock is held.
             return try await withFencingTokens(context.fences) { [context] in try await command.run(in: context) }
         } catch is OutputClosed {

@@ -56,7 +56,7 @@ struct CommandContext: Sendable {
     }
 
     /// A copy with the endpoints from DNS, if `--discovery-srv` is given. They replace those of a variable.
-    func withDiscoveredMembers(for line: ParsedArguments) async throws -> CommandContext {
+    func withDiscoveredMembers() async throws -> CommandContext {
         guard let discovery = options.discovery else { return self }
         let found = try await discovery.endpoints(within: options.timeout)
         for url in found.ignored { note("ignoring discovered insecure endpoint \(url)") }

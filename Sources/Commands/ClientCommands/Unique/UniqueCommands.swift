@@ -108,6 +108,11 @@ struct UniqueGetCommand: CheckingCommand {
 
     func run(in context: CommandContext) async throws -> ExitCode {
         let check = try await context.withClient { try await $0.uniqueNames(in: namespace).check([value])[0] }
+        if case .taken(let claim) = check.state, claim.owner.isEmpty {
+            throw CommandError(
+                "\(value) is taken, and namespace \(namespace) shows its owner only to users that may change the rules. To see whether a name is free, use `holdfast unique check`."
+            )
+        }
         let (name, text, claim): (String, String, Claim?) =
             switch check.state {
             case .taken(let claim): ("taken", "", claim)

@@ -1,6 +1,5 @@
 internal import Holdfast
 internal import JSON
-internal import LinuxSystem
 
 /// `unique import`: claims the names of a CSV file.
 struct UniqueImportCommand: CheckingCommand {
@@ -155,16 +154,7 @@ struct UniqueImportCommand: CheckingCommand {
     }
 
     private func read(in context: CommandContext) throws -> NameTable {
-        let bytes: [UInt8]?
-        do {
-            bytes =
-                path == "-" ? try context.console.readInput() : try File.contents(of: path, bytesMax: Self.fileBytesMax)
-        } catch {
-            throw CommandError("cannot read \(path): \(error)")
-        }
-        guard let bytes, bytes.count <= Self.fileBytesMax else {
-            throw CommandError("\(path) has more than 1 GiB: divide it")
-        }
+        let bytes = try context.console.read(path == "-" ? nil : path, bytesMax: Self.fileBytesMax)
         do throws(CommandError) {
             return try NameTable(
                 CSVReader(bytes, encoding: encoding, separator: separator, hasQuotes: hasQuotes), columns: columns,

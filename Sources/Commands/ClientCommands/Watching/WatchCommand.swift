@@ -150,11 +150,6 @@ struct WatchCommand: ResponseCommand {
     /// Reads watch commands from standard input, one per line, and starts them. Returns at the end of the input.
     private func ask(_ client: HoldfastClient, _ context: CommandContext) async throws -> ExitCode {
         let (lines, reported) = AsyncStream.makeStream(of: [UInt8].self)
-        // Uses a thread, because reading blocks, and tasks must not block.
-        let reader = try SystemThread(name: "holdfast-input") { [console = context.console] in
-            while let line = (try? console.readLine()) ?? nil { reported.yield(line) }
-            reported.finish()
-        }
         // At a terminal a person sees an error, and can type the line again. A script would go on without that watch.
         let endsAtError = context.dialect == .holdfast && !context.console.isTerminal(.error)
         let hasFailed = Atomic(false)
@@ -164,13 +159,22 @@ struct WatchCommand: ResponseCommand {
             hasFailed.store(true, ordering: .releasing)
             reported.finish()
         }
+        // Uses a thread, because reading blocks, and tasks must not block.
+        let reader = try SystemThread(name: "holdfast-input") { [console = context.console] in
+            do {
+                while let line = try console.readLine() { reported.yield(line) }
+            } catch {
+                context.note("holdfast watch: \(error)")
+                hasFailed.store(true, ordering: .releasing)
+            }
+            reported.finish()
+        }
         var watches: [RunningWatch] = []
         await withTaskGroup(of: Void.self) { group in
             defer { group.cancelAll() }
             for await line in lines where !hasFailed.load(ordering: .acquiring) {
-                let text = String(decoding: line, as: UTF8.self)
                 do throws(UsageError) {
-                    let words = try words(text)
+                    let words = try words(line)
                     guard words != ["progress"] else {
                         for running in watches { running.requestProgress() }
                         continue
@@ -202,11 +206,11 @@ struct WatchCommand: ResponseCommand {
         }
     }
 
-    private func words(_ text: String) throws(UsageError) -> [String] {
+    private func words(_ text: [UInt8]) throws(UsageError) -> [String] {
         do throws(ScriptWords.Failure) {
             return try ScriptWords.split(text[...])
         } catch {
-            throw line.problem("\(error.problem): \(text)")
+            throw line.problem("\(error.problem): \(Escapes.quoted(text))")
         }
     }
 
