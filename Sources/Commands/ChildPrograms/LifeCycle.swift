@@ -50,6 +50,9 @@ package struct LifeCycle: Sendable {
     /// `timeout` sends its signal twice. That is not a user who cannot wait.
     private static let echoTime = Duration.seconds(1)
 
+    /// A program that exits because of a stop signal usually takes less than this.
+    package static let reactionTime = Duration.milliseconds(500)
+
     private let kind: Kind
     private let hasProgram: Bool
     private let isAtTerminal: Bool
@@ -75,6 +78,18 @@ package struct LifeCycle: Sendable {
 
     /// Whether a service's address may be listed. SIGQUIT stops nginx, but a JVM prints its threads and goes on.
     package func isServing(at time: Duration) -> Bool { checksHealth(at: time) && stop?.signal ?? .quit == .quit }
+
+    /// Whether the stop signal of a worker may have reached its program too. Most programs then exit with 0, done or not.
+    ///
+    /// The kernel keeps no record of that. A signal for all processes shows in `broadcast`. One for just the command and the program, as
+    /// from `pkill -f`, kills the program, or runs its handler.
+    package func mayHaveReached(programThatEndedAt end: Duration, handlesSignal: Bool, _ broadcast: Broadcast) -> Bool {
+        guard let stop else { return false }
+        #if Mutations
+            if hasMutation(.ignoresSignalFromOutside) { return stop.signal == .quit }
+        #endif
+        return stop.signal == .quit || broadcast != .absent || (handlesSignal && end < stop.at + Self.reactionTime)
+    }
 
     /// Several programs cannot share a terminal.
     package var sharesTerminal: Bool { kind == .once && hasProgram && isAtTerminal }

@@ -7,23 +7,34 @@ internal import LinuxSystem
 
 /// For the commands that run their program for each partition, item or batch.
 extension ProgramRunner {
-    /// A service manager may signal the program and this process together, and the program may be faster.
-    private static let signalTime = Duration.milliseconds(100)
+    /// A service manager signals one process after the other, and the program may end before it is the turn of this one.
+    private static let signalTime = Duration.milliseconds(200)
 
-    /// Returns if the program exits with code 0, also after SIGTERM: that code says that the work is done.
-    package func runToCompletion(in session: Session, variables: [String: String], input: [UInt8] = []) async throws {
+    /// Returns if the work is done: the program has exited with code 0, and no stop signal can have reached it.
+    ///
+    /// - Parameter isWanted: false if the result no longer matters, so that a cancellation need not wait for it.
+    package func runToCompletion(
+        in session: Session, variables: [String: String], input: [UInt8] = [],
+        isWanted: @escaping @Sendable () -> Bool = { true }
+    ) async throws {
         do {
-            let ending = try await runProgram(in: session, variables: variables, input: input)
+            let run = try await runProgram(in: session, variables: variables, input: input, isWanted: isWanted)
+            let ending = run.ending
             #if Mutations
+                if ending.code == 0, ending.wasSignalled, hasMutation(.countsSuccessAfterTerminate) { return }
                 if ending.code == 0, let error = ending.interruption, hasMutation(.ignoresSuccessAfterStop) {
                     throw error
                 }
             #endif
-            guard ending.code != 0 else { return }
-            if let interruption = ending.interruption { throw interruption }
-            if LifeCycle.stopSignals.contains(Signal(rawValue: ending.code - 128)) {
-                try await session.client.clock.sleep(for: Self.signalTime)
+            // Every item waits here, so a short program is delayed only by a part of its own time.
+            let time = ending.code == 0 ? min(run.time / 4, Self.signalTime) : Self.signalTime
+            if ending.interruption == nil, case let end = ending.exitedAt + time, .now < end {
+                await withoutCancellation { try? await HoldfastClock().sleep(until: end) }
             }
+            let isInDoubt = mayHaveBeenSignalled(run)
+            guard ending.code != 0 || isInDoubt else { return }
+            if let interruption = ending.interruption { throw interruption }
+            if isInDoubt { throw CancellationError() }
             throw Failure(program: settings.command[0], code: ending.code)
         } catch {
             // The caller tells a stop from a failure by the cancellation, which follows the signal.

@@ -31,6 +31,16 @@ package final class ProgramRunner: Sendable {
     private struct Program {
         let process: any SupervisedProcess
         let session: Session?
+        /// Whether it handled the stop signal when the command got that. Some programs remove their handlers before they exit.
+        var handledStop = false
+    }
+
+    /// A program that has ended.
+    struct Run {
+        let ending: Supervisor.Ending
+        let time: Duration
+        fileprivate let process: any SupervisedProcess
+        fileprivate let handledStop: Bool
     }
 
     private struct State {
@@ -62,9 +72,33 @@ package final class ProgramRunner: Sendable {
     /// Returns false if the process has to end now.
     package func receive(_ signal: Signal, isTyped: Bool) -> Bool {
         state.withLock { state in
-            let decided = state.lifeCycle.step(.signal(signal, isTyped: isTyped, at: .now - began))
-            for effect in decided { effects.continuation.yield(effect) }
-            return !decided.contains(.exit)
+            receive(signal, isTyped: isTyped, &state)
+        }
+    }
+
+    private func receive(_ signal: Signal, isTyped: Bool, _ state: inout State) -> Bool {
+        let decided = state.lifeCycle.step(.signal(signal, isTyped: isTyped, at: .now - began))
+        if decided.contains(.cancel) {
+            for (number, program) in state.programs {
+                state.programs[number]?.handledStop = program.process.handles(signal)
+            }
+        }
+        for effect in decided { effects.continuation.yield(effect) }
+        return !decided.contains(.exit)
+    }
+
+    /// Whether a stop signal may have reached the program, from this command or from outside.
+    func mayHaveBeenSignalled(_ run: Run) -> Bool {
+        let broadcast = launcher.broadcast
+        return state.withLock { state in
+            // The command's own signal may still be on its way.
+            if case .seen(let signal) = broadcast, state.lifeCycle.stop == nil {
+                _ = receive(signal, isTyped: false, &state)
+            }
+            let handlesSignal = state.lifeCycle.stop.map { run.handledStop || run.process.handles($0.signal) } ?? false
+            return run.ending.wasSignalled
+                || state.lifeCycle.mayHaveReached(
+                    programThatEndedAt: run.ending.exitedAt - began, handlesSignal: handlesSignal, broadcast)
         }
     }
 
@@ -169,8 +203,16 @@ package final class ProgramRunner: Sendable {
     func runProgram(in session: Session?, variables: [String: String], input: [UInt8]? = nil) async throws
         -> Supervisor.Ending
     {
+        try await runProgram(in: session, variables: variables, input: input) { true }.ending
+    }
+
+    /// - Parameter isWanted: whether a program whose task is cancelled gets its finishing time.
+    func runProgram(
+        in session: Session?, variables: [String: String], input: [UInt8]?, isWanted: @escaping @Sendable () -> Bool
+    ) async throws -> Run {
         let supervisor = Supervisor(settings.command.isEmpty ? nil : session, grace: settings.grace)
         let (number, process) = try await start(under: supervisor, in: session, variables, input)
+        let startedAt = HoldfastClock().now
         defer {
             state.withLock { state in
                 state.programs[number] = nil
@@ -180,6 +222,8 @@ package final class ProgramRunner: Sendable {
         let ending = try await supervisor.supervise(process) { [self] in
             stopSignal == .quit && settings.kind == .repeated
                 ? max(settings.finishingTime, settings.grace ?? Supervisor.defaultGrace) : settings.finishingTime
+        } isWanted: {
+            isWanted()
         } onShortage: { [self] shortage in
             if settings.kind == .once { note("\(shortage.message), stopping \(settings.command[0])") }
             report(.shortage)
@@ -190,7 +234,8 @@ package final class ProgramRunner: Sendable {
         if ending.wasKilled || ending.interruption is HoldfastError || Holding.current?.isLost == true {
             launcher.reportLoss()
         }
-        return ending
+        let handledStop = state.withLock { $0.programs[number]?.handledStop == true }
+        return Run(ending: ending, time: ending.exitedAt - startedAt, process: process, handledStop: handledStop)
     }
 
     private func report(_ input: LifeCycle.Input) {
@@ -203,6 +248,8 @@ private struct NoProgram: SupervisedProcess {
     private let end = AsyncStream.makeStream(of: Never.self)
 
     var hasChildren: Bool { false }
+
+    func handles(_ signal: Signal) -> Bool { true }
 
     func send(_ signal: Signal, to receivers: SignalReceivers) { if signal != .stop, signal != .resume { dismiss() } }
 

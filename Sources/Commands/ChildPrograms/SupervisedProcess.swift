@@ -12,6 +12,17 @@ package protocol SupervisedProcess: Sendable {
 
     /// After that: whether a process that it has started still runs.
     var hasChildren: Bool { get }
+
+    /// Whether the program itself may survive the signal and choose its exit code: now, or after its end when it ended.
+    func handles(_ signal: Signal) -> Bool
+}
+
+/// Whether somebody signals all processes of the command, as systemd does at a stop.
+package enum Broadcast: Hashable, Sendable {
+    case absent
+    case seen(Signal)
+    /// The launcher has no process that would have noticed it.
+    case unknown
 }
 
 package enum SignalReceivers: Hashable, Sendable {
@@ -26,6 +37,9 @@ package enum SignalReceivers: Hashable, Sendable {
 package protocol ProgramLauncher: Sendable {
     func start(_ program: ProgramStart) throws -> any SupervisedProcess
 
+    /// A stop signal that a bystander has got, to which the command itself sends none.
+    var broadcast: Broadcast { get }
+
     /// Stops this process as Ctrl-Z does, and returns when it continues.
     func suspendThisProcess()
     /// Whether this process runs under another of these commands.
@@ -39,6 +53,7 @@ package protocol ProgramLauncher: Sendable {
 }
 
 extension ProgramLauncher {
+    package var broadcast: Broadcast { .unknown }
     package var isNested: Bool { false }
     package func takeAgeOfInnerLoss() -> Duration? { nil }
     package func reportLoss() {}

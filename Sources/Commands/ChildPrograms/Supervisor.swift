@@ -15,6 +15,10 @@ package struct Supervisor: Sendable {
         package var code: Int32
         /// Why the supervisor has stopped the program: a cancellation, or a lack of renewals. Nil if it has ended by itself.
         package var interruption: (any Error)?
+        /// Whether it has signalled the program itself. One that ends within its finishing time gets no signal.
+        package var wasSignalled = false
+        /// When the program itself has ended.
+        package var exitedAt = HoldfastClock().now
         /// Whether the program or one of its children got SIGKILL.
         package var wasKilled = false
     }
@@ -46,10 +50,12 @@ package struct Supervisor: Sendable {
     ///
     /// - Parameters:
     ///   - finishingTime: how long the program may go on after a cancellation, before it gets SIGTERM.
+    ///   - isWanted: false ends that time.
     ///   - onShortage: is called before the program is stopped for a lack of renewals.
     ///   - onExit: is called when the program itself has ended.
     package func supervise(
         _ process: any SupervisedProcess, finishingTime: @escaping @Sendable () -> Duration = { .zero },
+        isWanted: @escaping @Sendable () -> Bool = { true },
         onShortage: @escaping @Sendable (HoldfastError) -> Void = { _ in }, onExit: @escaping @Sendable () -> Void = {}
     ) async throws -> Ending {
         let end = End()
@@ -57,6 +63,7 @@ package struct Supervisor: Sendable {
             group.addTask {
                 defer { end.report() }
                 let code = try await process.exitCode()
+                end.exitedAt.withLock { $0 = .now }
                 end.hasExited.store(true, ordering: .releasing)
                 onExit()
                 await withoutCancellation { await endChildren(of: process, end) }
@@ -67,7 +74,7 @@ package struct Supervisor: Sendable {
                 guard !end.hasHappened else { return (nil, nil) }
                 let isStopped = !end.hasExited.load(ordering: .acquiring)
                 if let shortage, isStopped { onShortage(shortage) }
-                if shortage == nil { await letFinish(within: finishingTime(), end) }
+                if shortage == nil { await letFinish(within: finishingTime(), while: isWanted, end) }
                 await stop(process, within: grace ?? max(Self.defaultGrace, shortage == nil ? .zero : margin), end)
                 guard isStopped else { return (nil, nil) }
                 guard let shortage else { return (nil, CancellationError()) }
@@ -79,6 +86,8 @@ package struct Supervisor: Sendable {
                 if end.hasHappened { group.cancelAll() }
             }
             ending.wasKilled = end.wasKilled.load(ordering: .acquiring)
+            ending.wasSignalled = end.wasSignalled.load(ordering: .acquiring)
+            ending.exitedAt = end.exitedAt.withLock { $0 }
             return ending
         }
     }
@@ -98,12 +107,13 @@ package struct Supervisor: Sendable {
         }
     }
 
-    private func letFinish(within time: Duration, _ end: End) async {
+    private func letFinish(within time: Duration, while isWanted: @escaping @Sendable () -> Bool, _ end: End) async {
         guard time > .zero else { return }
         let (holding, deadline) = (Holding.current, HoldfastClock().now + time)
         await withoutCancellation {
             while !end.hasExited.load(ordering: .acquiring), holding?.isLost != true, mayStart, .now < deadline {
                 try? await HoldfastClock().sleep(for: .milliseconds(20))
+                guard isWanted() else { return }
             }
         }
     }
@@ -112,6 +122,7 @@ package struct Supervisor: Sendable {
         // What outlives a program that has ended by itself gets its usual time: it may be writing the program's output.
         let (holding, hasExited) = (Holding.current, end.hasExited.load(ordering: .acquiring))
         let grace = grace + (hasExited ? min(Self.lingering, grace) : .zero)
+        end.wasSignalled.store(!hasExited, ordering: .releasing)
         await withTaskCancellationHandler {
             if !hasExited { process.dismiss() }
             await withoutCancellation {
@@ -177,6 +188,8 @@ package struct Supervisor: Sendable {
     private final class End: Sendable {
         /// Whether the program itself has ended.
         let hasExited = Atomic(false)
+        let exitedAt = Mutex(HoldfastClock().now)
+        let wasSignalled = Atomic(false)
         let wasKilled = Atomic(false)
         private let channel = AsyncStream.makeStream(of: Void.self)
         private let isReported = Atomic(false)

@@ -3,7 +3,7 @@ package import Holdfast
 internal import HoldfastAPI
 
 /// Adds items to two queues, and completes each together with a write that shows it. Some items always fail, some of those as large as a request,
-/// and some runs have a tiny quota. Others begin with many items that stay taken.
+/// and some runs have a tiny quota. Others begin with many items that stay taken, or with an application's keys below the names of the queues.
 package final class QueueWorkload: Workload {
     private struct Poison: Error {}
 
@@ -13,6 +13,10 @@ package final class QueueWorkload: Workload {
     package static let needsNewestLevel = true
     private let host: WorkloadHost
     private let hasOperator: Bool
+    /// Whether the first queue has them.
+    private let hasOwnIDs: Bool
+    /// The keys that no worker or operator may touch.
+    private let settings = Guarded<[Key]>([])
     private let lastItem = Guarded(0)
     private let accepted = Guarded<[Value]>([])
     /// For each item, the tokens of its attempts, and the revisions of the writes that carried them.
@@ -20,7 +24,13 @@ package final class QueueWorkload: Workload {
     /// The keys of the items that stay taken until the end.
     private let parked = Guarded<[Key]>([])
 
-    package init(_ host: WorkloadHost) { (self.host, hasOperator) = (host, host.choose(below: 3) == 0) }
+    package init(_ host: WorkloadHost) {
+        (self.host, hasOperator, hasOwnIDs) = (host, host.choose(below: 3) == 0, host.choose(below: 2) == 0)
+    }
+
+    private func queue(_ name: Key, _ client: HoldfastClient) -> WorkQueue {
+        hasOwnIDs && name == Self.queues[0].name ? client.queue(name).withOwnIDs() : client.queue(name)
+    }
 
     package func prepare(_ client: HoldfastClient) async throws {
         var quota = TenantQuota()
@@ -29,9 +39,17 @@ package final class QueueWorkload: Workload {
         case 0: quota.keys = 8
         case 1: quota.bytes = 600
         case 2 where !host.hasTinyStore: return try await park(client)
-        default: return
+        default: return try await addSettings(client)
         }
         _ = try await client.change(.quotasSet, quota)
+    }
+
+    private func addSettings(_ client: HoldfastClient) async throws {
+        let keys = ["/password", "/t1-limit", "/t19", "/url", ".failed/count", ".taken/count", ".attempts/limit"].map {
+            Key("q/mail/urgent\($0)")
+        }
+        _ = try await client.transaction { $0.then { for key in keys { $0.put(key, "setting") } } }
+        settings.change { $0 = keys }
     }
 
     /// Adds old items, and marks nearly all as taken.
@@ -39,7 +57,7 @@ package final class QueueWorkload: Workload {
         for batch in 0..<2 {
             var pairs: [(key: Key, value: Value)] = []
             for number in 0..<50 {
-                let id = "t\(batch)\(String(0x1000 + number * 300, radix: 16))".padded(to: 20)
+                let id = "t\(batch)\(String(0x1000 + number * 300, radix: 16))".padded(to: hasOwnIDs ? 20 : 33)
                 guard host.choose(below: 20) == 0 else {
                     pairs += [(Key("q/mail/\(id)"), ""), (Key("q/mail.taken/\(id)"), "")]
                     continue
@@ -57,7 +75,7 @@ package final class QueueWorkload: Workload {
             { try await self.produce(worker) }, { try await self.consume(0, worker) },
             { try await self.consume(1, worker) },
             { try await worker.takeTurns(every: .seconds(10)) { try await self.clearFailed(worker.client) } },
-            { try await self.rewrite(worker) },
+            { if self.hasOwnIDs { try await self.rewrite(worker) } },
             { if self.hasOperator { try await self.evictWorkers(worker) } },
         ])
     }
@@ -98,13 +116,21 @@ package final class QueueWorkload: Workload {
 
     private func consume(_ queue: Int, _ worker: Worker) async throws {
         let (name, attempts) = Self.queues[queue]
-        let retries = WorkQueue.Retries(attempts: attempts, delay: .seconds(worker.draw(below: 2)))
+        let retries = WorkQueue.Retries(attempts: attempts, delay: worker.pick([nil, .zero, .seconds(1)]))
+        let lastFailure = Guarded<(item: String, attempt: Int, lease: LeaseID, at: Duration)?>(nil)
         try await worker.pause(upTo: .seconds(10))
         try await worker.keep("a worker of \(name)") {
-            try await worker.client.queue(name).work(retries, timeToLive: worker.timeToLive) {
-                [host, hasOperator] item in
+            try await self.queue(name, worker.client).work(retries, timeToLive: worker.timeToLive, while: { true }) {
+                [host, hasOperator] item, session in
+                // A failure that cannot be recorded ends the session.
+                if let last = lastFailure.value,
+                    (last.item, last.attempt + 1, last.lease) == (item.id, item.attempt, session.lease),
+                    !hasOperator, host.now - last.at < retries.delay / 2, host.calmSince.map({ $0 < last.at }) == true
+                {
+                    host.violate(.delay, "item \(item.id) comes again \(host.now - last.at) after its failure")
+                }
                 if !item.value.description.hasPrefix("\(queue)-") {
-                    host.violate(.itemsOnce, "a worker of \(name) got \(item.id) of another queue")
+                    host.violate(.itemsOnce, "a worker of \(name) got \(item.id) of another queue, or of none")
                 }
                 if item.attempt > attempts {
                     host.violate(.ownAttempts, "item \(item.id) has attempt \(item.attempt)")
@@ -112,7 +138,10 @@ package final class QueueWorkload: Workload {
                 self.note(item, writtenAt: nil)
                 // It does not notice that it has lost the item meanwhile.
                 await worker.finishWork(within: .milliseconds(hasOperator ? 2_000 : 500))
-                if item.value.description.hasSuffix("poison") { throw Poison() }
+                if item.value.description.hasSuffix("poison") {
+                    lastFailure.change { $0 = (item.id, item.attempt, session.lease, host.now) }
+                    throw Poison()
+                }
                 if hasOperator { await self.writeWithToken(of: item, worker.client) }
                 try await item.complete { $0.put(Key("done/\(item.value)"), Value(worker.name)) }
                 host.log("completed item \(item.value) in attempt \(item.attempt)")
@@ -146,11 +175,11 @@ package final class QueueWorkload: Workload {
 
     private func clearFailed(_ client: HoldfastClient) async throws {
         for (name, attempts) in Self.queues {
-            for item in try await client.queue(name).failedItems() {
+            for item in try await queue(name, client).failedItems() {
                 if attempts == Self.queues[0].attempts {
                     host.violate(.ownAttempts, "item \(item.value) has failed: \(item.reason)")
                 }
-                let queue = client.queue(name)
+                let queue = queue(name, client)
                 _ =
                     item.value.description.hasSuffix("poison")
                     ? try await queue.discard(item) : try await queue.retry(item)
@@ -174,10 +203,13 @@ package final class QueueWorkload: Workload {
             parked.change { $0.removeFirst() }
         }
         for (name, _) in Self.queues {
-            let status = try await client.queue(name).status()
+            let status = try await queue(name, client).status()
             if status.waiting + status.taken + status.failed > 0 { return (.itemsDone, "\(name) has \(status)") }
         }
-        return try await client.list(.prefix("q/"), limit: 1).content.first.map { (.itemsDone, "\($0.key) is left") }
+        if !settings.value.isEmpty { try await client.queue(Self.queues[1].name).removeFailed(retrying: true) }
+        let left = try await client.list(.prefix("q/"), limit: 20).content.map(\.key)
+        if let key = left.first(where: { !settings.value.contains($0) }) { return (.itemsDone, "\(key) is left") }
+        return settings.value.first { !left.contains($0) }.map { (.noLostWrite, "\($0), which is no item, is gone") }
     }
 }
 

@@ -89,7 +89,7 @@ package final class RemovalWorkload: Workload {
         try await client.queue(name + "/other").put(name)
         try await queue.put(name + "-1")
         _ = try await client.transaction { $0.then { $0.put(name + "-2", into: queue) } }
-        let items = [try await queue.take(), try await queue.take()].map { "\($0)" }
+        let items = [try await queue.removeOldest(), try await queue.removeOldest()].map { "\($0)" }
         expect(items.sorted() == [name + "-1", name + "-2"], .itemsOnce, "queue \(name) has handed out \(items)")
     }
 

@@ -43,8 +43,9 @@ public final class QueueItem: Sendable {
     static func take(oneOf ids: [[UInt8]], from queue: WorkQueue, _ session: Session, leaving line: WorkerLine?)
         async throws(HoldfastError) -> QueueItem?
     {
-        let (candidates, mark) = (ids.map { ItemKeys($0, in: queue) }, Value(WorkQueue.newID()))
+        let (candidates, mark) = (ids.map { ItemKeys($0, in: queue) }, Value(ItemID.make()))
         guard let request = taking(candidates[...], mark, session.lease) else { return nil }
+        for keys in candidates where keys.isOwn { try await queue.renameFailedItem(keys) }
         let subject = subject(of: candidates, queue.client)
         try await session.awaitCleanups(of: subject)
         let release = releasing(candidates, mark, queue.client, session)
@@ -92,6 +93,7 @@ public final class QueueItem: Sendable {
         guard let keys = candidates.first else { return nil }
         var transaction = Transaction()
         transaction.when(.exists(keys.item), .missing(keys.taken))
+        if keys.isOwn { transaction.when(.missing(keys.failed)) }
         transaction.then {
             $0.put(keys.taken, mark, lease: lease)
             $0.put(keys.attempts, "")
@@ -160,7 +162,7 @@ public final class QueueItem: Sendable {
                 #endif
                 try await setAside(reason, isMoved: false)
             }
-        } else if try await !delay(by: retries.delay) {
+        } else if try await !delay(by: retries.pause(after: attempt)) {
             _ = try await Self.change(keys, mark, client) { $0.delete(.key(keys.taken)) }
         }
     }

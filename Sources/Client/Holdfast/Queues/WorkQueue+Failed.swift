@@ -61,6 +61,27 @@ extension WorkQueue {
         try await removeAttemptsWithoutItem()
     }
 
+    /// Gives a failed item a new ID, before an item with the same ID overwrites its error, or replaces it.
+    func renameFailedItem(_ keys: ItemKeys) async throws(HoldfastError) {
+        let found = try await get([keys.failed, keys.attempts])
+        guard let item = found[0] else { return }
+        let new = ItemKeys(ItemID.make(), in: self)
+        do throws(HoldfastError) {
+            _ = try await client.transaction {
+                $0.when(.revision(keys.failed, equals: item.modified))
+                $0.then {
+                    for key in [keys.failed, keys.attempts] { $0.delete(.key(key)) }
+                    $0.put(new.failed, item.value)
+                    if let reason = found[1]?.value { $0.put(new.attempts, reason) }
+                }
+            }
+        } catch {
+            var error = error
+            error.message += " (\(keys.item) has the ID of a failed item: retry or discard that one)"
+            throw error
+        }
+    }
+
     private func failedPlaces(after id: [UInt8]? = nil, limit: Int) async throws(HoldfastError) -> [FailedPlace] {
         var places: [FailedPlace] = []
         for (prefix, isInPlace) in [(failed, false), (failedInPlace, true)] {

@@ -15,6 +15,7 @@ extension WorkQueue {
             let read = try await size.page(of: range, from: client)
             rest = read.rest
             for mark in read.page.content where mark.lease == nil && mark.value != ItemKeys.failedMark {
+                guard id(of: mark, below: taken) != nil else { continue }
                 _ = try await client.transaction {
                     $0.when(.revision(mark.key, equals: mark.modified))
                     $0.then { $0.delete(.key(mark.key)) }
@@ -23,7 +24,7 @@ extension WorkQueue {
         }
     }
 
-    /// Those of items that were deleted by hand, or with ``take()``.
+    /// Those of items that were deleted by hand, or with ``removeOldest()``.
     func removeAttemptsWithoutItem() async throws(HoldfastError) {
         var last: [UInt8]?
         while case let page = try await ids(below: attempts, after: last), let end = page.last {
@@ -68,6 +69,7 @@ extension WorkQueue {
             return request
         }
         while (try? await client.pause(for: Self.leftoverInterval)) != nil {
+            await lookForOtherKey()
             guard let counts = try? await read(requests).content.map(\.count) else { continue }
             if counts[0] > counts[1] + counts[2] { try? await removeAttemptsWithoutItem() }
         }

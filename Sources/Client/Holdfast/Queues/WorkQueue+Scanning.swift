@@ -4,6 +4,7 @@
 
 internal import EtcdAPI
 internal import HoldfastAPI
+internal import Synchronization
 
 /// Reads the keys of one queue. Those of queues whose names continue its name with a slash lie between them.
 extension WorkQueue {
@@ -23,11 +24,47 @@ extension WorkQueue {
         }
     }
 
-    /// Nil for a key of another queue, and for a candidate or a registration: those have a lease, and no ID that ``newID()`` makes.
-    static func id(of found: KeyValue, below prefix: Key) -> [UInt8]? {
-        guard let id = id(in: found.key, below: prefix) else { return nil }
-        let isMark = prefix.bytes.reversed().starts(with: ".taken/".utf8.reversed())
-        return found.lease == nil || isMark || (id.count == 33 && id.first == UInt8(ascii: "t")) ? id : nil
+    /// The permission for a queue is a range of keys, and that of `mail` would cover the items of `mail/t19`.
+    func checkNameForNewItems() throws(HoldfastError) {
+        try checkName()
+        let range = Key(ItemID.newRange.start)..<Key(ItemID.newRange.end)
+        for part in name.bytes.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false).dropFirst()
+        where range.contains(Key(Array(part) + "/".utf8)) {
+            throw HoldfastError(
+                .invalidArgument, .notApplied,
+                "the keys of queue \(name) would lie among the items of another: change \(Key(Array(part))) to a word that sorts before t18 or after t1f"
+            )
+        }
+    }
+
+    func isItemID(_ id: [UInt8]) -> Bool {
+        #if Mutations
+            if hasMutation(.plainKeyIsItem) { return true }
+        #endif
+        return hasOwnIDs || ItemID.isChosenByHoldfast(id)
+    }
+
+    /// Nil for a key that is not of this queue. Candidates and registrations have a lease, and no ID that Holdfast chooses.
+    func id(of found: KeyValue, below prefix: Key) -> [UInt8]? {
+        guard let id = Self.id(in: found.key, below: prefix), isItemID(id) else { return nil }
+        return found.lease == nil || prefix == taken || ItemID.isChosenByHoldfast(id) ? id : nil
+    }
+
+    /// The IDs that this user may read below `NAME/`; nil for all.
+    var readableIDs: (start: [UInt8], end: [UInt8])? {
+        hints.isConfined.load(ordering: .relaxed) ? ItemID.newRange : nil
+    }
+
+    /// Runs `body`, and again with ``readableIDs`` if the user has only the permission that `--queue` grants.
+    func withinPermission<Success>(_ body: () async throws(HoldfastError) -> Success) async throws(HoldfastError)
+        -> Success
+    {
+        let wasConfined = readableIDs != nil
+        do throws(HoldfastError) { return try await body() } catch {
+            guard error.kind == .permissionDenied, !hasOwnIDs, !wasConfined else { throw error }
+            hints.isConfined.store(true, ordering: .relaxed)
+            return try await body()
+        }
     }
 
     /// Nil for a key of another queue.
@@ -59,7 +96,7 @@ extension WorkQueue {
             let limit = min(left, client.configuration.instruments.slice(Self.pageKeysMax))
             let range = KeyRange(start: prefix.bytes + start, end: KeyRange.prefix(prefix).end)
             let page = try await client.list(range, limit: limit, withValues: false)
-            let own = page.content.compactMap { Self.id(of: $0, below: prefix) }
+            let own = page.content.compactMap { self.id(of: $0, below: prefix) }
             body(own)
             (left, first) = (left - own.count, first ?? page.revision)
             guard left > 0, page.content.count == limit, let last = page.content.last?.key.bytes else {

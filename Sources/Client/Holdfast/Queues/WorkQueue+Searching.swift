@@ -11,6 +11,9 @@ final class QueueHints: Sendable {
     let position = Mutex<[UInt8]?>(nil)
     /// Whether this user or server cannot use the ``WorkerLine``.
     let lacksLine = Atomic(false)
+    /// Whether this user may read only ``ItemID/newRange`` below the name of the queue.
+    let isConfined = Atomic(false)
+    let hasReportedOtherKey = Atomic(false)
     let hasWarnedOfLongID = Atomic(false)
 }
 
@@ -53,10 +56,16 @@ extension WorkQueue {
     /// Returns the IDs, and a revision after which every other item that is free has changed.
     func freeItems() async throws(HoldfastError) -> Read<[[UInt8]]> {
         try checkName()
-        var (ranges, first) = ([IDs()], Revision?.none)
+        return try await withinPermission { () throws(HoldfastError) in try await searchFreeItems() }
+    }
+
+    private func searchFreeItems() async throws(HoldfastError) -> Read<[[UInt8]]> {
+        let bounds = readableIDs ?? ItemID.wholeRange
+        let all = hasOwnIDs ? IDs() : IDs(start: bounds.start, end: bounds.end)
+        var (ranges, first) = ([all], Revision?.none)
         var remembersPosition = false
         if let position = hints.position.withLock({ $0 }) {
-            let parts = try await withFreeItems(IDs().split(at: [position]))
+            let parts = try await withFreeItems(all.split(at: [position]))
             (ranges, first, remembersPosition) = (parts.content, parts.revision, true)
         }
         while let range = ranges.popLast() {
@@ -87,7 +96,9 @@ extension WorkQueue {
             marks.more ? busy.last : nil,
         ]
         let last = ends.compactMap { $0.map { Key($0) } }.min()
-        let free = found.kvs.compactMap { Self.id(of: KeyValue($0), below: items) }.filter { id in
+        let keys = found.kvs.map(KeyValue.init)
+        if let other = keys.first(where: { isOther($0, below: items) }) { report(otherKey: other.key) }
+        let free = keys.compactMap { id(of: $0, below: items) }.filter { id in
             isUsable(id) && !busy.contains(id) && last.map { Key(id) <= $0 } ?? true
         }
         let next = last.map { Self.successor(of: $0.bytes) }.map {
@@ -128,8 +139,13 @@ extension WorkQueue {
         try await withThrowingTaskGroup(of: Void.self) { race in
             for (keys, isDeletion) in [(items, false), (taken, true)] {
                 race.addTask {
-                    try await client.waitForChange(of: .prefix(keys), after: revision) {
-                        $0.isDeletion == isDeletion && Self.id(in: $0.key, below: keys) != nil
+                    let range = readableIDs.map { KeyRange(start: keys.bytes + $0.start, end: keys.bytes + $0.end) }
+                    try await client.waitForChange(of: range ?? .prefix(keys), after: revision) { event in
+                        if !isDeletion, case .put(let found, _) = event, isOther(found, below: keys) {
+                            report(otherKey: found.key)
+                        }
+                        return event.isDeletion == isDeletion
+                            && Self.id(in: event.key, below: keys).map(isItemID) == true
                     }
                 }
             }

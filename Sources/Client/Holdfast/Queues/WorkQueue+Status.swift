@@ -6,6 +6,10 @@ extension WorkQueue {
     /// If a compaction passes that revision meanwhile, the rest of a large queue is counted as it is then. Each item still counts once.
     public func status() async throws(HoldfastError) -> QueueStatus {
         try checkName()
+        return try await withinPermission { () throws(HoldfastError) in try await count() }
+    }
+
+    private func count() async throws(HoldfastError) -> QueueStatus {
         let prefixes = [items, taken, failed, failedInPlace]
         var (status, start, revision) = (QueueStatus(waiting: 0, taken: 0, failed: 0), [UInt8](), Int64(0))
         while true {
@@ -22,10 +26,15 @@ extension WorkQueue {
             let end = zip(prefixes, page.content).compactMap { prefix, range in
                 range.more ? range.kvs.last.map { Self.successor(of: $0.key.dropFirst(prefix.bytes.count)) } : nil
             }.min { $0.lexicographicallyPrecedes($1) }
-            let ids = zip(prefixes, page.content).map { prefix, range in
-                let ids = range.kvs.compactMap { Self.id(of: KeyValue($0), below: prefix) }
-                return ids.filter { id in end.map(id.lexicographicallyPrecedes) ?? true }
+            let keys = zip(prefixes, page.content).map { prefix, range in
+                range.kvs.map(KeyValue.init).filter { found in
+                    end.map(found.key.bytes.dropFirst(prefix.bytes.count).lexicographicallyPrecedes) ?? true
+                }
             }
+            let ids = zip(prefixes, keys).map { prefix, keys in keys.compactMap { id(of: $0, below: prefix) } }
+            let others = keys[0].filter { isOther($0, below: items) } + keys[2].filter { isOther($0, below: failed) }
+            status.otherKeys += others.count
+            status.firstOtherKeys += others.prefix(10 - status.firstOtherKeys.count).map(\.key)
             let (all, moved, inPlace) = (ids[0], ids[2], ids[3])
             // The mark of a deleted item does not count.
             let busy = Set(ids[1]).intersection(all)
@@ -39,6 +48,11 @@ extension WorkQueue {
 
     private func request(for prefix: Key, from id: [UInt8], at revision: Int64) -> RangeRequest {
         var request = RangeRequest(key: prefix.bytes + id, rangeEnd: KeyRange.prefix(prefix).end)
+        if prefix == items, let bounds = readableIDs {
+            // A page that begins behind them reads their last possible key.
+            let start = min(max(Key(id), Key(bounds.start)), Key(bounds.end.dropLast() + Array("f~".utf8)))
+            (request.key, request.rangeEnd) = (prefix.bytes + start.bytes, prefix.bytes + bounds.end)
+        }
         request.limit = Int64(client.configuration.instruments.slice(Self.pageKeysMax))
         (request.revision, request.keysOnly) = (revision, true)
         return request

@@ -1,14 +1,28 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 extension WorkQueue {
     /// How often an item is tried.
     public struct Retries: Hashable, Sendable {
         /// After this many attempts the item moves to the failed items. An attempt whose worker was lost counts too.
         public var attempts: Int
-        /// The time after an error until the item is tried again, rounded up to the TTL of a lease.
+        /// The time after the first error until the item is tried again, rounded up to the TTL of a lease.
         public var delay: Duration
+        /// The delay doubles with each attempt, up to this.
+        private var delayMax: Duration
 
-        public init(attempts: Int = 5, delay: Duration = .zero) {
+        /// - Parameter delay: the same time after each error. Without it the pauses double, from 1 to 30 seconds.
+        public init(attempts: Int = 5, delay: Duration? = nil) {
             self.attempts = attempts
-            self.delay = delay
+            (self.delay, delayMax) = (delay ?? .seconds(1), delay ?? .seconds(30))
+        }
+
+        package func pause(after attempt: Int) -> Duration {
+            #if Mutations
+                if delay < delayMax, hasMutation(.retriesWithoutPause) { return .zero }
+            #endif
+            return delay >= delayMax ? delay : min(delay * (1 << min(attempt - 1, 20)), delayMax)
         }
     }
 
@@ -51,6 +65,7 @@ extension WorkQueue {
         try await client.withRenewedSessions(timeToLive: timeToLive) { session in
             async let _ = session.endAtSetBack()
             async let _ = removeLeftovers()
+            await lookForOtherKey()
             if hasItem { (losses, hasItem) = (losses + 1, false) }
             if losses > 0, goesOn() {
                 try await client.clock.sleep(for: min(timeToLive / 2, .seconds(1)) * (1 << min(losses - 1, 5)))

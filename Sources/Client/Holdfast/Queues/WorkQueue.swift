@@ -13,10 +13,11 @@ internal import Protobuf
 ///     NAME.failed/ID            the item after its last attempt
 ///     NAME.attempts/failed/ID   the error of a failed item that is too large to be moved. It stays taken
 ///
-/// An ID has no slash, so `mail` and `mail/urgent` are separate queues. No part of a name can end with `.taken`, `.attempts` or `.failed`.
+/// Only keys with an ID that Holdfast has chosen are items, unless you ask for ``withOwnIDs()``. An ID has no slash, so `mail` and `mail/urgent` are separate queues. No part of a name can end with `.taken`, `.attempts` or `.failed`.
 public struct WorkQueue: Sendable {
     let name: Key
     let client: HoldfastClient
+    var hasOwnIDs = false
     let hints = QueueHints()
 
     var items: Key { Key(name.bytes + "/".utf8) }
@@ -26,18 +27,18 @@ public struct WorkQueue: Sendable {
     var failedInPlace: Key { Key(name.bytes + ".attempts/failed/".utf8) }
 
     public func put(_ value: Value) async throws(HoldfastError) {
-        try checkName()
+        try checkNameForNewItems()
         try await client.put(newKey(), value)
     }
 
-    func newKey() -> Key { Key(items.bytes + Self.newID()) }
+    func newKey() -> Key { Key(items.bytes + ItemID.make()) }
 
     /// Adds the item only once, however often it is sent with this ID.
     public func put(_ value: Value, id: RequestID) async throws(HoldfastError) {
-        try checkName()
+        try checkNameForNewItems()
         _ = try await client.write(named: id) { id throws(HoldfastError) in
             let (time, random) = try await firstID(of: id)
-            return try await client.put(Key(items.bytes + Self.newID(at: time, random)), value, id: id)
+            return try await client.put(Key(items.bytes + ItemID.make(at: time, random)), value, id: id)
         }
     }
 
@@ -47,7 +48,7 @@ public struct WorkQueue: Sendable {
             name = (name.1, name.0 << 8 | UInt64(byte))
         }
         // The time of an attempt that was rejected may expire before the request does, so each expiry has its own.
-        var timeID = RequestID("holdfast/queue/\(Self.digits(name.0))\(Self.digits(name.1))/\(id.expiry ?? 0)")
+        var timeID = RequestID("holdfast/queue/\(ItemID.digits(name.0))\(ItemID.digits(name.1))/\(id.expiry ?? 0)")
         timeID.expiry = id.expiry
         return (try await timeOfFirstRequest(timeID), name.0)
     }
@@ -70,51 +71,27 @@ public struct WorkQueue: Sendable {
         }
     }
 
-    /// Begins with the time, so that workers find the oldest item without sorting. Earlier releases used hexadecimal digits, which come before the "t".
-    static func newID(at time: UInt64 = Clocks.realtime(), _ random: UInt64 = SystemRandom.seed()) -> [UInt8] {
-        Array("t\(digits(time))\(digits(random))".utf8)
-    }
+    /// Removes the oldest item that no worker has, and waits if there is none. From then on only this program has the item.
+    @available(*, deprecated, message: "the item is lost if this program fails; use work or workOnce")
+    public func take() async throws -> Value { try await removeOldest() }
 
-    private static func digits(_ number: UInt64) -> String {
-        let text = String(number, radix: 16)
-        return String(repeating: "0", count: 16 - text.count) + text
-    }
-
-    /// Removes the oldest item, and waits if there is none. The item is lost if this program fails before it has processed it,
-    /// and may be lost if an error has the outcome unknown.
-    ///
-    /// Do not use this for a queue that has workers: it also takes the items that they are working on.
-    public func take() async throws -> Value {
+    package func removeOldest() async throws -> Value {
         while true {
-            let oldest = try await oldest()
-            guard let item = oldest.content else {
-                try await client.waitForChange(of: .prefix(items), after: oldest.revision)
+            let free = try await freeItems()
+            guard let keys = free.content.first.map({ ItemKeys($0, in: self) }) else {
+                try await waitForChange(after: free.revision)
                 continue
             }
+            guard let item = try await client.get(keys.item).content else { continue }
             // A deletion that is cancelled on its way would lose the item.
             let outcome = try await HoldfastClient.finishingRequests(!Task.isCancelled) { () throws(HoldfastError) in
                 try await client.transaction {
-                    $0.when(.revision(item.key, equals: item.modified))
-                    $0.then { $0.delete(.key(item.key)) }
+                    $0.when(.revision(keys.item, equals: item.modified), .missing(keys.taken))
+                    $0.then { $0.delete(.key(keys.item)) }
                 }
             }
             if outcome.isSuccess { return item.value }
         }
-    }
-
-    private func oldest() async throws(HoldfastError) -> Read<KeyValue?> {
-        let range = KeyRange.prefix(items)
-        var request = RangeRequest(key: range.start, rangeEnd: range.end)
-        (request.sortTarget, request.sortOrder, request.limit) = (.create, .ascend, 1)
-        try checkName()
-        let response: RangeResponse = try await client.read(.kvRange, request)
-        let first = Read(response.kvs.first.map(KeyValue.init), at: client.revision(response.header))
-        guard let found = first.content, Self.id(of: found, below: items) == nil else { return first }
-        // That was a key of another queue. IDs begin with the time.
-        var own: Key?
-        let revision = try await scan(items, atMost: 1) { own = own ?? $0.first.map { Key(items.bytes + $0) } }
-        guard let own else { return Read(nil, at: revision) }
-        return try await client.get(own, at: revision)
     }
 }
 
@@ -126,7 +103,7 @@ extension HoldfastClient {
 extension WorkQueue {
     /// A transaction puts its own client's prefix before each key.
     func check(isOf other: HoldfastClient) throws(HoldfastError) {
-        try checkName()
+        try checkNameForNewItems()
         guard client.prefix.utf8.elementsEqual(other.prefix.utf8) else {
             throw HoldfastError(
                 .invalidArgument, .notApplied,
@@ -150,7 +127,7 @@ extension Transaction {
         guard let (time, random) = try await items.first?.queue.firstID(of: id) else { return request }
         var keys: [[UInt8]: [UInt8]] = [:]
         for (index, item) in items.enumerated() {
-            keys[item.key.bytes] = item.queue.items.bytes + WorkQueue.newID(at: time + UInt64(index), random)
+            keys[item.key.bytes] = item.queue.items.bytes + ItemID.make(at: time + UInt64(index), random)
         }
         func renamed(_ operation: RequestOp) -> RequestOp {
             guard case .put(var put) = operation.request, let key = keys[put.key] else { return operation }
@@ -177,6 +154,10 @@ public struct QueueStatus: Hashable, Sendable {
     /// A worker has them, or they wait for their next attempt.
     public var taken: Int
     public var failed: Int
+    /// Keys below `NAME/` and `NAME.failed/` that are items only with ``WorkQueue/withOwnIDs()``.
+    public var otherKeys = 0
+    /// Up to ten of them.
+    public var firstOtherKeys: [Key] = []
 }
 
 /// The keys of one item.
@@ -184,6 +165,8 @@ struct ItemKeys {
     /// The value of ``taken`` for an item that has failed in place.
     static let failedMark: Value = "failed"
 
+    /// Whether a producer has chosen the ID, and so may use it again.
+    let isOwn: Bool
     let queue: Key
     let item: Key
     let taken: Key
@@ -192,7 +175,7 @@ struct ItemKeys {
     let failedInPlace: Key
 
     init(_ id: [UInt8], in queue: WorkQueue) {
-        self.queue = queue.name
+        (self.queue, isOwn) = (queue.name, !ItemID.isChosenByHoldfast(id))
         (item, taken) = (Key(queue.items.bytes + id), Key(queue.taken.bytes + id))
         (attempts, failed) = (Key(queue.attempts.bytes + id), Key(queue.failed.bytes + id))
         failedInPlace = Key(queue.failedInPlace.bytes + id)

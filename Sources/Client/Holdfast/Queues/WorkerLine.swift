@@ -48,10 +48,6 @@ struct WorkerLine {
         } catch {
             guard [.limit, .invalid, .permissionDenied].contains(error.kind) else { throw error }
             if error.kind != .limit { queue.hints.lacksLine.store(true, ordering: .relaxed) }
-            if error.kind == .permissionDenied {
-                queue.client.configuration.log(
-                    .warning, "without permission for this lock, each item wakes all idle workers", ["lock": name])
-            }
             return nil
         }
     }

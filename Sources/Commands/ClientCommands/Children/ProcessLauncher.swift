@@ -20,6 +20,18 @@ final class ProcessLauncher: ProgramLauncher {
 
     var isNested: Bool { !ProcessGuard.supervisors(in: context.environment).isEmpty }
 
+    var broadcast: Broadcast {
+        let signals: ProcessSignals? = processGuard.withLock { processGuard in
+            switch processGuard {
+            case .some(let running): running.signals
+            case .none: nil
+            }
+        }
+        guard let signals else { return .unknown }
+        let seen = LifeCycle.stopSignals.first { signals.isPending($0) && ($0 != .hangup || !Signal.ignoresHangup) }
+        return seen.map(Broadcast.seen) ?? .absent
+    }
+
     func takeAgeOfInnerLoss() -> Duration? { innerLoss?.takeAge() }
 
     func reportLoss() { DescendantNotice.send(to: ProcessGuard.supervisors(in: context.environment)) }

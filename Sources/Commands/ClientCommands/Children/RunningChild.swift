@@ -22,6 +22,8 @@ final class RunningChild: SupervisedProcess {
         /// Nil if the program is not supervised, and once all its processes have ended: their IDs may be reused then.
         var family: ProcessFamily?
         var wasDismissed = false
+        /// As they were when the program ended.
+        var lastSignals: ProcessSignals?
         var otherGroups: [Int32: GuardedGroup] = [:]
     }
 
@@ -134,6 +136,10 @@ final class RunningChild: SupervisedProcess {
 
     func dismiss() { if !state.withLock({ $0.wasDismissed }) { send(.terminate, to: .all) } }
 
+    func handles(_ signal: Signal) -> Bool {
+        state.withLock { $0.process.ending == nil ? ProcessSignals(pid: pid) : $0.lastSignals }?.handles(signal) ?? true
+    }
+
     var hasChildren: Bool {
         state.withLock { state in
             if state.family?.isRunning() == true { return true }
@@ -184,6 +190,7 @@ final class RunningChild: SupervisedProcess {
             // The first process of a container gets all orphans.
             let adoptsOrphans = supervision.map { !$0.ownGroup || ThisProcess.id == 1 } ?? false
             try ChildProcess.awaitEnd(of: pid, isOrphan: adoptsOrphans ? isOrphan : nil)
+            state.withLock { $0.lastSignals = ProcessSignals(pid: pid) }
             defer { siblings?.pids.withLock { _ = $0.remove(pid) } }
             return .success(try state.withLock { state throws(SystemError) in Self.code(try state.process.wait()) })
         } catch {

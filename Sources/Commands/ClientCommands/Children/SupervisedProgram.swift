@@ -10,7 +10,9 @@ struct SupervisedProgram: Sendable {
         "ttl", .durationOrSeconds, "time until another process continues after this one has failed (default: 10s)")
     static let finishFlag = Flag(
         "finish", .timeLimit,
-        "when this command is stopped, let the program finish for this time before it gets SIGTERM (default: 0s)")
+        "when this command is stopped, let the program finish for this time before it gets SIGTERM (default: 15s)")
+    /// With the grace period that is less than the 30 seconds for which Kubernetes waits.
+    private static let finishingTime = Duration.seconds(15)
     static let lockDelayFlag = Flag(
         "lock-delay", .timeLimit,
         "if this process fails while it holds, the next one waits for this time more, up to 10m (default: 0s)")
@@ -36,7 +38,6 @@ struct SupervisedProgram: Sendable {
         settings = ProgramRunner.Settings(kind, line.child)
         settings.timeToLive = try line.value(of: Self.timeToLiveFlag) ?? settings.timeToLive
         settings.grace = try line.value(of: Self.graceFlag) ?? (kind == .once ? nil : Supervisor.defaultGrace)
-        settings.finishingTime = try line.value(of: Self.finishFlag) ?? .zero
         settings.lockDelay = try line.value(of: Self.lockDelayFlag) ?? .zero
         guard settings.lockDelay <= Session.lockDelayMax else { throw line.problem("--lock-delay can be at most 10m") }
         guard let command = try line.value(of: Self.health) else {
@@ -52,18 +53,16 @@ struct SupervisedProgram: Sendable {
         settings.health = check
     }
 
+    /// For a program that ends by itself when its item, message or batch is done.
+    init(worker line: ParsedArguments) throws(UsageError) {
+        try self.init(line, .repeated)
+        settings.finishingTime = try line.value(of: Self.finishFlag) ?? Self.finishingTime
+    }
+
     func checkExists(in context: CommandContext) throws(CommandError) {
         guard context.launcher == nil, let name = command.first, ProgramPath.find(name, in: context.environment) == nil
         else { return }
         throw CommandError(missingProgram: name)
-    }
-
-    /// For a standby, which would fail only when it is needed. It goes on waiting, because its program may come with the failover.
-    private func warnIfMissing(in context: CommandContext) async {
-        do { try checkExists(in: context) } catch {
-            guard (try? await HoldfastClock().sleep(for: .seconds(1))) != nil else { return }
-            context.note("holdfast: warning: \(error.text)")
-        }
     }
 
     /// Runs `body` for each attempt to get a resource, until the program has run. See ``ProgramRunner/hold(_:until:with:_:)``.
@@ -73,7 +72,6 @@ struct SupervisedProgram: Sendable {
     ) async throws -> ExitCode {
         // etcdctl never waits again.
         let deadline = context.dialect == .etcdctl ? HoldfastClock().now : deadline
-        async let _ = warnIfMissing(in: context)
         return try await run(in: context, reportsLossItself: true) { runner, client in
             try await runner.hold(resource, until: deadline, with: client, body)
         }
@@ -83,9 +81,7 @@ struct SupervisedProgram: Sendable {
     func serve(
         in context: CommandContext, _ body: @escaping @Sendable (ProgramRunner, HoldfastClient) async throws -> Void
     ) async throws -> ExitCode {
-        // Otherwise every item of a queue would fail.
-        try checkExists(in: context)
-        return try await run(in: context) { runner, client in
+        try await run(in: context) { runner, client in
             try await body(runner, client)
             return 0
         }
@@ -95,7 +91,9 @@ struct SupervisedProgram: Sendable {
         in context: CommandContext, reportsLossItself: Bool = false,
         _ body: @escaping @Sendable (ProgramRunner, HoldfastClient) async throws -> Int32
     ) async throws -> ExitCode {
-        try await context.withQueuedErrors { context in
+        // Otherwise a standby would fail only when it is needed.
+        try checkExists(in: context)
+        return try await context.withQueuedErrors { context in
             let processes = ProcessLauncher(context)
             defer { processes.close() }
             let console = context.console

@@ -45,24 +45,50 @@ struct CheckCommand: CheckingCommand {
         let summary = "\(CountText.text(visits.count, "member")), led by \(leader?.name ?? "no member")"
         let overview = leader?.overview ?? visits.compactMap(\.overview).first
         var diagnosis = ClusterDiagnosis(visits, alarms: [], reports: overview?.members ?? [])
+        var notes: [String] = []
         // Without a quorum the alarms cannot be read. The diagnosis has that more serious problem.
         if visits.contains(where: { $0.status?.leader != nil }), diagnosis.severity < .critical {
             do {
                 let alarms = try await context.withClient { try await $0.alarms() }
                 diagnosis = ClusterDiagnosis(visits, alarms: alarms, reports: overview?.members ?? [])
+                notes = (try? await context.withClient { try await otherKeysOfQueues($0, context) }) ?? []
             } catch let error as HoldfastError {
                 diagnosis.addFailedRead(error)
             }
         }
         return try show(
             diagnosis, summary + Advice.mirrorState(among: overview?.members ?? []),
-            leaderReason: overview?.leaderReason ?? "", context)
+            leaderReason: overview?.leaderReason ?? "", notes: notes, context)
+    }
+
+    /// A page searches 5,000 keys for queues. Monitoring runs this command often, so it does not search all of a large store.
+    private static let queuePagesMax = 200
+
+    /// Such keys are settings that do no harm, or items that no worker takes. Only the user knows which.
+    private func otherKeysOfQueues(_ client: HoldfastClient, _ context: CommandContext) async throws -> [String] {
+        var (names, pages) = (Set<Key>(), 0)
+        try await client.inspectAll(.inspectQueues, beginningWith: "") { (page: QueueListing) in
+            names.formUnion(page.queues.map { Key($0.name) })
+            pages += 1
+            return pages < Self.queuePagesMax && names.count < 1_000 ? page.next : []
+        }
+        var notes: [String] = []
+        for name in names.sorted() {
+            guard let key = try? await client.queue(name).firstOtherKey() else { continue }
+            let texts = [name, key].map { context.notation.text(key: $0.bytes) }
+            notes.append(
+                "\(texts[1]) was not put into queue \(texts[0]), so only a worker with --own-ids takes it as an item")
+        }
+        return notes
     }
 
     private func show(
-        _ diagnosis: ClusterDiagnosis, _ summary: String, leaderReason: String = "", _ context: CommandContext
+        _ diagnosis: ClusterDiagnosis, _ summary: String, leaderReason: String = "", notes: [String] = [],
+        _ context: CommandContext
     ) throws(OutputClosed) -> ExitCode {
-        let (findings, severity) = (diagnosis.findings, diagnosis.severity)
+        let (findings, severity) = (
+            diagnosis.findings + notes.map { .init(severity: .none, text: $0) }, diagnosis.severity
+        )
         let lines = findings.map { "\($0.severity == .none ? "note" : $0.severity.name): \($0.text)" }
         try context.show(
             Lines(

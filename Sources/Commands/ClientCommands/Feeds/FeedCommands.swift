@@ -55,7 +55,7 @@ private struct FeedFollowCommand: SupervisingCommand {
         "follow", ["NAME"] + KeySelection.words, child: .perhaps, "run a program for each batch of changes",
         details: """
             The program gets the changes on standard input, one JSON object in each line, with "type" (PUT or DELETE) and "kv" as `holdfast watch -w json` has them.
-            When it exits with 0 the position moves, also after SIGTERM; any other code ends this command, with that code. After a failure the last batch comes again. Its environment has
+            When it exits with 0 the position moves; any other code ends this command, with that code. After a failure, or a stop signal for the program, the last batch comes again. Its environment has
               HOLDFAST_FEED_STEP   changes; or, if the feed is new or too far behind, first reset
                                    (drop what is derived), then snapshot for each page of keys
               HOLDFAST_REVISION    the revision of the batch or the snapshot
@@ -78,7 +78,7 @@ private struct FeedFollowCommand: SupervisingCommand {
 
     init(_ line: ParsedArguments) throws(UsageError) {
         (name, range, program) = (
-            line.words[0], try KeySelection(line, at: 1).range, try SupervisedProgram(line, .repeated)
+            line.words[0], try KeySelection(line, at: 1).range, try SupervisedProgram(worker: line)
         )
         guard !name.isEmpty else { throw line.problem("NAME is empty") }
     }

@@ -4,6 +4,9 @@ internal import JSON
 
 /// `queue`: items that workers process, none of which is lost.
 enum QueueCommands {
+    static let ownIDs = Flag(
+        "own-ids", "every key directly below QUEUE/ is an item, also one that `queue put` has not added")
+
     static let group = CommandEntry(
         group: "queue", "share items among workers; the item of a worker that fails comes back",
         [
@@ -22,23 +25,23 @@ enum QueueCommands {
             QueueWorkCommand.entry, QueueListCommand.entry,
             CommandEntry(
                 "status", ["QUEUE"], "count the items, and list the failed ones",
-                examples: [.init("queue status mail", "with the first 100 failed items")]
+                flags: [ownIDs], examples: [.init("queue status mail", "with the first 100 failed items")]
             ) {
-                line throws(UsageError) in QueueStatusCommand(queue: try name(line))
+                line throws(UsageError) in QueueStatusCommand(queue: try NamedQueue(name(line), line))
             },
             CommandEntry(
                 "retry", ["QUEUE"], "put the failed items back",
-                examples: [.init("queue retry mail", "after the cause is fixed")]
+                flags: [ownIDs], examples: [.init("queue retry mail", "after the cause is fixed")]
             ) {
                 line throws(UsageError) in
-                QueueClearCommand(queue: try name(line), retries: true)
+                QueueClearCommand(queue: try NamedQueue(name(line), line), retries: true)
             },
             CommandEntry(
                 "discard", ["QUEUE"], "delete the failed items",
-                examples: [.init("queue discard mail", "the other items stay")]
+                flags: [ownIDs], examples: [.init("queue discard mail", "the other items stay")]
             ) {
                 line throws(UsageError) in
-                QueueClearCommand(queue: try name(line), retries: false)
+                QueueClearCommand(queue: try NamedQueue(name(line), line), retries: false)
             },
         ])
 
@@ -54,9 +57,23 @@ enum QueueCommands {
     }
 }
 
+/// The queue of a command line.
+private struct NamedQueue: CustomStringConvertible {
+    let name: Key
+    let hasOwnIDs: Bool
+
+    init(_ name: Key, _ line: ParsedArguments) throws(UsageError) {
+        (self.name, hasOwnIDs) = (name, try line.has(QueueCommands.ownIDs))
+    }
+
+    var description: String { "\(name)" }
+
+    func of(_ client: HoldfastClient) -> WorkQueue { hasOwnIDs ? client.queue(name).withOwnIDs() : client.queue(name) }
+}
+
 /// `queue retry` and `queue discard`.
 private struct QueueClearCommand: ClientCommand {
-    let queue: Key
+    let queue: NamedQueue
     let retries: Bool
 
     var changesData: Bool { true }
@@ -67,7 +84,7 @@ private struct QueueClearCommand: ClientCommand {
             defer { context.showProgress("") }
             do {
                 try await HoldfastClient.$waitsForRate.withValue(true) {
-                    try await client.queue(queue).removeFailed(retrying: retries) { count in
+                    try await queue.of(client).removeFailed(retrying: retries) { count in
                         done = count
                         if count.isMultiple(of: 100) { context.showProgress("\(count) items") }
                     }
@@ -107,15 +124,22 @@ private struct QueuePutCommand: ClientCommand {
 }
 
 private struct QueueStatusCommand: ClientCommand {
-    let queue: Key
+    let queue: NamedQueue
 
     func run(in context: CommandContext) async throws -> ExitCode {
         let (status, failed) = try await context.withClient {
-            (try await $0.queue(queue).status(), try await $0.queue(queue).failedItems())
+            (try await queue.of($0).status(), try await queue.of($0).failedItems())
         }
         var lines = Lines("\(status.waiting) waiting, \(status.taken) taken, \(status.failed) failed")
         let rows = failed.map { [$0.id, context.notation.text(Array($0.value.bytes.prefix(80))), $0.reason] }
         if !rows.isEmpty { lines.add(TextTable(["failed item", "value", "reason"], rows).lines) }
+        if status.otherKeys > 0 {
+            let keys = status.firstOtherKeys.map { context.notation.text(key: $0.bytes) }
+            lines.add(
+                Lines(
+                    "\(CountText.text(status.otherKeys, "other key")) left alone: \(keys.joined(separator: ", "))"
+                        + "\(status.otherKeys > keys.count ? ", …" : ""). If such keys are items, use --own-ids"))
+        }
         let items: [JSONValue] = failed.map {
             .members(["id": .text($0.id), "value": .bytes($0.value.bytes), "reason": .text($0.reason)])
         }
@@ -124,6 +148,9 @@ private struct QueueStatusCommand: ClientCommand {
             json: .members([
                 "waiting": .number(status.waiting), "taken": .number(status.taken), "failed": .number(status.failed),
                 "failed_items": .array(items),
+                "other_keys": status.otherKeys == 0 ? nil : .number(status.otherKeys),
+                "first_other_keys": status.otherKeys == 0
+                    ? nil : .array(status.firstOtherKeys.map { .bytes($0.bytes) }),
             ]),
             table: TextTable(
                 ["waiting", "taken", "failed"], [["\(status.waiting)", "\(status.taken)", "\(status.failed)"]]))
@@ -135,7 +162,8 @@ private struct QueueWorkCommand: SupervisingCommand {
     private static let attempts = Flag(
         "attempts", .number(in: 1...1_000_000), "attempts before an item counts as failed (default: 5)")
     private static let delay = Flag(
-        "retry-delay", .timeLimit, "time after a failed attempt until the next one (default: 0s)")
+        "retry-delay", .timeLimit,
+        "time after a failed attempt until the next one (default: pauses that double from 1s to 30s)")
     private static let limit = Flag("limit", .number(in: 1...Int.max), "exit after N attempts (default: no limit)")
 
     static let entry = CommandEntry(
@@ -145,17 +173,17 @@ private struct QueueWorkCommand: SupervisingCommand {
             by any worker. Its environment has HOLDFAST_ITEM, an ID that is the same in all attempts, and HOLDFAST_ATTEMPT, which counts them from 1.
             HOLDFAST_ITEM_TOKEN is the fencing token: a number that rises with each attempt. HOLDFAST_FENCE makes the cluster reject writes of `holdfast` commands
             once another worker may have the item.
-            When this command is stopped, the program gets SIGTERM, after --finish. It must then exit with 0 only if the item is done. Otherwise the attempt does not count.
+            When this command is stopped, the program has --finish to complete the item. Once it may have got a stop signal, the item comes again whatever the exit code, and the attempt does not count.
             If the cluster does not respond for three quarters of --ttl, the program gets SIGTERM, and is killed before another worker can get the item.
             """,
         flags: [
-            attempts, delay, limit, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag,
+            attempts, delay, limit, QueueCommands.ownIDs, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag,
             SupervisedProgram.finishFlag,
         ],
-        examples: [.init("queue work mail --retry-delay 30s -- ./send.sh", "start as many workers as you need")]
+        examples: [.init("queue work mail -- ./send.sh", "start as many workers as you need")]
     ) { line throws(UsageError) in try QueueWorkCommand(line) }
 
-    private let queue: Key
+    private let queue: NamedQueue
     private let retries: WorkQueue.Retries
     private let limit: Int
     private let program: SupervisedProgram
@@ -163,16 +191,18 @@ private struct QueueWorkCommand: SupervisingCommand {
     var formats: [OutputFormat] { [.simple] }
 
     init(_ line: ParsedArguments) throws(UsageError) {
-        (queue, program) = (try QueueCommands.nameForWorkers(line), try SupervisedProgram(line, .repeated))
+        (queue, program) = (
+            try NamedQueue(QueueCommands.nameForWorkers(line), line), try SupervisedProgram(worker: line)
+        )
         retries = WorkQueue.Retries(
-            attempts: try line.value(of: Self.attempts) ?? 5, delay: try line.value(of: Self.delay) ?? .zero)
+            attempts: try line.value(of: Self.attempts) ?? 5, delay: try line.value(of: Self.delay))
         limit = try line.value(of: Self.limit) ?? .max
     }
 
     func run(in context: CommandContext) async throws -> ExitCode {
         try await program.serve(in: context) { runner, client in
             var (left, knowsTokens) = (limit, false)
-            try await client.queue(queue).work(retries, timeToLive: program.timeToLive, while: { left > 0 }) {
+            try await queue.of(client).work(retries, timeToLive: program.timeToLive, while: { left > 0 }) {
                 item, session in
                 var variables = [
                     "HOLDFAST_ITEM": item.id, "HOLDFAST_ATTEMPT": "\(item.attempt)",
@@ -191,8 +221,8 @@ private struct QueueWorkCommand: SupervisingCommand {
                 if knowsTokens { variables[CommandContext.fenceVariable] = context.fenceText(adding: item.token) }
                 do {
                     try await runner.runToCompletion(in: session, variables: variables, input: item.value.bytes)
-                } catch let error as CommandError {
-                    // The program cannot be started, and every item would fail.
+                } catch  where error is CommandError || error is HoldfastError {
+                    // The program cannot be started, or was stopped in an outage. Neither is the item's fault.
                     throw WorkQueue.UnfitWorker(error)
                 }
             }

@@ -16,13 +16,15 @@ struct TopicConsumeCommand: SupervisingCommand {
         FlagValueType(placeholder: "N|NAME", allowed: "the number of a word, or the name of a JSON member") {
             MessageKey($0)
         }, "with --group: messages with the same Nth word, or the same JSON member such as customer.id, stay in order")
+    private static let isKeyOptional = Flag(
+        "key-optional", "with --key-field: messages without that field share one partition, instead of failing")
 
     static let entry = CommandEntry(
         "consume", ["TOPIC", "CONSUMER"], child: .perhaps,
         "run a program for each message, and commit when it succeeds",
         details: """
             The program gets one message on standard input, or with --batch those that have arrived. With -w json each is a line as `holdfast topic subscribe -w json` prints it.
-            When it exits with 0 the position moves, also after SIGTERM. After any other code the failure is reported, and the message comes again, with pauses from 1 to 30
+            When it exits with 0 the position moves, unless it may have got a stop signal. After any other code the failure is reported, and the message comes again, with pauses from 1 to 30
             seconds; a batch is halved. No message is skipped, and after a crash the last run is repeated. Its environment has
               HOLDFAST_OFFSET      the offset of the message, or of the first one
               HOLDFAST_ATTEMPT     1, and more after each failure of that message in this process
@@ -33,7 +35,8 @@ struct TopicConsumeCommand: SupervisingCommand {
             --partitions and --key-field. A new consumer starts with the oldest message. The command waits through outages.
             """,
         flags: [
-            batch, isGroup, partitions, key, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag,
+            batch, isGroup, partitions, key, isKeyOptional, SupervisedProgram.timeToLiveFlag,
+            SupervisedProgram.graceFlag,
             SupervisedProgram.finishFlag,
         ],
         examples: [
@@ -52,18 +55,21 @@ struct TopicConsumeCommand: SupervisingCommand {
     /// Nil without a group.
     private let partitions: Int?
     private let key: MessageKey?
+    private let isKeyOptional: Bool
     private let program: SupervisedProgram
 
     var formats: [OutputFormat] { [.simple, .json] }
 
     init(_ line: ParsedArguments) throws(UsageError) {
-        (topic, consumer, program) = (line.words[0], line.words[1], try SupervisedProgram(line, .repeated))
+        (topic, consumer, program) = (line.words[0], line.words[1], try SupervisedProgram(worker: line))
         (batchMax, key) = (try line.value(of: Self.batch), try line.value(of: Self.key))
         let (isGroup, count) = (try line.has(Self.isGroup), try line.value(of: Self.partitions))
         guard !consumer.isEmpty else { throw line.problem("CONSUMER is empty") }
         guard isGroup || count == nil && key == nil else {
             throw line.problem("--\(count == nil ? Self.key.name : Self.partitions.name) needs --group")
         }
+        isKeyOptional = try line.has(Self.isKeyOptional)
+        guard key != nil || !isKeyOptional else { throw line.problem("--key-optional needs --key-field") }
         partitions = isGroup ? count ?? 8 : nil
     }
 
@@ -77,18 +83,7 @@ struct TopicConsumeCommand: SupervisingCommand {
                 }
             }
             var keyOfMessage: (@Sendable (Message) -> Value)?
-            if let key {
-                let hasWarned = Atomic(false)
-                keyOfMessage = { message in
-                    let bytes = key.bytes(in: message.value.bytes)
-                    if bytes.isEmpty, !hasWarned.exchange(true, ordering: .relaxed) {
-                        runner.note(
-                            "warning: the message at offset \(message.offset) lacks the --key-field. All such messages share one partition"
-                        )
-                    }
-                    return Value(bytes)
-                }
-            }
+            if let key { keyOfMessage = { Value(key.bytes(in: $0.value.bytes)) } }
             try await topic.withShares(
                 inGroup: consumer, partitions: partitions, timeToLive: program.timeToLive, key: keyOfMessage,
                 division: "-of-\(partitions)" + (key.map { "-by-\($0)" } ?? "")
@@ -112,8 +107,21 @@ struct TopicConsumeCommand: SupervisingCommand {
         var pause: Int { min(1 << min(attempt - 1, 5), 30) }
     }
 
-    /// Each retry begins at the stored position, so that `topic reset` can skip a message meanwhile.
+    /// A program may finish at a stop, and when its partition moves. A reset does not wait for it: that is how one that hangs is skipped.
     private func consume(_ share: ConsumerShare, _ runner: ProgramRunner, _ context: CommandContext) async throws {
+        let isLeaving = Atomic(false)
+        try await withTaskCancellationHandler {
+            try await consume(share, runner, context) { isLeaving.load(ordering: .acquiring) }
+        } onCancel: {
+            isLeaving.store(true, ordering: .releasing)
+        }
+    }
+
+    /// Each retry begins at the stored position, so that `topic reset` can skip a message meanwhile.
+    private func consume(
+        _ share: ConsumerShare, _ runner: ProgramRunner, _ context: CommandContext,
+        mayFinish: @escaping @Sendable () -> Bool
+    ) async throws {
         var retries = Retries()
         while true {
             do {
@@ -127,10 +135,11 @@ struct TopicConsumeCommand: SupervisingCommand {
                     ]
                     variables["HOLDFAST_PARTITION"] = share.partition.map(String.init)
                     try await runner.runToCompletion(
-                        in: share.session, variables: variables, input: try input(messages, context))
+                        in: share.session, variables: variables, input: try input(messages, context),
+                        isWanted: mayFinish)
                     if last >= retries.limit?.through ?? .max { retries.limit = nil }
                 }
-            } catch let failure where failure is ProgramRunner.Failure || failure is LineBreak {
+            } catch let failure where failure is ProgramRunner.Failure || failure is UnfitMessage {
                 let (run, pause) = (retries.run, retries.pause)
                 let subject = run.count == 1 ? "offset \(run.first)" : "offsets \(run.first) to \(run.last)"
                 let advice = run.count == 1 ? ". To skip it: \(reset(share.consumer)) --to \(run.first + 1)" : ""
@@ -155,15 +164,26 @@ struct TopicConsumeCommand: SupervisingCommand {
         "holdfast topic reset \(ShellWord.quoted(topic)) \(ShellWord.quoted(consumer))"
     }
 
-    private struct LineBreak: Error, CustomStringConvertible {
-        let description = "a message has a line break, so a batch of lines cannot have it; add -w json or --base64"
+    /// A message that no program can get as it was asked for. It counts as one that fails.
+    private struct UnfitMessage: Error, CustomStringConvertible {
+        static let lineBreak = Self(
+            description: "a message has a line break, so a batch of lines cannot have it; add -w json or --base64")
+        static let missingKey = Self(
+            description:
+                "a message lacks the --key-field, so its order cannot be kept; if such messages are expected, add --key-optional"
+        )
+
+        let description: String
     }
 
-    private func input(_ messages: [Message], _ context: CommandContext) throws(LineBreak) -> [UInt8] {
+    private func input(_ messages: [Message], _ context: CommandContext) throws(UnfitMessage) -> [UInt8] {
+        if let key, !isKeyOptional, messages.contains(where: { key.bytes(in: $0.value.bytes).isEmpty }) {
+            throw .missingKey
+        }
         let (isJSON, notation) = (context.options.format == .json, context.options.notation)
         let texts = messages.map { isJSON ? $0.json.encoded : notation.write($0.value.bytes) }
         guard batchMax != nil || isJSON else { return texts[0] }
-        guard !texts.contains(where: { $0.contains(UInt8(ascii: "\n")) }) else { throw LineBreak() }
+        guard !texts.contains(where: { $0.contains(UInt8(ascii: "\n")) }) else { throw .lineBreak }
         var lines = Lines()
         for text in texts { lines.add(text) }
         return lines.bytes

@@ -4,6 +4,7 @@
 
 internal import Holdfast
 internal import JSON
+internal import LinuxSystem
 internal import Synchronization
 
 /// `topic subscribe`: prints the messages of a topic.
@@ -14,6 +15,12 @@ struct TopicSubscribeCommand: ClientCommand {
         "consumer", .text("NAME"),
         "continue after the last message of this consumer, and commit each message as soon as it is printed; a new consumer starts with the oldest message"
     )
+    private static let isAtMostOnce = Flag(
+        "at-most-once",
+        "with --consumer: commit messages before they are printed, also into a pipe; those that its reader does not process are lost"
+    )
+    /// What one commit covers, and so what is lost at most if this process is killed.
+    private static let batchMax = 100
     private static let limit = Flag("limit", .number(in: 1...Int.max), "exit after N messages (default: no limit)")
     private static let isBrief = Flag("no-follow", "exit after the newest message instead of waiting for further ones")
 
@@ -22,9 +29,9 @@ struct TopicSubscribeCommand: ClientCommand {
         details: """
             Prints each message once and in order, even if members fail meanwhile; -w json also prints the offsets. If the next message is no longer kept, the command
             fails instead of skipping it. A later run with the same --consumer continues after the last printed message. If a run was killed, the next one may print its last messages again.
-            A message counts as done when it is printed, so one that a program in a pipe fails to process is lost. For that use `holdfast topic consume`.
+            --consumer prints only to a terminal or a file, unless --at-most-once is given. To process messages with a program, use `holdfast topic consume`.
             """,
-        flags: [start, consumer, limit, isBrief],
+        flags: [start, consumer, isAtMostOnce, limit, isBrief],
         examples: [
             .init("topic subscribe events", "new messages"),
             .init("topic subscribe events --from oldest --no-follow", "all stored messages"),
@@ -36,6 +43,7 @@ struct TopicSubscribeCommand: ClientCommand {
     let start: Topic.Start
     let limit: Int
     let mustFollow: Bool
+    let isAtMostOnce: Bool
 
     init(_ line: ParsedArguments) throws(UsageError) {
         try line.reject([Self.start, Self.consumer])
@@ -44,6 +52,8 @@ struct TopicSubscribeCommand: ClientCommand {
         start = try line.value(of: Self.start) ?? consumer.map { .consumer($0) } ?? .next
         limit = try line.value(of: Self.limit) ?? .max
         mustFollow = try !line.has(Self.isBrief)
+        isAtMostOnce = try line.has(Self.isAtMostOnce)
+        guard consumer != nil || !isAtMostOnce else { throw line.problem("--at-most-once needs --consumer") }
         if case .consumer(let name) = start, !(1...200).contains(name.utf8.count) {
             throw line.problem("--consumer: use a name of 1 to 200 bytes")
         }
@@ -62,7 +72,15 @@ struct TopicSubscribeCommand: ClientCommand {
     private let output = Output()
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        try await context.withClient { client in
+        if case .consumer(let name) = start, !isAtMostOnce, context.console.isOutputPiped {
+            throw CommandError(
+                """
+                --consumer would commit messages that the reader of the pipe may never process. Nothing was changed.
+                To process each message: holdfast topic consume \(ShellWord.quoted(topic)) \(ShellWord.quoted(name)) -- PROGRAM
+                If messages may be lost, add --at-most-once.
+                """, code: .usage)
+        }
+        return try await context.withClient { client in
             let topic = client.topic(topic)
             var end: Int64?
             // An error that lasts comes again below.
@@ -125,7 +143,7 @@ struct TopicSubscribeCommand: ClientCommand {
             race.addTask { @Sendable in
                 try await printMessages(of: topic, until: end, context, commits) { message in
                     hasBegun.store(true, ordering: .relaxed)
-                    commits?.processed(message)
+                    if !isAtMostOnce { commits?.processed(message) }
                 }
                 return true
             }
@@ -151,6 +169,15 @@ struct TopicSubscribeCommand: ClientCommand {
         var (end, printed) = (end, 0)
         try await topic.withMessages(from: start) { messages in
             commits?.follow(messages)
+            while isAtMostOnce, let commits {
+                let batch = try await commits.commitNext(of: messages, atMost: min(limit - printed, Self.batchMax))
+                for message in batch {
+                    try print(message, context)
+                    reported(message)
+                }
+                printed += batch.count
+                if printed == limit || end ?? .max <= batch[batch.count - 1].offset { return }
+            }
             for try await message in messages {
                 #if Mutations
                     if end ?? .max < message.offset, hasMutation(.noFollowWaitsForDeleted) { end = nil }
@@ -159,9 +186,7 @@ struct TopicSubscribeCommand: ClientCommand {
                 if end ?? .max < message.offset { end = try await topic.newestOffset() ?? message.offset }
                 try Task.checkCancellation()
                 commits?.began(message)
-                output.writingSince.withLock { $0 = .now }
-                defer { output.writingSince.withLock { $0 = nil } }
-                try show(message, context)
+                try print(message, context)
                 reported(message)
                 printed += 1
                 if printed == limit || end ?? .max <= message.offset { return }
@@ -169,7 +194,9 @@ struct TopicSubscribeCommand: ClientCommand {
         }
     }
 
-    private func show(_ message: Message, _ context: CommandContext) throws(OutputClosed) {
+    private func print(_ message: Message, _ context: CommandContext) throws(OutputClosed) {
+        output.writingSince.withLock { $0 = .now }
+        defer { output.writingSince.withLock { $0 = nil } }
         let notation = context.notation
         var line = Lines()
         line.add(notation.write(message.value.bytes))
@@ -179,6 +206,11 @@ struct TopicSubscribeCommand: ClientCommand {
                 ["offset", "revision", "message"],
                 [["\(message.offset)", "\(message.revision)", notation.text(message.value.bytes)]]))
     }
+}
+
+extension Console {
+    /// Only the streams of the process have input that arrives later.
+    fileprivate var isOutputPiped: Bool { readArrived != nil && Terminal.isPiped(.output) }
 }
 
 extension FlagValueType where Value == Topic.Start {

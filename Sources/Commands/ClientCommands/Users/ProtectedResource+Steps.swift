@@ -1,6 +1,20 @@
 internal import EtcdAPI
 
 extension ProtectedResource {
+    /// The part of an earlier release's grant of this queue that covers other queues. A new grant or a revocation removes it.
+    func formerItems(in current: [Permission]) -> [Permission] {
+        func granted(_ wanted: Permission) -> Permission? {
+            current.first { $0.key == wanted.key && $0.rangeEnd == wanted.rangeEnd }
+        }
+        let wanted = permissions(.read)
+        guard let own = granted(wanted[0]), let whole = formerItems(own.kind) else { return [] }
+        let inParts = parts(of: whole).reversed().compactMap(granted)
+        guard inParts.isEmpty else { return inParts }
+        // Beside the range of the items it was granted for another reason.
+        let hasItems = granted(wanted[1]) != nil || granted(parts(of: wanted[1])[0]) != nil
+        return !hasItems && granted(whole)?.kind == own.kind ? [whole] : []
+    }
+
     /// The permissions to grant or to revoke, at least one. None of them replaces one that the role has for another reason: a range
     /// that is in use is granted in ``parts(of:)``.
     ///

@@ -65,10 +65,22 @@ struct ProtectedResource: Hashable, Sendable {
         case .group: [allow(.prefix(key("\0holdfast/partition/", "/")))]
         case .fence: [allow(single(key("\0holdfast/fence/")))]
         case .feed: [allow(.prefix(key(lock + "holdfast/feeds/", "\0"))), allow(single(key("holdfast/feeds/")))]
+        case .queue where isPrefix: [allow(.prefix(key(lock + "holdfast/queues/"))), allow(.prefix(key("")))]
         case .queue:
-            [allow(.prefix(key(lock + "holdfast/queues/", "\0")))]
-                + (isPrefix ? [""] : ["/", ".taken/", ".attempts/", ".failed/"]).map { allow(.prefix(key("", $0))) }
+            [
+                allow(.prefix(key(lock + "holdfast/queues/", "\0"))),
+                Permission(
+                    kind: access, key: key("", "/").bytes + ItemID.newRange.start,
+                    rangeEnd: key("", "/").bytes + ItemID.newRange.end),
+            ] + [".taken/", ".attempts/", ".failed/"].map { allow(.prefix(key("", $0))) }
         }
+    }
+
+    /// What releases up to 0.3.0 granted instead of the range of a queue's items: all keys below its name. Nil for other resources.
+    func formerItems(_ access: Permission.Kind) -> Permission? {
+        guard kind == .queue, !isPrefix else { return nil }
+        let bounds = KeyRange.prefix(Key(name + "/".utf8)).bounds
+        return Permission(kind: access, key: bounds.key, rangeEnd: bounds.end)
     }
 
     /// The same keys in other ranges, which only this kind of resource uses. A role has one permission for each range, and may have
@@ -165,12 +177,9 @@ struct ResourcePermissionCommand: ResponseCommand {
         guard access != nil else {
             let sentence = "Permission of \(resource.description(context.notation)) is revoked from role \(role)"
             return try await CallCommand(sentence) { client in
-                let response = try await send(steps(with: client)) {
-                    try await client.change(
-                        .roleRevokePermission,
-                        AuthRoleRevokePermissionRequest(role: role, key: $0.key, rangeEnd: $0.rangeEnd))
-                        as AuthRoleRevokePermissionResponse
-                }
+                let current = try await permissions(with: client)
+                let steps = resource.formerItems(in: current) + resource.steps(to: nil, from: current)
+                let response = try await send(steps) { try await revoke($0, with: client) }
                 try? await noteRemaining(client, context)
                 return response
             }.run(in: context)
@@ -179,9 +188,26 @@ struct ResourcePermissionCommand: ResponseCommand {
     }
 
     func grant(with client: HoldfastClient) async throws -> AuthRoleGrantPermissionResponse {
-        try await send(steps(with: client)) {
+        let current = try await permissions(with: client)
+        let response = try await send(resource.steps(to: access, from: current)) {
             try await client.change(.roleGrantPermission, AuthRoleGrantPermissionRequest(name: role, permission: $0))
         }
+        for former in resource.formerItems(in: current) {
+            do throws(HoldfastError) { _ = try await revoke(former, with: client) } catch {
+                throw CommandError(
+                    "\(error.message)\nThe role may still have all keys below the queue's name: see `holdfast role get`, and revoke those."
+                )
+            }
+        }
+        return response
+    }
+
+    private func revoke(_ permission: Permission, with client: HoldfastClient) async throws(HoldfastError)
+        -> AuthRoleRevokePermissionResponse
+    {
+        try await client.change(
+            .roleRevokePermission,
+            AuthRoleRevokePermissionRequest(role: role, key: permission.key, rangeEnd: permission.rangeEnd))
     }
 
     /// Another grant may have replaced a part of the resource's permissions.
@@ -190,14 +216,13 @@ struct ResourcePermissionCommand: ResponseCommand {
         let own = resource.permissions(.read).map { [$0.key, $0.rangeEnd] }
         for left in found.permissions where own.contains([left.key, left.rangeEnd]) {
             context.note(
-                "warning: role \(role) still has a permission for \(context.notation.text(left.key, left.rangeEnd)), which differs from that grant: revoke these keys too"
+                "note: role \(role) keeps its separate permission for \(context.notation.text(left.key, left.rangeEnd))"
             )
         }
     }
 
-    private func steps(with client: HoldfastClient) async throws -> [Permission] {
-        let role: AuthRoleGetResponse = try await client.ask(.roleGet, AuthRoleGetRequest(role: role))
-        return resource.steps(to: access, from: role.permissions)
+    private func permissions(with client: HoldfastClient) async throws -> [Permission] {
+        try await client.ask(.roleGet, AuthRoleGetRequest(role: role)).permissions
     }
 
     private func send<Response>(

@@ -16,27 +16,29 @@ final class FencedLocksService: Service {
     var routes: [Route] {
         [
             Route(.locksAcquire) { [self] request, call throws(RequestError) in
-                try write(.acquire(try lockRequest(request)), with: request.transaction, call)
+                try write(.acquire(try lockRequest(request, call)), with: request.transaction, call)
             },
             Route(.locksRelease) { [self] request, call throws(RequestError) in
-                try write(.release(try queue(request.name), token: request.token), with: request.transaction, call)
+                try write(
+                    .release(try queue(request.name, call), token: request.token), with: request.transaction, call)
             },
             Route(.locksKeep) { [self] request, call throws(RequestError) in
                 guard request.milliseconds <= FencedLockLimits.keptMillisecondsMax else {
                     throw RequestError(.invalidArgument, "holdfast: a lock can be kept for at most 31 days")
                 }
                 try write(
-                    .keep(try queue(request.name), token: request.token, milliseconds: request.milliseconds), with: [],
+                    .keep(try queue(request.name, call), token: request.token, milliseconds: request.milliseconds),
+                    with: [],
                     call)
             },
             Route(.locksWait) { [self] request, call throws(RequestError) in
-                let queue = try self.queue(request.name)
+                let queue = try self.queue(request.name, call)
                 member.read(call) { [unowned self] () throws(RequestError) in
                     try wait(for: queue, token: request.token, call)
                 }
             },
             Route(.locksDescribe) { [self] request, call throws(RequestError) in
-                let queue = try self.queue(request.name)
+                let queue = try self.queue(request.name, call)
                 member.list(call) { [unowned self] () throws(RequestError) in try describe(queue, call) }
             },
         ]
@@ -67,17 +69,28 @@ final class FencedLocksService: Service {
         try member.write(.registry(.hold(command), member.attachedTransaction(transaction)), call)
     }
 
-    private func queue(_ name: String) throws(RequestError) -> FencedLockQueue {
+    private func queue(_ name: String, _ call: Call) throws(RequestError) -> FencedLockQueue {
         guard let queue = FencedLockQueue(Array(name.utf8)) else {
             throw RequestError(
                 .invalidArgument,
                 "holdfast: a lock name must have 1 to \(FencedLockLimits.nameBytesMax) bytes, none of them zero"
             )
         }
+        if let topic = Self.nestedTopic(ofConsumerLock: queue.name) {
+            try member.requireReadable(KeyRange(key: topic.recordKey), call)
+        }
         return queue
     }
 
-    private func lockRequest(_ request: AcquireRequest) throws(RequestError) -> FencedLockRequest {
+    /// A consumer's lock is `holdfast/consumers/TOPIC/CONSUMER`. No range of keys has the locks of `orders` without those of `orders/eu`,
+    /// so these need permission for their topic too.
+    private static func nestedTopic(ofConsumerLock name: [UInt8]) -> Topic? {
+        let (prefix, slash) = ("holdfast/consumers/".utf8, UInt8(ascii: "/"))
+        guard name.starts(with: prefix), let end = name.lastIndex(of: slash), end > prefix.count else { return nil }
+        return name[prefix.count..<end].contains(slash) ? Topic(Array(name[prefix.count..<end])) : nil
+    }
+
+    private func lockRequest(_ request: AcquireRequest, _ call: Call) throws(RequestError) -> FencedLockRequest {
         let mode: FencedLockEntry.Mode
         switch request.mode {
         case .exclusive: mode = .exclusive
@@ -100,7 +113,7 @@ final class FencedLocksService: Service {
             )
         }
         return FencedLockRequest(
-            try queue(request.name), mode, lease: LeaseID(request.lease), mayWait: !request.tryOnly,
+            try queue(request.name, call), mode, lease: LeaseID(request.lease), mayWait: !request.tryOnly,
             delayMilliseconds: request.delayMilliseconds, label: Array(request.label.utf8))
     }
 

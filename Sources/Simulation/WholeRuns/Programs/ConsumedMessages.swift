@@ -23,7 +23,7 @@ struct ConsumedMessages: Sendable {
 
     func check(_ input: [UInt8], of program: SimulatedProgram) {
         let messages = String(decoding: input, as: UTF8.self).split(separator: "\n").map(String.init)
-        var done = Set(runs.value.filter { $0.program.record.value.code == 0 }.flatMap(\.messages))
+        var done = Set(runs.value.filter { $0.program.record.value.doneAt != nil }.flatMap(\.messages))
         runs.change { $0.append((messages, program)) }
         for message in messages {
             let (own, key) = (offsets.value[message] ?? 0, isGroup ? message.prefix { $0 != " " } : "")

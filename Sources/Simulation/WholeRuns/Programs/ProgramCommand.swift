@@ -15,6 +15,8 @@ final class ProgramCommand: ProgramLauncher {
         var programs: [SimulatedProgram] = []
         var errors = ""
         var stoppedAt: Duration?
+        /// When a signal for all its processes reaches the last of them.
+        var broadcastAt: Duration?
         var unhealthySince: Duration?
         /// Whether it has ended without any fault.
         var wasUndisturbed = false
@@ -42,14 +44,15 @@ final class ProgramCommand: ProgramLauncher {
         (self.job, self.label, self.worker, self.workload) = (job, label, worker, workload)
         (began, pauses) = (worker.host.now, worker.host.pausesOfCaller)
         let (health, delay) = ("--health=check", "--lock-delay=\(Self.lockDelay.components.seconds)s")
+        let finish = worker.pick(["--finish=0s", "--finish=1s"])
         let choices: [String] =
             switch job {
             case .lock: [health, delay, "--min-hold=\(Self.minimumTime.components.seconds)s"]
             case .elect: [health, delay]
             case .service: [health, "--keep-running"]
             case .partition: ["--rejoin=0s"]
-            case .feed, .queue: ["--finish=1s"]
-            case .consume: ["--finish=1s", "--batch=4"]
+            case .feed, .queue: [finish]
+            case .consume: [finish, "--batch=4"]
             }
         let chosen = (choices + ["--grace=2s"]).filter { _ in worker.happens(oneIn: 3) }
         flags = chosen + (chosen.contains(health) ? ["--health-interval=500ms"] : []) + ["--ttl=\(worker.pick([3, 5]))"]
@@ -110,9 +113,35 @@ final class ProgramCommand: ProgramLauncher {
             try await worker.pause(upTo: .seconds(4))
             workload.checkHealth(of: self)
         }
+        let signalsPrograms = job.isWorker && worker.happens(oneIn: 2)
+        if signalsPrograms, worker.happens(oneIn: 2) { try await beginBroadcast() }
         record.change { [now = worker.host.now] in $0.stoppedAt = now }
         for _ in 0...worker.draw(below: 2) { _ = signals.report(.terminate) }
+        if signalsPrograms { for program in record.value.programs { program.terminate() } }
         if worker.happens(oneIn: 2) { try await workload.removeEntry(of: self) }
+    }
+
+    /// As systemd does with all processes of a unit. The programs may be first, by less than the command waits for that.
+    private func beginBroadcast() async throws {
+        let (now, running) = (worker.host.now, record.value.programs.filter(\.isRunning))
+        let lead = worker.happens(oneIn: 2) ? running.map { (now - $0.began) / 8 }.min() ?? .zero : .zero
+        record.change { $0.broadcastAt = now + min(lead, .milliseconds(100)) }
+        guard lead > .zero else { return }
+        for program in running { program.terminate() }
+        try await worker.client.clock.sleep(for: min(lead, .milliseconds(100)))
+    }
+
+    var broadcast: Broadcast {
+        record.value.broadcastAt.map { $0 <= worker.host.now } == true ? .seen(.terminate) : .absent
+    }
+
+    /// Whether the program is done, and the command can tell that no stop signal has reached it.
+    func mustCount(_ program: SimulatedProgram) -> Bool {
+        let (own, run) = (record.value, program.record.value)
+        guard let end = run.doneAt, own.broadcastAt == nil, !run.signals.contains(.terminate) else { return false }
+        // The command waits a moment after each program.
+        return !program.handles(.terminate)
+            || own.stoppedAt.map { max($0 - end, end - $0) > LifeCycle.reactionTime * 2 } ?? true
     }
 
     func start(_ start: ProgramStart) -> any SupervisedProcess {

@@ -8,6 +8,7 @@ internal import Workloads
 extension ProgramWorkload {
     /// Compares a program with the earlier ones that relied on the same thing.
     func begin(_ program: SimulatedProgram, of command: ProgramCommand) {
+        if [.queue, .feed].contains(command.job) { runs.change { $0.append(program) } }
         guard !host.isCallerDead else { return }
         guard command.job != .service else {
             if registration(command)?.version ?? 0 > 1 {
@@ -53,7 +54,7 @@ extension ProgramWorkload {
         for (before, after) in zip(runs, runs.dropFirst()) where before.command.job == .queue && !hasRecovered.value {
             guard before.command.record.value.wasUndisturbed else { continue }
             let attempts = [before, after].map { Int($0.program.variables["HOLDFAST_ATTEMPT"] ?? "") ?? 0 }
-            if before.program.record.value.code == 0 {
+            if before.command.mustCount(before.program) {
                 host.violate(.itemsOnce, "the item of \(subject) comes again after exit code 0")
             }
             if attempts[1] == attempts[0] + 1, isCalm(since: before.command.began) {
@@ -140,11 +141,35 @@ extension ProgramWorkload {
         guard isUnhealthy || isStopped || isDone, !record.errors.contains("starting again with a new session") else {
             return host.violate(.command, "without a fault \(summary)")
         }
+        try await checkUnfinishedWork(of: command)
         let isLeft = try await hasEntry(command)
         guard command.isUndisturbed else { return }
         if isLeft { host.violate(.leftBehind, "its entry is still there when \(summary)") }
         command.record.change { $0.wasUndisturbed = true }
         for item in record.programs.compactMap({ $0.variables["HOLDFAST_ITEM"] }) { checkAttempts(of: "queue \(item)") }
+    }
+
+    /// The work of a program that a signal has ended must still be there, unless another run has done it.
+    private func checkUnfinishedWork(of command: ProgramCommand) async throws {
+        guard let program = command.record.value.programs.last, program.record.value.doneAt == nil else { return }
+        let (client, item) = (command.worker.client, program.variables["HOLDFAST_ITEM"])
+        let isGone: Bool
+        if let item {
+            isGone = try await client.get(Key("\(Self.name)-queue/\(item)")).content == nil
+        } else {
+            guard program.variables["HOLDFAST_FEED_STEP"] == "changes",
+                let revision = program.variables["HOLDFAST_REVISION"].flatMap({ Int64($0) })
+            else { return }
+            isGone = try await client.changeFeeds().contains { $0.name == Self.name && $0.position.number >= revision }
+        }
+        let isDone = runs.value.contains { run in
+            run.variables["HOLDFAST_ITEM"] == item
+                && run.record.value.doneAt != nil
+                && (item != nil || run.began >= program.began)
+        }
+        if isGone, !isDone, command.isUndisturbed, !hasRecovered.value, !host.isRecovering {
+            host.violate(.itemsDone, "a stop of `\(command.job)` has completed work that no program has finished")
+        }
     }
 
     /// Other workloads cause these without a fault.

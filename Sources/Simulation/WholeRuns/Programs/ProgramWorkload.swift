@@ -5,7 +5,12 @@ internal import Workloads
 
 /// Runs the commands that run programs, and stops and starts them as deployments do. The programs are simulated.
 final class ProgramWorkload: Workload {
-    enum Job: CaseIterable { case lock, elect, service, partition, feed, queue, consume }
+    enum Job: CaseIterable {
+        case lock, elect, service, partition, feed, queue, consume
+
+        /// Whether the exit code of its program says that a piece of work is done.
+        var isWorker: Bool { [.feed, .queue, .consume].contains(self) }
+    }
 
     static let survivesRecovery = true
     static let needsNewestLevel = true
@@ -14,6 +19,8 @@ final class ProgramWorkload: Workload {
     let host: WorkloadHost
     /// The programs so far, by what they rely on.
     let programs = Guarded<[String: [(program: SimulatedProgram, command: ProgramCommand)]]>([:])
+    /// All runs for items and for batches of the feed.
+    let runs = Guarded<[SimulatedProgram]>([])
     /// Whether the cluster has been replaced, which may repeat items and shorten delays.
     let hasRecovered = Guarded(false)
     let consumed: ConsumedMessages

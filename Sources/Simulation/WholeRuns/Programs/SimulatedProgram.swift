@@ -5,11 +5,14 @@ internal import Workloads
 
 /// Stands in for a child process, which a simulation does not have. It may have started another that outlives it.
 final class SimulatedProgram: SupervisedProcess {
-    /// What it does at SIGTERM.
-    enum Reaction: CaseIterable { case dies, ignores, finishesAtOnce }
+    /// What it does at SIGTERM. One that exits has its usual code, although it is not done.
+    enum Reaction: CaseIterable { case dies, ignores, exits }
 
     struct Record {
         var code: Int32?
+        /// When it has succeeded with all its work.
+        var doneAt: Duration?
+        /// Those from its command.
         var signals: [Signal] = []
         var childEnd = Duration.zero
         /// When its machine was killed, if the program ran until then.
@@ -51,11 +54,21 @@ final class SimulatedProgram: SupervisedProcess {
         if signal == .kill || isDead { return exit(137) }
         guard signal == .terminate else { return }
         onTerminate()
+        terminate()
+    }
+
+    func handles(_ signal: Signal) -> Bool { plan.reaction != .dies }
+
+    /// What SIGTERM does, whoever has sent it.
+    func terminate() {
         if plan.reaction != .ignores { exit(plan.reaction == .dies ? 143 : plan.code) }
     }
 
-    private func exit(_ code: Int32) {
-        record.change { $0.code = $0.code ?? code }
+    private func exit(_ code: Int32, isAtEnd: Bool = false) {
+        record.change { [now = worker.host.now] record in
+            if record.code == nil, code == 0, isAtEnd { record.doneAt = now }
+            record.code = record.code ?? code
+        }
         end.continuation.finish()
     }
 
@@ -63,7 +76,9 @@ final class SimulatedProgram: SupervisedProcess {
 
     func exitCode() async -> Int32 {
         await withoutCancellation { [self] in
-            async let _ = { if (try? await HoldfastClock().sleep(for: plan.time)) != nil { exit(plan.code) } }()
+            async let _ = {
+                if (try? await HoldfastClock().sleep(for: plan.time)) != nil { exit(plan.code, isAtEnd: true) }
+            }()
             for await _ in end.stream {}
             return record.value.code ?? 0
         }

@@ -1,0 +1,14 @@
+extension OffsetCommitter {
+    /// Waits for messages, and returns those that have arrived once they are committed. No later reader gets them.
+    package func commitNext(of messages: Messages, atMost count: Int) async throws -> [Message] {
+        let batch = try await messages.reader.nextBatch(atMost: count)
+        try Task.checkCancellation()
+        // A commit that is cancelled on its way would lose the batch.
+        let error: (any Error)? = try await HoldfastClient.finishingRequests { () throws(HoldfastError) in
+            do { try await commit(batch[batch.count - 1].offset + 1) } catch { return error }
+            return nil
+        }
+        if let error { throw error }
+        return batch
+    }
+}
