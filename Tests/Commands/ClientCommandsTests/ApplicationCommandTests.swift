@@ -37,7 +37,8 @@ extension ServedCommands {
                     await shell.run("queue", "work", "jobs", "--", "no-such-program").errors.contains(
                         "program not found"))
                 let work = await shell.run(
-                    "queue", "work", "jobs", "--attempts", "2", "--limit", "3", "--", "grep", "-q", "good")
+                    "queue", "work", "jobs", "--attempts", "2", "--retry-delay=0s", "--limit", "3", "--", "grep", "-q",
+                    "good")
                 #expect(work.code == 0 && work.errors.contains("grep exited with code 1"))
                 let status = await shell.run("queue", "status", "jobs").output
                 #expect(status.hasPrefix("0 waiting, 0 taken, 1 failed\n") && status.contains("| bad "))
@@ -53,6 +54,21 @@ extension ServedCommands {
                 #expect(
                     await shell.run("queue", "work", "fenced", "--limit", "1", "--", "sh", "-c", check)
                         == .init(code: 0, output: ""))
+            }
+        }
+
+        @Test func `the worker, the status and the check name a key that is no item`() async throws {
+            try await TestServer.run { server in
+                let shell = TestShell(endpoint: server.endpoint)
+                _ = await shell.run("put", "mail/password", "secret")
+                _ = await shell.run("queue", "put", "mail", "item")
+                let texts = [
+                    await shell.run("check").output, await shell.run("queue", "status", "mail").output,
+                    await shell.run("queue", "work", "mail", "--limit=1", "--", "grep", "-q", "item").errors,
+                ]
+                for text in texts { #expect(text.contains("mail/password") && text.contains("--own-ids")) }
+                #expect(
+                    await shell.run("queue", "status", "mail", "--own-ids").output == "1 waiting, 0 taken, 0 failed\n")
             }
         }
 

@@ -53,6 +53,22 @@ import Testing
         #expect(effects(.repeated, after: [.programStarted, stop], .terminate, at: 5) == [.pass(.kill, to: .all)])
     }
 
+    @Test func `an exit code counts only if the stop signal cannot have reached the program`() {
+        func isInDoubt(_ signal: Signal?, end: Double, handles: Bool, _ broadcast: Broadcast = .absent) -> Bool {
+            var lifeCycle = LifeCycle(.repeated, isAtTerminal: false)
+            _ = lifeCycle.step(.programStarted)
+            if let signal { _ = lifeCycle.step(.signal(signal, isTyped: false, at: .seconds(10))) }
+            return lifeCycle.mayHaveReached(programThatEndedAt: .seconds(end), handlesSignal: handles, broadcast)
+        }
+        #expect(!isInDoubt(nil, end: 10, handles: true, .unknown))
+        #expect([9.9, 10.4, 10.6].map { isInDoubt(.terminate, end: $0, handles: true) } == [true, true, false])
+        #expect(!isInDoubt(.terminate, end: 10, handles: false))
+        #expect(isInDoubt(.quit, end: 20, handles: false))
+        for broadcast in [Broadcast.seen(.terminate), .unknown] {
+            #expect(isInDoubt(.terminate, end: 20, handles: false, broadcast))
+        }
+    }
+
     @Test func `a terminal that closes is no user who insists`() {
         let hangup = LifeCycle.Input.signal(.hangup, isTyped: false, at: .zero)
         #expect(effects(.repeated, after: [.programStarted, hangup], .hangup, isTyped: true, at: 0.1) == [])

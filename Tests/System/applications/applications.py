@@ -72,7 +72,7 @@ class Writer(threading.Thread):
             writes = [{"request_put": {"key": key, "value": encode(f"word{number}")}} for key in keys[1:]]
             writes.append({"request_delete_range": {"key": keys[0]}})
             if number % 10 == 0:
-                writes.append({"request_put": {"key": encode(f"jobs/{number:09}"), "value": encode(str(number))}})
+                writes.append({"request_put": {"key": encode(f"jobs/t19{number:030}"), "value": encode(str(number))}})
             with contextlib.suppress(*FAILURES):
                 header = self.random.choice(self.cluster.members).call("kv/txn", success=writes)["header"]
                 self.revisions.append((int(header["revision"]), time.monotonic()))

@@ -1,7 +1,11 @@
 """`topic consume` and `topic publish --lines` with real programs."""
 
 import json
+import os
+import re
+import signal
 import subprocess
+import time
 from pathlib import Path
 
 from harness import Lab, attempt, expect, run, wait_until
@@ -37,14 +41,14 @@ def test_failing_message(lab: Lab) -> None:
     consumer = topic.consume("consumer", "mailer --batch 4", "cat >input; ! grep -q bad input && cat input >>done")
     consumer.wait_for_output("offset 3 of topic orders, attempt 2: sh exited with code 1.*reset orders mailer --to 4")
     expect("the messages before it get through, and it is not skipped", lines("done"), ["a", "b"])
-    busy = attempt(*topic.words, "subscribe", "orders", "--consumer", "mailer", "--no-follow")
+    busy = attempt(*topic.words, "subscribe", "orders", "--at-most-once", "--consumer", "mailer", "--no-follow")
     expect("`subscribe` does not take its messages", (busy.returncode, busy.stdout), (1, ""))
     topic.run("reset", "mailer", "--to", "4")
     topic.wait_for("mailer: next offset 5")
     expect("a reset skips it while the consumer runs", lines("done"), ["a", "b", "c"])
     consumer.stop()
     topic.run("publish", "d")
-    expect("`subscribe` continues afterwards", topic.run("subscribe", "--consumer", "mailer", "--no-follow"), "d\n")
+    expect("`subscribe` continues afterwards", topic.run("subscribe", "--at-most-once", "--consumer", "mailer", "--no-follow"), "d\n")
 
 
 def test_standby(lab: Lab) -> None:
@@ -63,7 +67,7 @@ def test_start_before_first_message(lab: Lab) -> None:
     consumer = topic.consume("first", "mailer", "cat")
     topic.wait_for("mailer: next offset 1")
     consumer.stop()
-    topic.run("subscribe", "--consumer", "cron", "--no-follow")
+    topic.run("subscribe", "--at-most-once", "--consumer", "cron", "--no-follow")
     topic.wait_for("cron: next offset 1")
     for _ in range(3):
         topic.run("publish", "--lines", stdin="line\n" * 20)
@@ -133,6 +137,77 @@ def test_line_breaks(lab: Lab) -> None:
     expect("JSON has the message", [json.loads(line)["value"] for line in lines("done")], ["dHdvCmxpbmVz"])
 
 
+def test_missing_key(lab: Lab) -> None:
+    topic, flags = Topic(lab, "ann lamp", "ping"), "billing --group --partitions 1 --key-field 2"
+    strict = topic.consume("strict", flags, 'echo "$(cat)" >>done')
+    strict.wait_for_output("offset 2 .* lacks the --key-field.*--key-optional")
+    strict.stop()
+    expect("no program gets it", lines("done"), ["ann lamp"])
+    topic.consume("lenient", f"{flags} --key-optional", 'echo "$(cat)" >>done')
+    topic.wait_for("next offset 3")
+
+
+def test_pipe(lab: Lab) -> None:
+    topic = Topic(lab, "a", "b", "c")
+    read = [*topic.words, "subscribe", "orders", "--consumer", "mailer", "--no-follow"]
+    piped = attempt(*read)
+    expect("a pipe is rejected", (piped.returncode, piped.stdout, "topic consume" in piped.stderr), (2, "", True))
+    expect("it has stored no position", "mailer" in topic.run("info"), False)
+    run("sh", "-c", '"$@" --limit 1 >file', "sh", *read)
+    expect("a file keeps what is printed", lines("file"), ["a"])
+    expect("a pipe can be asked for", [run(*read, "--at-most-once") for _ in range(2)], ["b\nc\n", ""])
+
+
+def test_stop(lab: Lab) -> None:
+    """The program exits with 0 at SIGTERM. systemd signals all processes of a unit, and `pkill -f` two of them."""
+    member = lab.member().start()
+    holdfast = [str(lab.holdfast), "--endpoints", member.endpoint, "--timeout", "60s"]
+    run(*holdfast, "topic", "configure", "t")
+    script = """
+        [ "$HOLDFAST_FEED_STEP" = reset ] && exit
+        trap "$1" TERM; echo $$ ${HOLDFAST_ATTEMPT-1} >>began
+        until [ -e go ]; do sleep 0.05 & wait; done; echo >>done
+    """
+    slowly = "touch signalled; until [ -e go ]; do sleep 0.05; done; exit 0"
+    for add, words in [("queue put q", "queue work q"), ("topic publish t", "topic consume t c"),
+                       ("put k", "feed follow f k")]:
+        for receivers, flags, handler, is_done in [
+            ("command", "--finish 1h", "-", True),
+            ("command", "--finish 0s", "exit 0", False),
+            ("command guard program", "--finish 1h", "exit 0", False),
+            ("command guard program", "--finish 1h", slowly, False),
+            ("guard program", "--finish 1h", "exit 0", False),
+            ("program guard command", "--finish 1h", "exit 0", False),
+            ("program command", "--finish 1h", "exit 0", False),
+        ]:
+            run("rm", "-f", "began", "done", "go", "signalled")
+            run(*holdfast, *add.split(), "work")
+            line = [*holdfast, *words.split(), *flags.split(), "--", "sh", "-c", script, "sh", handler]
+            worker = lab.start("worker", *line)
+            program = int(wait_until("the program runs", lambda: lines("began"))[0].split()[0])
+            pids = {"command": worker.pid, "program": program,
+                    "guard": int(run("pgrep", "-P", str(worker.pid), "program-guard"))}
+            # The command waits longer for its own signal after a longer program.
+            time.sleep(0.8)
+            for name in receivers.split():
+                os.kill(pids[name], signal.SIGTERM)
+            if handler == slowly:
+                wait_until("the program cleans up", Path("signalled").exists)
+                time.sleep(0.6)
+            if is_done or handler == slowly:
+                Path("go").touch()
+            expect(f"{words}, SIGTERM for {receivers}", (worker.exit_code(), len(lines("done"))), (143, int(is_done)))
+            Path("go").touch()
+            if is_done:
+                state = {"queue": "queue status q", "topic": "topic info t", "feed": "feed list"}[words.split()[0]]
+                expect("the work counts", re.search("0 waiting, 0 taken| 0 behind|[|] +f [|]", run(*holdfast, *state.split())) is not None)
+                continue
+            following = lab.start("next", *line[:-1], "-")
+            wait_until("the work comes again", lambda: lines("done"))
+            following.stop()
+            expect("it has used no attempt", [began.split()[1] for began in lines("began")], ["1", "1"])
+
+
 def test_group(lab: Lab) -> None:
     messages = [json.dumps({"number": number, "customer": {"id": number % 7}}) for number in range(100)]
     topic, flags = Topic(lab, *messages), "billing --group --partitions 3 --batch 10 --key-field"
@@ -148,7 +223,7 @@ def test_group(lab: Lab) -> None:
         # A partition that moves may repeat a batch.
         found = [list(dict.fromkeys(line for line in part if line in own)) for part in partitions()]
         expect(f"customer {customer} is in one partition, in order", sorted(found), [[], [], own])
-    busy = attempt(*topic.words, "subscribe", "orders", "--consumer", "billing/0-of-3-by-.customer.id")
+    busy = attempt(*topic.words, "subscribe", "orders", "--at-most-once", "--consumer", "billing/0-of-3-by-.customer.id")
     expect("`subscribe` does not take the messages of a partition", "TAKEN" in busy.stderr)
     run(*topic.words[:-1], "partition", "configure", "billing", "--note", "another note")
     expect("a process with another key is rejected", topic.consume("other", f"{flags} number", "cat").exit_code(), 1)

@@ -18,9 +18,9 @@ COMMANDS = {
     "elect": "elect NAME one",
     "service": "service register NAME one",
     "partition": "partition join NAME one --rejoin 0s",
-    "feed": "feed follow NAME none",
-    "queue": "queue work NAME",
-    "consume": "topic consume NAME one",
+    "feed": "feed follow NAME none --finish 0s",
+    "queue": "queue work NAME --finish 0s",
+    "consume": "topic consume NAME one --finish 0s",
 }
 # Where the keys of a copy are, which all have its lease.
 PREFIXES = {

@@ -20,6 +20,7 @@ STOPS = ["TERM", "INT", "QUIT", "HUP"]
 SIGNALS = [*STOPS, "USR1", "USR2", "ALRM", "WINCH"]
 KEYS = {"Ctrl-C": (b"\x03", "INT"), "Ctrl-\\": (b"\x1c", "QUIT")}
 ENDS = {"exit 0": 0, "exit 3": 3, "crash": 137, "exit with a child": 0}
+DONE = {"queue": (["queue", "status"], "0 waiting, 0 taken"), "consume": (["topic", "info"], " 0 behind")}
 # How long a stop signal waits for the removal of a service's address.
 WITHDRAWAL_SECONDS = 1
 
@@ -138,14 +139,18 @@ class Play:
             return self.finish(code)
         if row.state == "running":
             copy.wait_for_start(2) if code else wait_until("its processes end", lambda: not copy.has_processes())
+            if code == 0 and row.command in DONE:
+                words, text = DONE[row.command]
+                wait_until("the work counts", lambda: text in self.resource.holdfast(*words, self.resource.name))
             copy.stop()
         self.finish(143)
+        is_done = code == 0 and row.state == "running"
         if row.command == "queue" and (code == 0 or row.state == "stopping"):
             status = self.resource.holdfast("queue", "status", self.resource.name)
-            check("the item", status, f"{int(code != 0)} waiting, 0 taken, 0 failed\n")
+            check("the item", status, f"{int(not is_done)} waiting, 0 taken, 0 failed\n")
         if row.command == "consume" and (code == 0 or row.state == "stopping"):
             status = self.resource.holdfast("topic", "info", self.resource.name)
-            check("the message is committed", status.endswith(" 0 behind\n"), code == 0)
+            check("the message is committed", status.endswith(" 0 behind\n"), is_done)
         return None
 
     def is_killed(self) -> None:

@@ -71,7 +71,7 @@ def test_children_end_first(lab: Lab) -> None:
     for words in COMMANDS:
         for ending, then in [("SIGTERM", "wait"), ("its own end", "exit 3")]:
             name = f"{words.split()[0]}-{then[0]}"
-            limit = " --limit 1" if words.startswith("queue") else ""
+            limit = {"queue": " --limit 1 --finish 0s", "feed": " --finish 0s"}.get(words.split()[0], "")
             holder = lab.start(name, *command(member, f"{words}{limit} --grace 200ms", *leaving_child(name, then)))
             wait_until("the child runs", Path(f"{name}.runs").exists)
             is_retried = words.startswith("partition") and ending != "SIGTERM"

@@ -157,7 +157,7 @@ def test_consumers_commit_no_lost_offset(lab: Lab) -> None:
     command.send_signal(signal.SIGCONT)
     wait_until("it ends or catches up", lambda: not command.is_running() or "new3" in command.output())
     command.stop()
-    output = command.output() + sh("holdfast topic subscribe t --consumer command --no-follow")
+    output = command.output() + sh("holdfast topic subscribe t --at-most-once --consumer command --no-follow")
     expect("the command skips nothing", "new1" in output)
 
 

@@ -9,7 +9,7 @@ package enum ItemID {
     /// Earlier releases used the time of any clock.
     static let wholeRange = (start: Array("t0".utf8), end: Array("t8".utf8))
 
-    static func make(at time: UInt64 = Clocks.realtime(), _ random: UInt64 = SystemRandom.seed()) -> [UInt8] {
+    package static func make(at time: UInt64 = Clocks.realtime(), _ random: UInt64 = SystemRandom.seed()) -> [UInt8] {
         // The range has the years 2024 to 2043. Other times are moved into it.
         let time = (0x18...0x1F).contains(time >> 56) ? time : 0x18 << 56 | time & ~(0xFF << 56)
         return Array("t\(digits(time))\(digits(random))".utf8)

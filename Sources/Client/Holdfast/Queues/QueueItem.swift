@@ -45,7 +45,7 @@ public final class QueueItem: Sendable {
     {
         let (candidates, mark) = (ids.map { ItemKeys($0, in: queue) }, Value(ItemID.make()))
         guard let request = taking(candidates[...], mark, session.lease) else { return nil }
-        for keys in candidates where keys.isOwn { try await queue.renameFailedItem(keys) }
+        try await queue.renameFailedItems(withIDsOf: candidates.filter(\.isOwn))
         let subject = subject(of: candidates, queue.client)
         try await session.awaitCleanups(of: subject)
         let release = releasing(candidates, mark, queue.client, session)

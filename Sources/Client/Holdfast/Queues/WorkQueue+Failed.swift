@@ -61,8 +61,15 @@ extension WorkQueue {
         try await removeAttemptsWithoutItem()
     }
 
-    /// Gives a failed item a new ID, before an item with the same ID overwrites its error, or replaces it.
-    func renameFailedItem(_ keys: ItemKeys) async throws(HoldfastError) {
+    /// Gives failed items new IDs, before items with the same IDs overwrite their errors, or replace them.
+    func renameFailedItems(withIDsOf candidates: [ItemKeys]) async throws(HoldfastError) {
+        guard !candidates.isEmpty else { return }
+        for (keys, exists) in zip(candidates, try await exist(candidates.map(\.failed))) where exists {
+            try await renameFailedItem(keys)
+        }
+    }
+
+    private func renameFailedItem(_ keys: ItemKeys) async throws(HoldfastError) {
         let found = try await get([keys.failed, keys.attempts])
         guard let item = found[0] else { return }
         let new = ItemKeys(ItemID.make(), in: self)

@@ -48,12 +48,7 @@ extension WorkQueue {
     }
 
     private func removeAttempts(ofMissing candidates: ArraySlice<ItemKeys>) async throws(HoldfastError) {
-        let requests = candidates.map { keys in
-            var request = RangeRequest(key: keys.item.bytes)
-            request.countOnly = true
-            return request
-        }
-        for (keys, found) in zip(candidates, try await read(requests).content) where found.count == 0 {
+        for (keys, exists) in zip(candidates, try await exist(candidates.map(\.item))) where !exists {
             _ = try await client.transaction {
                 $0.when(.missing(keys.item), .missing(keys.failed))
                 $0.then { $0.delete(.key(keys.attempts)) }

@@ -118,6 +118,15 @@ extension WorkQueue {
         return Read(ranges, at: client.revision(response.header))
     }
 
+    func exist(_ keys: [Key]) async throws(HoldfastError) -> [Bool] {
+        let requests = keys.map { key in
+            var request = RangeRequest(key: key.bytes)
+            request.countOnly = true
+            return request
+        }
+        return try await read(requests).content.map { $0.count > 0 }
+    }
+
     func get(_ keys: [Key]) async throws(HoldfastError) -> [KeyValue?] {
         try await read(keys.map { RangeRequest(key: $0.bytes) }).content.map { $0.kvs.first.map(KeyValue.init) }
     }

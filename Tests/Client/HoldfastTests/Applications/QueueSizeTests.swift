@@ -62,7 +62,7 @@ import TimeTestKit
             var (random, time) = (SplitMix64(seed: seed), 0x1000_0000_0000_0000)
             let ids = (0..<sized(1_000, long: 3_000)).map { _ in
                 time += 1 + random.draw(below: seed == 1 ? 1 << 20 : 3)
-                return "t\(String(time, radix: 16))"
+                return "t\(String(time, radix: 16))" + (seed == 1 ? "0123456789abcdef" : "")
             }
             let free = Set((0..<6).map { _ in ids[random.draw(below: ids.count)] } + ids.suffix(5))
             for first in stride(from: 0, to: ids.count, by: 50) {
@@ -75,9 +75,11 @@ import TimeTestKit
                     }
                 }
             }
-            let queue = client.queue("q")
+            let queue = seed == 1 ? client.queue("q") : client.queue("q").withOwnIDs()
             try await client.withSession(timeToLive: .seconds(3_600)) { session in
                 var reads: [Int] = []
+                // One more read looks for failed items with the same own IDs.
+                let renames = seed == 1 ? 0 : 1
                 for id in free.sorted() {
                     let before = calls.all.count
                     try await queue.workOnce(in: session) { item in
@@ -85,7 +87,9 @@ import TimeTestKit
                         #expect(item.id == id)
                     }
                 }
-                #expect(reads.allSatisfy { $0 <= 24 } && reads.suffix(3).allSatisfy { $0 <= 4 }, "\(reads)")
+                #expect(
+                    reads.allSatisfy { $0 <= 24 + renames } && reads.suffix(3).allSatisfy { $0 <= 4 + renames },
+                    "\(reads)")
                 // One that comes back is older than where the last search ended.
                 let back = try #require(ids.first { !free.contains($0) && $0 > ids[ids.count / 2] })
                 try await client.delete("q.taken/\(back)")
@@ -137,8 +141,8 @@ import TimeTestKit
     @Test func `a retry frees an item that was copied without the lease of its mark`() async throws {
         try await withTestServer { client in
             for key: Key in ["q/t1", "q.taken/t1"] { try await client.put(key, "x") }
-            try await client.queue("q").removeFailed(retrying: true)
-            #expect(try await client.queue("q").status().waiting == 1)
+            try await client.queue("q").withOwnIDs().removeFailed(retrying: true)
+            #expect(try await client.queue("q").withOwnIDs().status().waiting == 1)
         }
     }
 
@@ -156,7 +160,7 @@ import TimeTestKit
             var tokens: [FencingToken] = []
             try await client.withSession(timeToLive: .seconds(3_600)) { session in
                 for _ in 0..<2 {
-                    try await queue.workOnce(in: session) { item in
+                    try await queue.workOnce(in: session, .init(delay: .zero)) { item in
                         #expect(try await write(item.token) == nil)
                         for old in tokens {
                             #expect(try await write(old) == .staleToken && old.number < item.token.number)

@@ -19,14 +19,14 @@ import TimeTestKit
                                 isHeld.open()
                                 _ = waitUntil { !hasCompacted.all.isEmpty }
                             }, at: await line.countCalls() + 4)
-                        try await client.queue("q").removeFailed(retrying: true)
+                        try await client.queue("q").withOwnIDs().removeFailed(retrying: true)
                     }
                 }
                 try await isHeld.wait()
                 try await other.compact(to: other.put("later", ""))
                 hasCompacted.add(true)
                 try await retry.value
-                #expect(try await other.queue("q").status().waiting == 1)
+                #expect(try await other.queue("q").withOwnIDs().status().waiting == 1)
             }
         }
     }
@@ -50,7 +50,7 @@ import TimeTestKit
                                 isWaiting.open()
                                 _ = waitUntil { !hasChanged.all.isEmpty }
                             }, at: await line.countCalls() + 2)
-                        return try await client.queue("q").status()
+                        return try await client.queue("q").withOwnIDs().status()
                     }
                 }
                 try await isWaiting.wait()

@@ -14,7 +14,7 @@ import TimeTestKit
             var seen: [String] = []
             try await client.withSession { session in
                 for _ in 0..<4 {
-                    try await queue.workOnce(in: session, .init(attempts: 2)) { item in
+                    try await queue.workOnce(in: session, .init(attempts: 2, delay: .zero)) { item in
                         seen.append("\(item.value)/\(item.attempt)")
                         #expect(try await queue.status().taken == 1)
                         if item.value == "bad" { throw Broken() }
@@ -33,7 +33,7 @@ import TimeTestKit
 
     @Test func `an outdated listing does not replace or delete a newer failed item`() async throws {
         try await withTestServer { client in
-            let queue = client.queue("mail")
+            let queue = client.queue("mail").withOwnIDs()
             var listed: [FailedItem] = []
             try await client.withSession { session in
                 for value in ["old", "new"] {
@@ -43,7 +43,9 @@ import TimeTestKit
                 }
             }
             #expect(try await [queue.retry(listed[0]), queue.discard(listed[0])] == [false, false])
-            #expect(try await queue.failedItems().map(\.value) == ["new"])
+            // The older one has got another ID, and has kept its error.
+            let failed = try await queue.failedItems()
+            #expect(failed.map(\.value) == ["new", "old"] && failed.allSatisfy { $0.reason == "Broken()" })
         }
     }
 
@@ -79,14 +81,16 @@ import TimeTestKit
             let status = try await queue.status()
             #expect([status.waiting, status.taken, status.failed] == [2, 0, 0])
             #expect(try await queue.failedItems().isEmpty)
-            #expect(try await queue.take() == "1")
+            #expect(try await queue.removeOldest() == "1")
             try await client.withSession { try await queue.workOnce(in: $0) { #expect($0.value == "2") } }
             #expect(try await client.count(.all).content == 120)
             for name in [
                 "mail.taken", "mail.attempts", "mail.failed", "mail.taken/x", "mail.attempts/failed", "holdfast/feeds",
             ] {
                 #expect(try await failure { try await client.queue(Key(name)).put("") }?.code == .invalidArgument)
-                #expect(try await failure { _ = try await client.queue(Key(name)).take() }?.code == .invalidArgument)
+                #expect(
+                    try await failure { _ = try await client.queue(Key(name)).removeOldest() }?.code == .invalidArgument
+                )
                 let other = client.queue(Key(name))
                 let inOperations = try await failure {
                     _ = try await client.transaction { (all: inout Transaction) in all.then { $0.put("", into: other) }
@@ -98,6 +102,68 @@ import TimeTestKit
                 #expect([inOperations?.code, inScope?.code] == [.invalidArgument, .invalidArgument])
             }
         }
+    }
+
+    @Test func `keys that were not put into a queue are left alone, and named`() async throws {
+        try await TestServer.run { server in
+            let warnings = Record<String>()
+            var configuration = try HoldfastClient.Configuration.forTests(server.endpoint)
+            configuration.hooks.log = { if let key = $0.fields["key"] { warnings.add(key) } }
+            try await HoldfastClient.connected(with: configuration) { client in
+                let queue = client.queue("mail")
+                let others: [Key] = ["mail.attempts/max", "mail.failed/count", "mail.taken/count", "mail/password"]
+                for key in others { try await client.put(key, "setting") }
+                // As 0.3.0 stored it on a machine whose clock was not set.
+                try await client.put(Key("mail/t" + String(repeating: "0", count: 32)), "old")
+                try await queue.put("new")
+                let status = try await queue.status()
+                #expect([status.waiting, status.taken, status.failed, status.otherKeys] == [2, 0, 0, 2])
+                #expect(status.firstOtherKeys == ["mail/password", "mail.failed/count"])
+                var seen: [Value] = []
+                try await queue.work(.init(), timeToLive: .seconds(3_600), while: { seen.count < 2 }) { item, _ in
+                    seen.append(item.value)
+                }
+                for retrying in [true, false] { try await queue.removeFailed(retrying: retrying) }
+                #expect(seen == ["old", "new"] && warnings.all == ["mail/password"])
+                #expect(try await client.list(.all).content.map(\.key) == others)
+                #expect(try await queue.withOwnIDs().removeOldest() == "setting")
+            }
+        }
+    }
+
+    @Test func `no new item lies in the permission for another queue`() async throws {
+        for time: UInt64 in [0, 0x17FF << 48, 0x1800 << 48, 0x1FFF << 48, 0x2000 << 48, .max] {
+            #expect((Key(ItemID.newRange.start)..<Key(ItemID.newRange.end)).contains(Key(ItemID.make(at: time))))
+        }
+        try await withTestServer { client in
+            for (name, isValid) in [
+                ("t19", true), ("a/t1", true), ("a/t1g", true), ("a/t18", false), ("a/t1f/b", false),
+            ] {
+                #expect(try await (failure { try await client.queue(Key(name)).put("") } == nil) == isValid)
+            }
+        }
+    }
+
+    @Test func `the removal of the oldest item passes that of a worker`() async throws {
+        try await withTestServer { client in
+            let queue = client.queue("mail")
+            for item in ["1", "2"] { try await queue.put(item) }
+            try await client.withSession {
+                try await queue.workOnce(in: $0, .init(attempts: 1)) { _ in
+                    #expect(try await queue.removeOldest() == "2")
+                    throw Broken()
+                }
+            }
+            #expect(try await queue.failedItems().map(\.value) == ["1"])
+        }
+    }
+
+    @Test func `pauses double by default, and a delay that is given stays`() {
+        func pauses(_ retries: WorkQueue.Retries) -> [Int64] {
+            [1, 2, 3, 5, 6, 1_000_000].map { retries.pause(after: $0).components.seconds }
+        }
+        #expect(pauses(.init()) == [1, 2, 4, 16, 30, 30])
+        for delay: Int64 in [0, 5, 600] { #expect(Set(pauses(.init(delay: .seconds(delay)))) == [delay]) }
     }
 
     @Test func `the item of a lost worker comes back, and that worker can no longer write`() async throws {

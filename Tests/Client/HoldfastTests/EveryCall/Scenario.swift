@@ -116,11 +116,11 @@ enum Scenario: CaseIterable {
         let name = Key(fixture.name)
         for item: Value in ["1", "2"] { try await fixture.observer.queue(name).put(item) }
         let failure = await fixture.attempt {
-            let item = try await fixture.client.queue(name).take()
+            let item = try await fixture.client.queue(name).removeOldest()
             #expect(item == "1")
         }
         #expect(failure == nil, "\(fixture.name)")
-        let left = try await fixture.observer.queue(name).take()
+        let left = try await fixture.observer.queue(name).removeOldest()
         #expect(left == "2")
     }
 
