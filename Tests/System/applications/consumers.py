@@ -2,7 +2,6 @@
 
 import json
 import os
-import re
 import signal
 import subprocess
 import time
@@ -168,6 +167,15 @@ def test_stop(lab: Lab) -> None:
         trap "$1" TERM; echo $$ ${HOLDFAST_ATTEMPT-1} >>began
         until [ -e go ]; do sleep 0.05 & wait; done; echo >>done
     """
+
+    def is_committed(words: str) -> bool:
+        if words.startswith("feed"):
+            position = json.loads(run(*holdfast, "feed", "list", "-w", "json"))["feeds"][0]["position"]
+            return bool(position >= json.loads(run(*holdfast, "get", "k", "-w", "json"))["kvs"][0]["mod_revision"])
+        if words.startswith("queue"):
+            return "0 waiting, 0 taken" in run(*holdfast, "queue", "status", "q")
+        return " 0 behind" in run(*holdfast, "topic", "info", "t")
+
     slowly = "touch signalled; until [ -e go ]; do sleep 0.05; done; exit 0"
     for add, words in [("queue put q", "queue work q"), ("topic publish t", "topic consume t c"),
                        ("put k", "feed follow f k")]:
@@ -199,8 +207,7 @@ def test_stop(lab: Lab) -> None:
             expect(f"{words}, SIGTERM for {receivers}", (worker.exit_code(), len(lines("done"))), (143, int(is_done)))
             Path("go").touch()
             if is_done:
-                state = {"queue": "queue status q", "topic": "topic info t", "feed": "feed list"}[words.split()[0]]
-                expect("the work counts", re.search("0 waiting, 0 taken| 0 behind|[|] +f [|]", run(*holdfast, *state.split())) is not None)
+                expect("the work counts", is_committed(words))
                 continue
             following = lab.start("next", *line[:-1], "-")
             wait_until("the work comes again", lambda: lines("done"))

@@ -133,7 +133,7 @@ def test_lists(lab: Lab) -> None:
     for name in names:
         users.root(f"put holdfast/feeds/{name} '1 61 62'")
         lease = re.findall("[0-9a-f]{16}", users.root("lease grant 600"))[0]
-        users.root(f"put {name}/leased x --lease {lease}")
+        users.root(f"put {name}.taken/leased x --lease {lease}")
     for kind in ["topic", "group", "namespace", "feed", "queue"]:
         for name in ["mine", "own"]:
             users.root(f"role grant-permission app read --{kind} {name}")
