@@ -139,7 +139,8 @@ import TimeTestKit
             for (name, isValid) in [
                 ("t19", true), ("a/t1", true), ("a/t1g", true), ("a/t18", false), ("a/t1f/b", false),
             ] {
-                #expect(try await (failure { try await client.queue(Key(name)).put("") } == nil) == isValid)
+                let error = try await failure { try await client.queue(Key(name)).put("") }
+                #expect(error?.code == (isValid ? nil : .invalidArgument))
             }
         }
     }
