@@ -47,7 +47,8 @@ def test_failing_message(lab: Lab) -> None:
     expect("a reset skips it while the consumer runs", lines("done"), ["a", "b", "c"])
     consumer.stop()
     topic.run("publish", "d")
-    expect("`subscribe` continues afterwards", topic.run("subscribe", "--at-most-once", "--consumer", "mailer", "--no-follow"), "d\n")
+    expect("`subscribe` continues afterwards",
+           topic.run("subscribe", "--at-most-once", "--consumer", "mailer", "--no-follow"), "d\n")
 
 
 def test_standby(lab: Lab) -> None:
@@ -230,7 +231,8 @@ def test_group(lab: Lab) -> None:
         # A partition that moves may repeat a batch.
         found = [list(dict.fromkeys(line for line in part if line in own)) for part in partitions()]
         expect(f"customer {customer} is in one partition, in order", sorted(found), [[], [], own])
-    busy = attempt(*topic.words, "subscribe", "orders", "--at-most-once", "--consumer", "billing/0-of-3-by-.customer.id")
+    busy = attempt(*topic.words, "subscribe", "orders", "--at-most-once", "--consumer",
+                   "billing/0-of-3-by-.customer.id")
     expect("`subscribe` does not take the messages of a partition", "TAKEN" in busy.stderr)
     run(*topic.words[:-1], "partition", "configure", "billing", "--note", "another note")
     expect("a process with another key is rejected", topic.consume("other", f"{flags} number", "cat").exit_code(), 1)

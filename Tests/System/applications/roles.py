@@ -12,7 +12,8 @@ from harness.checks import DEADLINE_SECONDS
 
 ACCESSES = ["read", "write", "readwrite"]
 USES = {
-    "topic": ["topic configure NAME", "topic publish NAME text", "topic subscribe NAME --at-most-once --consumer c --no-follow"],
+    "topic": ["topic configure NAME", "topic publish NAME text",
+              "topic subscribe NAME --at-most-once --consumer c --no-follow"],
     "lock": ["lock NAME true"],
     "namespace": ["unique claim NAME ann 1", "unique check NAME bob", "unique namespaces NAME"],
     "group": ["partition configure NAME --partitions 2", "partition table NAME"],
@@ -163,7 +164,8 @@ def test_single_writes_at_the_rate(lab: Lab) -> None:
     users.root("quota set user app --writes 1")
     codes = [users.app("queue put mail item --request-id first").returncode for _ in range(2)]
     expect("an item is added once", (codes, users.root("queue status mail")[:9]), ([0, 0], "1 waiting"))
-    runs = [users.app(f"topic subscribe events --at-most-once --consumer c {flags}") for flags in ["--limit 3", "--no-follow"]]
+    runs = [users.app(f"topic subscribe events --at-most-once --consumer c {flags}") for flags in ["--limit 3",
+                                                                                                   "--no-follow"]]
     expect("a consumer stores its position", [(done.returncode, len(done.stdout.split())) for done in runs],
            [(0, 3), (0, 0)])
 
@@ -206,18 +208,21 @@ def test_shared_ranges(lab: Lab) -> None:
 def test_nested_queue(lab: Lab) -> None:
     users = Users(lab, "queue put mail/urgent secret", "put mail/password secret")
     # As 0.3.0 granted it.
-    for keys in ["--lock holdfast/queues/mail", *(f"mail{part}/ --prefix" for part in ["", ".taken", ".attempts", ".failed"])]:
+    for keys in ["--lock holdfast/queues/mail",
+                 *(f"mail{part}/ --prefix" for part in ["", ".taken", ".attempts", ".failed"])]:
         users.root(f"role grant-permission app readwrite {keys}")
     users.root("role grant-permission app readwrite --queue mail")
     expect("a new grant replaces the old one", users.root("role get app").count("\t"), 2)
     for words in ["queue status mail/urgent", "queue put mail/urgent item", "get mail/password",
                   "queue work mail --own-ids -- true"]:
         expect(f"{words} is denied", "permission denied" in users.app(words).stderr)
-    worker = lab.start("worker", *users.holdfast, "app:secret", "queue", "work", "mail", "--attempts", "1", "--", "false")
+    worker = lab.start("worker", *users.holdfast, "app:secret", "queue", "work", "mail", "--attempts", "1", "--",
+                       "false")
     wait_until("the worker is idle", lambda: users.root("queue list mail -w json").count('"idle_workers":1'))
     for words, status in [("put mail item", "1 failed"), ("retry mail", "1 failed"), ("discard mail", "0 failed")]:
         expect(f"queue {words} works", users.app(f"queue {words}").returncode, 0)
-        wait_until(status, lambda status=status: f"0 waiting, 0 taken, {status}" in users.app("queue status mail").stdout)
+        wait_until(status,
+                   lambda status=status: f"0 waiting, 0 taken, {status}" in users.app("queue status mail").stdout)
     expect("it has found no other item", "secret" in worker.output(), False)
 
 

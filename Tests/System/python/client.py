@@ -673,7 +673,8 @@ def test_names_and_topics(lab: Lab) -> None:
     with holdfast.consume("orders", "eu/mailer", ttl=TTL) as messages:
         expect("the message that failed comes again", next(messages).offset, 2)
         messages.commit()
-        subscribe = command(member, "topic", "subscribe", "orders", "--at-most-once", "--consumer=eu/mailer", "--no-follow")
+        subscribe = command(member, "topic", "subscribe", "orders", "--at-most-once", "--consumer=eu/mailer",
+                            "--no-follow")
         expect("it has the lock of Swift's consumers", attempt(*subscribe).returncode, 1)
     expect("Swift continues", run(*subscribe), "c\n")
 
