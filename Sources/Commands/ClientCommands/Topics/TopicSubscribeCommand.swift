@@ -172,7 +172,7 @@ struct TopicSubscribeCommand: ClientCommand {
             while isAtMostOnce, let commits {
                 let batch = try await commits.commitNext(of: messages, atMost: min(limit - printed, Self.batchMax))
                 for message in batch {
-                    try print(message, context)
+                    try write(message, context)
                     reported(message)
                 }
                 printed += batch.count
@@ -186,7 +186,7 @@ struct TopicSubscribeCommand: ClientCommand {
                 if end ?? .max < message.offset { end = try await topic.newestOffset() ?? message.offset }
                 try Task.checkCancellation()
                 commits?.began(message)
-                try print(message, context)
+                try write(message, context)
                 reported(message)
                 printed += 1
                 if printed == limit || end ?? .max <= message.offset { return }
@@ -194,7 +194,7 @@ struct TopicSubscribeCommand: ClientCommand {
         }
     }
 
-    private func print(_ message: Message, _ context: CommandContext) throws(OutputClosed) {
+    private func write(_ message: Message, _ context: CommandContext) throws(OutputClosed) {
         output.writingSince.withLock { $0 = .now }
         defer { output.writingSince.withLock { $0 = nil } }
         let notation = context.notation
