@@ -315,6 +315,20 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case setBackRepeatsClientIDs = 479
     case removedRequestIDHasOneExpiry = 480
     case feedGetsOneResponse = 481
+    case scriptLosesQuotes = 482
+    case holderIgnoresDeniedRead = 483
+    case followerIgnoresDeniedLock = 484
+    case topicUpdateDropsLimit = 485
+    case quotaUpdateDropsLimit = 486
+    case nestedRangeDropsValues = 487
+    case drainEndsOtherDrains = 488
+    case emailKeepsCase = 489
+    case clearsHeldLock = 490
+    case acceptsLongPassword = 491
+    case ignoresSignalFromOutside = 492
+    case countsSuccessAfterTerminate = 493
+    case plainKeyIsItem = 494
+    case retriesWithoutPause = 495
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

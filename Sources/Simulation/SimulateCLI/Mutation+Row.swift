@@ -350,7 +350,7 @@
             case .stopUsesAttempt:
                 Row("an orderly stop uses an attempt of a queue's item", whole: "program", seeds: 100)
             case .ignoresSuccessAfterStop:
-                Row("exit code 0 after SIGTERM does not complete an item", whole: "program", seeds: 100)
+                Row("an item that is finished during a stop is not completed", whole: "program", seeds: 100)
             case .secondCopyTakesRegistration:
                 Row("a second copy of a service replaces the key of the first", whole: "program", seeds: 100)
             case .listedWhileStopping: Row("a service is listed while its program stops", whole: "program", seeds: 100)
@@ -392,6 +392,40 @@
             case .trustsLaggingLoads: Row("splits never settle if loads are averages", whole: "load", seeds: 100)
             case .splitsAtReportedKeys:
                 Row("a range is split only between its hottest keys", whole: "load", seeds: 40)
+            case .scriptLosesQuotes:
+                Row("`txn` removes the quotes inside a value", whole: "commands", seeds: 100)
+            case .holderIgnoresDeniedRead:
+                Row("a leader that may no longer read its key goes on leading", whole: "revocation", seeds: 40)
+            case .followerIgnoresDeniedLock:
+                Row("a follower without permission for the lock follows without it", whole: "revocation", seeds: 40)
+            case .topicUpdateDropsLimit:
+                Row(
+                    "a change of a topic's limits removes one that it does not name", whole: "registry-calls",
+                    seeds: 100)
+            case .quotaUpdateDropsLimit:
+                Row("a change of a quota removes a limit that it does not name", whole: "commands", seeds: 100)
+            case .nestedRangeDropsValues:
+                Row(
+                    "a new audited range stops recording the values that the range around it records",
+                    whole: "commands", seeds: 100)
+            case .drainEndsOtherDrains:
+                Row("draining a member ends the drain of the others", whole: "commands", seeds: 100)
+            case .emailKeepsCase:
+                Row("an email address has an owner for each use of capitals", whole: "commands", seeds: 100)
+            case .clearsHeldLock:
+                Row("`lock --clear` succeeds for a lock that stays held", whole: "commands", seeds: 100)
+            case .acceptsLongPassword:
+                Row("a member sets a password whose end bcrypt ignores", whole: "commands", seeds: 100)
+            case .ignoresSignalFromOutside:
+                Row(
+                    "exit code 0 counts although all processes of the command were signalled", whole: "program",
+                    seeds: 200)
+            case .countsSuccessAfterTerminate:
+                Row("exit code 0 after the command's SIGTERM completes unfinished work", whole: "program", seeds: 200)
+            case .plainKeyIsItem:
+                Row("a worker takes a key that was not put into its queue", whole: "queue", seeds: 40)
+            case .retriesWithoutPause:
+                Row("a failed item comes again without a pause", whole: "queue", seeds: 40)
             default: nil
             }
         }
