@@ -31,7 +31,7 @@ def test_named_things(lab: Lab) -> None:
         return run(lab.holdfast, *words.split(), *at, "--user", "root:secret")
 
     def denied(words: str, name: str) -> bool:
-        done = attempt(lab.holdfast, *words.replace("NAME", name).split(), *at, "--user", "app:secret")
+        done = attempt(lab.holdfast, *at, "--user", "app:secret", *words.replace("NAME", name).split())
         return "permission denied" in done.stderr if done.returncode else False
 
     for words in [
@@ -48,7 +48,7 @@ def test_named_things(lab: Lab) -> None:
             "role get names it", root("role get app"), f"Role app\nKV Read:\n\t{kind} mail\nKV Write:\n\t{kind} mail\n"
         )
         for words in uses:
-            run(lab.holdfast, *words.replace("NAME", "mail").split(), *at, "--user", "app:secret")
+            run(lab.holdfast, *at, "--user", "app:secret", *words.replace("NAME", "mail").split())
             expect(f"{words}: only for its name", denied(words, "mail2"))
         expect("the rules of a namespace stay", denied("unique configure NAME --steps trim", "mail"))
         root(f"role revoke-permission app --{kind} mail")

@@ -203,7 +203,7 @@ def test_script_ends_before_its_step(lab: Lab) -> None:
     run(*command(member, "queue put mail item"))
     script = f"timeout 600 sh -c '{JOB}'; true"
     for _ in range(20):
-        worker = lab.start("worker", *command(member, "queue work mail", "sh", "-c", script))
+        worker = lab.start("worker", *command(member, "queue work mail --finish 0s", "sh", "-c", script))
         take_pid()
         worker.stop()
     expect("the item is not complete", run(*command(member, "queue status mail"))[:9], "1 waiting")
@@ -363,7 +363,8 @@ def test_program_that_cannot_start(lab: Lab) -> None:
     expect("the worker fails, and not its item", (codes, status), ([1, 1, 1], "1 waiting, 0 taken, 0 failed\n"))
     lab.start("leader", *command(member, "elect boss one", "sh", "-c", JOB))
     take_pid()
-    lab.start("standby", *command(member, "elect boss two", "./missing")).wait_for_output("warning: program not found")
+    standby = attempt(*command(member, "elect boss two", "./missing"))
+    expect("a standby fails before it is needed", (standby.returncode, "not found" in standby.stderr), (1, True))
 
 
 def test_events_after_the_end(lab: Lab) -> None:

@@ -211,7 +211,7 @@ def test_consumer_alerts(lab: Lab) -> None:
 
     topic("configure events --messages 100")
     topic("publish events --lines", "line\n" * 40)
-    topic("subscribe events --consumer mailer --limit 1")
+    topic("subscribe events --at-most-once --consumer mailer --limit 1")
     wait_until("the lag is a metric", lambda: prometheus.query("holdfast_consumer_lag_messages == 39"))
     expect("a consumer with room has no alert", firing(), [])
     topic("publish events --lines", "line\n" * 40)

@@ -441,7 +441,8 @@ def test_mirror_of_a_full_queue(lab: Lab) -> None:
     sh("holdfast put k v --request-id first")
     for number in range(110):
         rejection(sh.member.put, f"q/{number:03}", "x" * 20_000)
-    sh("holdfast queue work q --attempts 1 --limit 2 -- false || true; holdfast queue work q --limit 10 -- true")
+    sh("holdfast queue work q --own-ids --attempts 1 --limit 2 -- false || true")
+    sh("holdfast queue work q --own-ids --limit 10 -- true")
     revision, status = sh.member.revision(), f"holdfast mirror status --to {second.member.endpoint} -w json"
     wait_until("the mirror is level", lambda: json.loads(second(status))["revision"] >= revision)
     second(f"holdfast mirror takeover --force --to {second.member.endpoint}")

@@ -86,7 +86,8 @@ def test_consumers_in_two_normal_forms(lab: Lab) -> None:
     sh = Shell(lab.member().start())
     sh("holdfast topic configure t; holdfast topic publish t first")
     for name in ["caf\u00e9", "cafe\u0301"]:
-        expect("each gets the message", "first" in sh(f"holdfast topic subscribe t --consumer {name} --no-follow"))
+        expect("each gets the message",
+               "first" in sh(f"holdfast topic subscribe t --at-most-once --consumer {name} --no-follow"))
 
 
 def test_rollback_during_handover(lab: Lab) -> None:
@@ -119,7 +120,8 @@ def test_reset_of_hung_consumer_beside_group(lab: Lab) -> None:
         sh.member.call("/holdfast/v1/topics/commit", topic="t", consumer=consumer, offset=1)
     sh.start("consumer", "holdfast topic consume t c --ttl 600 -- sh -c 'touch got-$(cat); sleep 600'")
     sh.until("[ -e got-1 ]")
-    sh.fails("holdfast lock other --ttl 600 -- holdfast topic subscribe t --consumer c --no-follow", "is running")
+    sh.fails("holdfast lock other --ttl 600 -- holdfast topic subscribe t --at-most-once --consumer c --no-follow",
+             "is running")
     sh.fails("holdfast topic reset t c --to 2", "both a consumer and a group")
     sh("holdfast topic reset t c/0-of-1 --forget; holdfast topic reset t c --to 2")
     sh.until("[ -e got-2 ]")
@@ -192,7 +194,7 @@ def test_stopped_worker_gets_nothing_more(lab: Lab) -> None:
 
 def test_queue_item_with_used_id(lab: Lab) -> None:
     sh = Shell(lab.member().start())
-    work = "timeout 100 holdfast queue work q --ttl 600 --attempts 1 --limit 1 --"
+    work = "timeout 100 holdfast queue work q --own-ids --ttl 600 --attempts 1 --limit 1 --"
     sh(f"holdfast put q/id first; {work} holdfast put q/id second")
     expect("a put during the work is a new item", sh(f"{work} cat"), "second")
     sh(f"holdfast put q/id failed; {work} false || true; holdfast put q/id third")
@@ -250,7 +252,8 @@ def test_reset_of_subscriber(lab: Lab) -> None:
     sh.until("holdfast topic info t | grep 'c: next offset 4'")
     sh("holdfast topic reset t c --to oldest; holdfast topic publish t 4")
     reader.wait_for_output("was reset")
-    expect("all come again", sh("holdfast topic subscribe t --consumer c --no-follow").split(), list("1234"))
+    expect("all come again", sh("holdfast topic subscribe t --at-most-once --consumer c --no-follow").split(),
+           list("1234"))
 
 
 def test_reset_of_one_partition(lab: Lab) -> None:
@@ -270,7 +273,8 @@ def test_reset_on_busy_topic(lab: Lab) -> None:
     publish = "seq 128 | holdfast topic publish t --lines"
     relay = f"holdfast relay t --into copy --to {sh.member.endpoint}"
     sh(f"holdfast topic configure t --messages 2000; {relay} --reset oldest; holdfast topic publish t a")
-    sh(f"holdfast topic subscribe t --consumer c --no-follow; seq 3000 | holdfast topic publish t --lines; {publish}")
+    sh(f"holdfast topic subscribe t --at-most-once --consumer c --no-follow; "
+       f"seq 3000 | holdfast topic publish t --lines; {publish}")
     sh.fails("holdfast topic consume t c -- true", "To continue with the oldest message: holdfast topic reset t c")
     sh.fails(relay, "--reset continue")
     expect("the reset warns", "reset to a later offset" in sh("holdfast topic reset t c 2>&1"))
@@ -313,7 +317,7 @@ def test_batch_of_feed_ends_during_outage(lab: Lab) -> None:
 
 def test_subscriber_under_older_lock(lab: Lab) -> None:
     sh = Shell(lab.member().start())
-    read = "holdfast topic subscribe t --consumer c --no-follow"
+    read = "holdfast topic subscribe t --at-most-once --consumer c --no-follow"
     sh("holdfast topic configure t; holdfast topic publish t 1")
     newer = f"env -u HOLDFAST_FENCE holdfast lock b --ttl 600 -- {read}"
     script = f"{newer}; holdfast topic publish t 2 >/dev/null; {read}"
@@ -378,10 +382,11 @@ def test_reset_that_is_overtaken(lab: Lab) -> None:
     sh = Shell(lab.member().start())
     relay = f"holdfast relay t --into copy --to {sh.member.endpoint}"
     sh("holdfast topic configure t --messages 50; seq 10 | holdfast topic publish t --lines")
-    sh("holdfast topic subscribe t --consumer c --limit 3; holdfast topic reset t c --to oldest")
+    sh("holdfast topic subscribe t --at-most-once --consumer c --limit 3; holdfast topic reset t c --to oldest")
     sh(f"{relay} --reset oldest")
     sh("for n in 1 2 3; do seq 40 | holdfast topic publish t --lines; done")
-    for command in ["holdfast topic subscribe t --consumer c --limit 1", "holdfast topic consume t c -- true", relay]:
+    for command in ["holdfast topic subscribe t --at-most-once --consumer c --limit 1",
+                    "holdfast topic consume t c -- true", relay]:
         sh.fails(command, "OFFSET_GONE")
     sh.until(f"curl -s {sh.member.endpoint}/metrics | grep '^holdfast_consumer_overtaken.*consumer=\"c\".* 1$'")
-    sh("holdfast topic reset t c; holdfast topic subscribe t --consumer c --limit 1")
+    sh("holdfast topic reset t c; holdfast topic subscribe t --at-most-once --consumer c --limit 1")

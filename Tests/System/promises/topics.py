@@ -111,17 +111,19 @@ def test_busy_consumer_of_a_deleted_topic(lab: Lab) -> None:
 
 def test_attempts_of_a_replaced_item(lab: Lab) -> None:
     sh = start(lab)
-    sh("holdfast put q/1 old; holdfast queue work q --limit 1 -- false || true")
-    worker = sh.start("worker", "holdfast queue work q -- sh -c 'holdfast put q/1 new; exec sleep 600'")
+    sh("holdfast put q/1 old; holdfast queue work q --own-ids --limit 1 --retry-delay 0s -- false || true")
+    worker = sh.start("worker",
+                      "holdfast queue work q --own-ids --finish 0s -- sh -c 'holdfast put q/1 new; exec sleep 600'")
     worker.wait_for_output("OK")
     worker.stop()
-    expect("the new item", sh("holdfast queue work q --limit 1 -- sh -c 'cat; echo $HOLDFAST_ATTEMPT'"), "new1")
+    expect("the new item", sh("holdfast queue work q --own-ids --limit 1 -- sh -c 'cat; echo $HOLDFAST_ATTEMPT'"),
+           "new1")
 
 
 def test_item_with_a_long_id(lab: Lab) -> None:
     sh = start(lab)
     sh.member.put("q/" + "a" * 400_000)
-    output = sh("holdfast queue put q good; holdfast queue work q --limit 1 -- cat 2>&1")
+    output = sh("holdfast queue put q good; holdfast queue work q --own-ids --limit 1 -- cat 2>&1")
     expect("the queue goes on", ("good" in output, "workers skip" in output), (True, True))
 
 
@@ -134,10 +136,11 @@ def test_failing_partition_passes_other_messages(lab: Lab) -> None:
 
 def test_records_of_deleted_items(lab: Lab) -> None:
     sh = start(lab)
-    sh("holdfast put q/1 x; holdfast queue work q --limit 1 --retry-delay 1h -- false")
-    sh("holdfast put q/2 x; holdfast queue work q --limit 1 -- false; holdfast del q/ --prefix; holdfast put q/3 x")
-    expect("the status", sh("holdfast queue status q"), "1 waiting, 0 taken, 0 failed")
-    sh("holdfast del q.taken/1; holdfast queue discard q")
+    sh("holdfast put q/1 x; holdfast queue work q --own-ids --limit 1 --retry-delay 1h -- false")
+    sh("holdfast put q/2 x; holdfast queue work q --own-ids --limit 1 --retry-delay 0s -- false")
+    sh("holdfast del q/ --prefix; holdfast put q/3 x")
+    expect("the status", sh("holdfast queue status q --own-ids"), "1 waiting, 0 taken, 0 failed")
+    sh("holdfast del q.taken/1; holdfast queue discard q --own-ids")
     expect("only the item is left", sh("holdfast get q --prefix --keys-only"), "q/3")
 
 
@@ -149,7 +152,7 @@ def test_empty_names(lab: Lab) -> None:
 
 def test_reset_of_a_group_with_missing_positions(lab: Lab) -> None:
     sh = start(lab)
-    sh("holdfast topic subscribe t --consumer g/0-of-2 --limit 1; holdfast topic reset t g --to next")
+    sh("holdfast topic subscribe t --at-most-once --consumer g/0-of-2 --limit 1; holdfast topic reset t g --to next")
     expect("both partitions", sh("holdfast topic info t").count("-of-2: next offset 5"), 2)
 
 
@@ -167,7 +170,7 @@ def test_stopped_subscriber_commits(lab: Lab) -> None:
 def test_partition_passes_deleted_messages_of_others(lab: Lab) -> None:
     sh = start(lab)
     for number in range(2):
-        sh(f"holdfast topic subscribe t --consumer g/{number}-of-2 --limit 1")
+        sh(f"holdfast topic subscribe t --at-most-once --consumer g/{number}-of-2 --limit 1")
     sh("holdfast topic configure t --messages 2")
     group = sh.start("group", GROUP)
     group.wait_for_output("partition 0 waits")
@@ -176,7 +179,7 @@ def test_partition_passes_deleted_messages_of_others(lab: Lab) -> None:
 
 def test_partition_passes_a_deleted_message_before_a_gap(lab: Lab) -> None:
     sh = start(lab)
-    sh("holdfast topic subscribe t --consumer g/1-of-2 --limit 3")
+    sh("holdfast topic subscribe t --at-most-once --consumer g/1-of-2 --limit 3")
     save_and_restore(sh)
     sh("holdfast topic publish t a; holdfast topic publish t b; holdfast topic configure t --messages 2")
     sh.start("group", GROUP)
@@ -186,10 +189,10 @@ def test_partition_passes_a_deleted_message_before_a_gap(lab: Lab) -> None:
 def test_names_and_number_of_consumers(lab: Lab) -> None:
     sh = start(lab)
     for name in ["\u00e9", "e\u0301"]:
-        sh(f"holdfast topic subscribe t --consumer {name} --limit 1")
+        sh(f"holdfast topic subscribe t --at-most-once --consumer {name} --limit 1")
     sh.fails(GROUP.replace(" 2 ", " 1024 "), "room for 1022")
     expect("both are listed, and no other", sh("holdfast topic info t").count("consumer "), 2)
-    sh("holdfast topic subscribe t --consumer g/0-of-1022 --limit 1; holdfast topic reset t g --to next")
+    sh("holdfast topic subscribe t --at-most-once --consumer g/0-of-1022 --limit 1; holdfast topic reset t g --to next")
     sh.start("relay", relay_line(sh)).wait_for_output("do not show the lag")
 
 
@@ -210,7 +213,7 @@ def test_consumers_with_similar_names_have_their_own_locks(lab: Lab) -> None:
 
 def test_consumers_that_look_like_a_group(lab: Lab) -> None:
     sh = start(lab)
-    sh("holdfast topic subscribe t --consumer year/2026 --limit 1")
+    sh("holdfast topic subscribe t --at-most-once --consumer year/2026 --limit 1")
     sh.fails("holdfast topic reset t year --to next", "has no consumer or group")
     sh.start("group", GROUP.replace(" g ", " year "))
     sh.until("holdfast topic info t | grep 'year/0-of-2: next offset 5'")
@@ -234,7 +237,8 @@ def test_lags_after_a_restore(lab: Lab) -> None:
     feed = sh.start("feed", "holdfast feed follow f key -- true")
     sh.until("holdfast feed list | grep key")
     feed.stop()
-    sh("holdfast topic subscribe t --consumer lost --limit 1; holdfast topic subscribe t --consumer done --limit 4")
+    sh("holdfast topic subscribe t --at-most-once --consumer lost --limit 1; "
+       "holdfast topic subscribe t --at-most-once --consumer done --limit 4")
     save_and_restore(sh)
     sh.until("holdfast feed list | grep 'another history'")
     sh("holdfast topic publish t 5; holdfast topic configure t --messages 1")
@@ -246,7 +250,7 @@ def test_lags_after_a_restore(lab: Lab) -> None:
 def test_queue_with_a_long_name_can_be_cleared(lab: Lab) -> None:
     sh, name = start(lab), "q" * 5_000
     sh.fails(f"holdfast queue put {name} item", "4,096 bytes", code=2)
-    sh(f"holdfast put {name}.failed/a item")
+    sh(f"holdfast put {name}.failed/t19{'0' * 30} item")
     expect("it is counted", sh(f"holdfast queue status {name} | head -1"), "0 waiting, 0 taken, 1 failed")
     sh(f"holdfast queue retry {name}; holdfast queue discard {name}")
     expect("nothing is left to do", sh("holdfast queue retry other"), "Queue other has no failed items")
@@ -257,7 +261,7 @@ def test_queue_with_a_long_name_can_be_cleared(lab: Lab) -> None:
 def test_signal_ends_a_subscriber_whose_output_blocks(lab: Lab) -> None:
     sh = start(lab)
     sh("holdfast topic configure large; head -c 200000 /dev/zero | holdfast topic publish large; mkfifo pipe")
-    subscriber = sh.start("subscriber", "holdfast topic subscribe large --consumer c >pipe")
+    subscriber = sh.start("subscriber", "holdfast topic subscribe large --at-most-once --consumer c >pipe")
     with (lab.folder / "pipe").open("rb", buffering=0) as pipe:
         pipe.read(1)
         subscriber.send_signal(SIGTERM)
@@ -327,6 +331,7 @@ def test_nothing_is_repeated_unasked(lab: Lab) -> None:
     group = sh.start("group", GROUP)
     sh.until("[ $(holdfast topic info t | grep -c 'g/.-of-2: next offset 5') = 2 ]")
     sh.fails("holdfast topic consume t g -- cat", "share no position")
+    sh.fails("holdfast topic subscribe t --consumer g --no-follow >/dev/null", "share no position")
     client = Client(Settings(sh.member.endpoint, user="root", password="pw"))
     with client, suppress(Conflict), client.consume("t", "g"):
         raise AssertionError("a consumer has started beside the group of its name")

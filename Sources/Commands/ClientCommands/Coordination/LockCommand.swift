@@ -116,8 +116,6 @@ struct LockCommand: SupervisingCommand {
         guard !takesKeyLock(context) || minimum + program.settings.lockDelay == .zero else {
             throw CommandError("etcd's locks have no minimum time and no lock delay", code: .usage)
         }
-        // Otherwise no machine would run the program in this period.
-        if minimum > .zero { try program.checkExists(in: context) }
         let deadline = timeLimit.map { HoldfastClock().now + $0 }
         do {
             return try await program.hold("lock \(name)", until: deadline, in: context) { attempt in

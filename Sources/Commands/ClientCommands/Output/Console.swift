@@ -18,6 +18,8 @@ public struct Console: Sendable {
     let readSecret: @Sendable (String) throws -> [UInt8]?
     /// Whether standard input is a terminal.
     var isInputTyped = false
+    /// Whether another process reads standard output.
+    var isOutputPiped = false
     /// Whether the process can use a terminal even if its streams are redirected.
     var isInForeground: @Sendable () -> Bool = { false }
     /// Reads a line of standard input that is not a terminal, and leaves the rest to the command or its child.
@@ -43,6 +45,7 @@ public struct Console: Sendable {
         console.readBeyond = { try Terminal.readInput(beyond: $0) }
         console.readArrived = { try Terminal.readArrivedInput() }
         console.isInputTyped = Terminal.isInputTyped
+        console.isOutputPiped = Terminal.isPiped(.output)
         console.isInForeground = { ThisProcess.isInForeground }
         console.readPipedSecret = { try Terminal.readFirstLine(while: { !Task.isCancelled }) }
         return console

@@ -4,7 +4,6 @@
 
 internal import Holdfast
 internal import JSON
-internal import LinuxSystem
 internal import Synchronization
 
 /// `topic subscribe`: prints the messages of a topic.
@@ -83,8 +82,12 @@ struct TopicSubscribeCommand: ClientCommand {
         return try await context.withClient { client in
             let topic = client.topic(topic)
             var end: Int64?
-            // An error that lasts comes again below.
-            if case .consumer(let name) = start { _ = try? await topic.storePosition(of: name) }
+            if case .consumer(let name) = start {
+                do throws(HoldfastError) { try await topic.storePosition(of: name) } catch {
+                    // Any other error that lasts comes again below.
+                    if error.code == .failedPrecondition { throw error }
+                }
+            }
             if !mustFollow {
                 let newest = try await topic.newestOffset()
                 if try await isAtEnd(of: topic, newest: newest, isSubscribed: false) { return .done }
@@ -206,11 +209,6 @@ struct TopicSubscribeCommand: ClientCommand {
                 ["offset", "revision", "message"],
                 [["\(message.offset)", "\(message.revision)", notation.text(message.value.bytes)]]))
     }
-}
-
-extension Console {
-    /// Only the streams of the process have input that arrives later.
-    fileprivate var isOutputPiped: Bool { readArrived != nil && Terminal.isPiped(.output) }
 }
 
 extension FlagValueType where Value == Topic.Start {

@@ -193,7 +193,8 @@ struct NeededPermission {
             let writes = granted.contains { $0.key == first.key && $0.kind != .read }
             return "\(isReading && !writes ? "read" : "readwrite") --\(kind.rawValue) \(name.shellWord)"
         }
-        if line.command == "queue put", isOf(name + "/") { return "\(word(.write)) \((name + "/").shellWord) --prefix" }
+        if line.command == "queue put", isOf(name + "/") { return "\(word(.write)) --queue \(name.shellWord)" }
+        if line.flags["own-ids"] != nil, isOf(name + "/") { return "\(own) \((name + "/").shellWord) --prefix" }
         if group == "queue", isOf(name) || isOf("\0holdfast/lock/holdfast/queues/") { return whole(.queue) }
         if group == "feed", isOf("holdfast/feeds/") || isOf("\0holdfast/lock/holdfast/feeds/") { return whole(.feed) }
         let consumes = line.command == "topic consume" || group == "topic" && line.flags["consumer"] != nil
