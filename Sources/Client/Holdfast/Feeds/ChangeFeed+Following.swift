@@ -34,7 +34,9 @@ extension ChangeFeed {
             }
         } catch var error as HoldfastError where !wasAdmitted && error.code == .permissionDenied {
             #if Mutations
-                if hasMutation(.followerIgnoresDeniedLock) { return try await followAlone(rebuild: rebuild, apply: apply) }
+                if hasMutation(.followerIgnoresDeniedLock) {
+                    return try await followAlone(rebuild: rebuild, apply: apply)
+                }
             #endif
             let feed = ShellWord.quoted("\(client.absolute(Key(name)))")
             error.message +=

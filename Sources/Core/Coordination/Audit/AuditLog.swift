@@ -60,7 +60,9 @@ public struct AuditLog: Sendable {
         var outer = all.last { $0.isEnabled && $0.prefix != settings.prefix && settings.prefix.starts(with: $0.prefix) }
         if !considersOuter { outer = nil }
         #if Mutations
-            if old == nil, outer?.keepsValues == true, hasMutation(.nestedRangeDropsValues) { outer?.keepsValues = false }
+            if old == nil, outer?.keepsValues == true, hasMutation(.nestedRangeDropsValues) {
+                outer?.keepsValues = false
+            }
         #endif
         if let old, old.isEnabled, !settings.isEnabled, !old.keepsValues, outer?.keepsValues == true {
             return RegistryError(

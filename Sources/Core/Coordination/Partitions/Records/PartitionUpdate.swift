@@ -88,7 +88,9 @@ public struct PartitionUpdate: Hashable, Sendable {
         change(\.splits, .split)
         change(\.roundSeconds, .roundSeconds)
         #if Mutations
-            if !values.draining.isEmpty, !next.draining.isEmpty, hasMutation(.drainEndsOtherDrains) { next.draining = [] }
+            if !values.draining.isEmpty, !next.draining.isEmpty, hasMutation(.drainEndsOtherDrains) {
+                next.draining = []
+            }
         #endif
         next.cordoned = Self.list(cleared.contains(.cordoned) ? [] : next.cordoned, uncordoned, values.cordoned)
         next.draining = Self.list(cleared.contains(.draining) ? [] : next.draining, undrained, values.draining)
