@@ -89,8 +89,12 @@ package final class RemovalWorkload: Workload {
         try await client.queue(name + "/other").put(name)
         try await queue.put(name + "-1")
         _ = try await client.transaction { $0.then { $0.put(name + "-2", into: queue) } }
-        let items = [try await queue.removeOldest(), try await queue.removeOldest()].map { "\($0)" }
-        expect(items.sorted() == [name + "-1", name + "-2"], .itemsOnce, "queue \(name) has handed out \(items)")
+        var items: Set<String> = []
+        try await queue.work(.init(attempts: 1_000), timeToLive: .seconds(10), while: { items.count < 2 }) { item, _ in
+            items.insert("\(item.value)")
+        }
+        expect(
+            items.sorted() == [name + "-1", name + "-2"], .itemsOnce, "queue \(name) has handed out \(items.sorted())")
     }
 
     /// Uses the calls that create their own session, and leads an election inside one whose name continues its name.

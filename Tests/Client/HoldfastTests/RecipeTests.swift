@@ -80,13 +80,13 @@ import TimeTestKit
     @Test func `everything in a queue is taken once, the oldest first`() async throws {
         try await withTestServer { client in
             let queue = client.queue("jobs")
-            async let early = queue.removeOldest()
+            async let early = queue.completeNext()
             for number in 0..<20 { try await queue.put(Value("\(number)")) }
             let first = try await early
             #expect(first == "0")
             let taken = Taken()
             try await withThrowingTaskGroup(of: Void.self) { group in
-                for _ in 0..<19 { group.addTask { taken.add(try await queue.removeOldest()) } }
+                for _ in 0..<19 { group.addTask { taken.add(try await queue.completeNext()) } }
                 try await group.waitForAll()
             }
             #expect(taken.all == Set((1..<20).map { Value("\($0)") }))

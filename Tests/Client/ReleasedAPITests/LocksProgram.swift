@@ -97,8 +97,7 @@ enum LocksProgram {
 
         let queue: WorkQueue = client.queue("work")
         try await queue.put("first")
-        let first = try await queue.take()
-        #expect(first == "first")
+        try await client.withSession { _ = try await queue.workOnce(in: $0) { #expect($0.value == "first") } }
 
         let met = try await withThrowingTaskGroup(of: Int.self) { group in
             for number in 1...2 {

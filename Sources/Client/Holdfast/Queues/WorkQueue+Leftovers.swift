@@ -24,7 +24,7 @@ extension WorkQueue {
         }
     }
 
-    /// Those of items that were deleted by hand, or with ``removeOldest()``.
+    /// Those of items that were deleted by hand.
     func removeAttemptsWithoutItem() async throws(HoldfastError) {
         var last: [UInt8]?
         while case let page = try await ids(below: attempts, after: last), let end = page.last {

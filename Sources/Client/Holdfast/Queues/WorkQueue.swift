@@ -70,29 +70,6 @@ public struct WorkQueue: Sendable {
             return UInt64(first.id)
         }
     }
-
-    /// Removes the oldest item that no worker has, and waits if there is none. From then on only this program has the item.
-    @available(*, deprecated, message: "the item is lost if this program fails; use work or workOnce")
-    public func take() async throws -> Value { try await removeOldest() }
-
-    package func removeOldest() async throws -> Value {
-        while true {
-            let free = try await freeItems()
-            guard let keys = free.content.first.map({ ItemKeys($0, in: self) }) else {
-                try await waitForChange(after: free.revision)
-                continue
-            }
-            guard let item = try await client.get(keys.item).content else { continue }
-            // A deletion that is cancelled on its way would lose the item.
-            let outcome = try await HoldfastClient.finishingRequests(!Task.isCancelled) { () throws(HoldfastError) in
-                try await client.transaction {
-                    $0.when(.revision(keys.item, equals: item.modified), .missing(keys.taken))
-                    $0.then { $0.delete(.key(keys.item)) }
-                }
-            }
-            if outcome.isSuccess { return item.value }
-        }
-    }
 }
 
 extension HoldfastClient {

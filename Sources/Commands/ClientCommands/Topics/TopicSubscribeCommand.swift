@@ -4,6 +4,7 @@
 
 internal import Holdfast
 internal import JSON
+internal import LinuxSystem
 internal import Synchronization
 
 /// `topic subscribe`: prints the messages of a topic.

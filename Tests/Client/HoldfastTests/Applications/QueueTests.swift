@@ -1,8 +1,9 @@
 import EtcdAPI
-import Holdfast
 import HoldfastTestKit
 import Testing
 import TimeTestKit
+
+@testable import Holdfast
 
 @Suite(.serialized, .ownThread, .ownTime(.seconds(600))) struct QueueTests {
     private struct Broken: Error {}
@@ -81,7 +82,7 @@ import TimeTestKit
             let status = try await queue.status()
             #expect([status.waiting, status.taken, status.failed] == [2, 0, 0])
             #expect(try await queue.failedItems().isEmpty)
-            #expect(try await queue.removeOldest() == "1")
+            #expect(try await queue.completeNext() == "1")
             try await client.withSession { try await queue.workOnce(in: $0) { #expect($0.value == "2") } }
             #expect(try await client.count(.all).content == 120)
             for name in [
@@ -89,7 +90,7 @@ import TimeTestKit
             ] {
                 #expect(try await failure { try await client.queue(Key(name)).put("") }?.code == .invalidArgument)
                 #expect(
-                    try await failure { _ = try await client.queue(Key(name)).removeOldest() }?.code == .invalidArgument
+                    try await failure { _ = try await client.queue(Key(name)).completeNext() }?.code == .invalidArgument
                 )
                 let other = client.queue(Key(name))
                 let inOperations = try await failure {
@@ -126,7 +127,7 @@ import TimeTestKit
                 for retrying in [true, false] { try await queue.removeFailed(retrying: retrying) }
                 #expect(seen == ["old", "new"] && warnings.all == ["mail/password"])
                 #expect(try await client.list(.all).content.map(\.key) == others)
-                #expect(try await queue.withOwnIDs().removeOldest() == "setting")
+                #expect(try await queue.withOwnIDs().completeNext() == "setting")
             }
         }
     }
@@ -142,20 +143,6 @@ import TimeTestKit
                 let error = try await failure { try await client.queue(Key(name)).put("") }
                 #expect(error?.code == (isValid ? nil : .invalidArgument))
             }
-        }
-    }
-
-    @Test func `the removal of the oldest item passes that of a worker`() async throws {
-        try await withTestServer { client in
-            let queue = client.queue("mail")
-            for item in ["1", "2"] { try await queue.put(item) }
-            try await client.withSession {
-                try await queue.workOnce(in: $0, .init(attempts: 1)) { _ in
-                    #expect(try await queue.removeOldest() == "2")
-                    throw Broken()
-                }
-            }
-            #expect(try await queue.failedItems().map(\.value) == ["1"])
         }
     }
 
@@ -289,5 +276,14 @@ import TimeTestKit
                 try await failure { try await topic.consume(inGroup: "group", partitions: 5) { _ in } }?.code
                     == .failedPrecondition)
         }
+    }
+}
+
+extension WorkQueue {
+    /// Waits for an item, completes it, and returns its value.
+    func completeNext() async throws -> Value {
+        var value: Value?
+        try await client.withSession { session in _ = try await workOnce(in: session) { value = $0.value } }
+        return try #require(value)
     }
 }

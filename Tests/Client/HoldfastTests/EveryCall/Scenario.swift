@@ -5,7 +5,7 @@ import TimeTestKit
 /// Uses of a scope or a recipe, with the conditions that must hold however they end.
 enum Scenario: CaseIterable {
     case lock, permit, leadership
-    case barrier, rendezvous, counter, cache, registration, taking, putting
+    case barrier, rendezvous, counter, cache, registration, putting
     case partitions, working, following, transaction
 
     func run(_ fixture: Fixture) async throws {
@@ -18,7 +18,6 @@ enum Scenario: CaseIterable {
         case .counter: try await counter(fixture)
         case .cache: try await cache(fixture)
         case .registration: try await registration(fixture)
-        case .taking: try await taking(fixture)
         case .putting: try await putting(fixture)
         case .partitions: try await partitions(fixture)
         case .working: try await working(fixture)
@@ -110,18 +109,6 @@ enum Scenario: CaseIterable {
         }
         #expect(failure == nil, "\(fixture.name)")
         try await fixture.observer.barrier(fixture.work).waitUntilOpen()
-    }
-
-    private func taking(_ fixture: Fixture) async throws {
-        let name = Key(fixture.name)
-        for item: Value in ["1", "2"] { try await fixture.observer.queue(name).put(item) }
-        let failure = await fixture.attempt {
-            let item = try await fixture.client.queue(name).removeOldest()
-            #expect(item == "1")
-        }
-        #expect(failure == nil, "\(fixture.name)")
-        let left = try await fixture.observer.queue(name).removeOldest()
-        #expect(left == "2")
     }
 
     private func putting(_ fixture: Fixture) async throws {
