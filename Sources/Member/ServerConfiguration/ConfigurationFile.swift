@@ -49,12 +49,13 @@ public struct ConfigurationFile {
                 case .scalar, .list: throw SettingsError(subject, "needs keys below it, indented further")
                 }
             case .unknown(let near):
-                var value = "keys"
+                var (value, isSection) = ("keys", false)
+                if case .map(let entries) = entry.value.content { isSection = !entries.isEmpty }
                 if case .scalar(let scalar) = entry.value.content { value = scalar.isNull ? "" : scalar.text }
                 unknown.append(
                     UnknownSetting(
                         subject: subject, name: key.replacing("_", with: "-"), value: value,
-                        source: .key(section: section), near: near))
+                        source: .key(section: section), near: near, isSection: isSection))
             }
         }
     }

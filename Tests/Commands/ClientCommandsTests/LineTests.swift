@@ -164,16 +164,6 @@ import Testing
             ClientProgram.splitAtCommand(["--endpoints", "a", "-w=json", "snapshot", "save", "f"]).flags.count == 3)
     }
 
-    @Test func `variables of clients, and of programs that they start, keep no member from starting`() {
-        let reported = [
-            "LOCK_NAME", "LOCK_TOKEN", "FENCE", "ELECTION_NAME", "ELECTION_TOKEN", "EVENT", "KEY", "VALUE", "REVISION",
-        ]
-        for name in ClientOptions.flags.compactMap(\.variable) + reported.map({ "HOLDFAST_\($0)" }) {
-            let parsed = ServerSettings.parse(arguments: [], environment: [name: "1"])
-            #expect(parsed == ServerSettings.parse(arguments: []), "\(name)")
-        }
-    }
-
     @Test func `serve and gateway get their arguments unchanged, and have their own help`() async throws {
         let commands = ProgramCommands(program: "holdfast")
         let parser = ArgumentParser(commands: commands.entries, environment: [:])

@@ -38,15 +38,16 @@ public enum AllowedHosts: Hashable, Sendable {
     public func rejection(of request: HTTP1Request) -> HTTP1Response? {
         guard case .only(let hosts) = self else { return nil }
         let host = Self.withoutPort(request.values(of: "host").first ?? "")
-        return hosts.contains(host) ? nil : Self.rejection(ofHost: host)
+        return hosts.contains(host)
+            ? nil : Self.rejection(ofHost: host, wayOut: "add this name to its --host-whitelist")
     }
 
-    static func rejection(ofHost host: String) -> HTTP1Response {
+    static func rejection(ofHost host: String, wayOut: String) -> HTTP1Response {
         .text(
             421,
             """
             holdfast: this member is not to be asked as \(SettingsText.quoted(host)): nothing was read or changed.
-            Use one of its allowed names, or add this name to its --host-whitelist.
+            Use one of its allowed names, or \(wayOut).
 
             """)
     }

@@ -40,7 +40,7 @@ public struct BrowserAccess {
         }
         let host = AllowedHosts.withoutPort(authority)
         guard !isSecure, !hosts.names(host), !isOwn(host.lowercased()) else { return nil }
-        return AllowedHosts.rejection(ofHost: host)
+        return AllowedHosts.rejection(ofHost: host, wayOut: "name http://HOST:PORT of this address in its --cors")
     }
 
     /// Whether no stranger's DNS server can make this name lead to the member.

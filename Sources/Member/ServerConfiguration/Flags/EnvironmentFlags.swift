@@ -37,6 +37,7 @@ struct EnvironmentFlags {
                 notes.append(SettingsNote(.information, "\(name) describes a Kubernetes service and is not a setting"))
                 continue
             }
+            guard !OtherVariables.names.contains(name) else { continue }
             let flag = name.dropFirst(owner.rawValue.count).lowercased().replacing("_", with: "-")
             let subject = name.utf8.allSatisfy { (0x21...0x7E).contains($0) } ? name : SettingsText.quoted(name)
             unknown.append(

@@ -80,7 +80,9 @@ struct TLSFlags {
             )
         }
         // Members that change to TLS one by one listen on both, and need the CA to verify those that they connect to.
-        let requiring = dialling == nil ? [requirement, authorities] : [requirement]
+        let requiring =
+            dialling == nil
+            ? [requirement, authorities] : [requirement, revocations, allowedHosts] + (allowedNames.map { [$0] } ?? [])
         guard let required = requiring.first(where: values.isRequested),
             let open = ports.first(where: { !$0.url.isSecure && !$0.url.isLoopback })
         else { return }

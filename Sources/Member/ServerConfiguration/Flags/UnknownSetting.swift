@@ -2,7 +2,7 @@ internal import Arguments
 
 /// A variable, or a key of the configuration file, that is no setting of a member.
 ///
-/// etcd ignores these, and other programs set variables with the same prefixes. So only the name can show that it was meant for the member.
+/// One with Holdfast's prefix is an error. etcd ignores the others, and installers set some, so only the name can show that it was meant for the member.
 struct UnknownSetting {
     enum Source {
         case variable(EnvironmentFlags.Owner)
@@ -17,6 +17,8 @@ struct UnknownSetting {
     var source: Source
     /// The most similar flags or keys.
     var near: [String]
+    /// Whether it has keys below it, any of which may ask for a protection.
+    var isSection = false
 
     /// Throws if the name asks for a protection or a place that the other settings do not give. Otherwise returns the line for the log.
     func check(beside values: FlagValues) throws(SettingsError) -> SettingsNote {
@@ -33,20 +35,12 @@ struct UnknownSetting {
         let isError =
             switch source {
             case .variable(.etcd): isLost
-            case .variable(.holdfast): !misspelt.isEmpty || Self.groups.contains(words.first ?? "")
-            case .key(let section): isLost || isOn && ConfigurationKeys.mayProtect(in: section, near: near)
+            case .variable(.holdfast): true
+            case .key(let section): isLost || isSection || isOn && ConfigurationKeys.mayProtect(in: section, near: near)
             }
         guard !isError else { throw SettingsError(subject, "is not known; \(hint)") }
-        if case .variable(.holdfast) = source {
-            return SettingsNote(.information, "\(subject) is not a setting of a member")
-        }
         return SettingsNote(.warning, "\(subject) is not known and is ignored; \(hint)")
     }
-
-    /// The first words of groups of flags, such as `backup` and `peer`, and of the flags for places.
-    private static let groups = Set(
-        Dictionary(grouping: SupportedFlag.allCases) { $0.rawValue.prefix { $0 != "-" } }
-            .filter { $0.value.count > 1 || $0.value[0].stake == .place }.keys)
 
     private var words: [Substring] { name.split(separator: "-") }
 
@@ -59,7 +53,7 @@ struct UnknownSetting {
         {
             return true
         }
-        let distanceMax = flag.count < 10 ? 1 : 2
+        let distanceMax = flag.count < 12 ? 1 : 2
         return abs(name.count - flag.count) <= distanceMax && Suggestion.distance(name, flag) <= distanceMax
     }
 

@@ -45,7 +45,7 @@ import Testing
             try accepted(["--listen-metrics-urls=http://127.0.0.1:9000"]).settings.listenMetricsURLs.map(\.description)
                 == ["http://127.0.0.1:9000"])
         #expect(
-            rejection(["--listen-metrics-urls=http://localhost:2379"])?.contains("is taken by clients or peers") == true
+            rejection(["--listen-metrics-urls=http://localhost:2379"])?.contains("needs the same port as") == true
         )
     }
 }

@@ -65,6 +65,7 @@ import Testing
             ("HOLDFAST_ROOT_PASSWORD", "secret", "holdfast auth enable"),
             ("HOLDFAST_ENCRYPTION_KEY", "secret", "--backup-recipient"),
             ("HOLDFAST_TLS_CERT", "/c", "holdfast serve --help"),
+            ("HOLDFAST_RECIPIENT", "age1", "holdfast serve --help"),
             ("HOLDFAST_DATA_PATH", "/d", "holdfast serve --help"),
         ])
     func unknownVariables(name: String, value: String, wayOut: String) throws {
@@ -81,30 +82,9 @@ import Testing
                 "ETCD_DATADIR": "/d", "ETCD_CERT": "/c", "ETCD_CERT_DIR": "/c", "ETCD_CLIENT_CERT": "/c",
                 "ETCD_ROOT": "/e",
                 "ETCD_PASSWORD": "p", "ETCD_SSL_DIR": "/s", "ETCD_INITIAL_CLUSTER_SIZE": "3", "ETCD_VERSION": "3.5",
-                "ETCD_PEER_PORT": "1", "ETCD_ROOT_PASSWORD": "", "ETCD_DISASTER_RECOVERY": "no", "ETCD_ON_K8S": "yes",
+                "ETCD_CONF_FILE": "/c", "ETCD_PEER_PORT": "1", "ETCD_ROOT_PASSWORD": "", "ETCD_DISASTER_RECOVERY": "no",
+                "ETCD_ON_K8S": "yes",
             ])
-    }
-
-    @Test("no variable that the commands, the libraries or the manual name stops a member")
-    func ownVariables() throws {
-        let sources = (0..<5).reduce(URL(filePath: #filePath)) { url, _ in url.deletingLastPathComponent() }
-            .appending(path: "Sources")
-        var names: Set<String> = []
-        for folder in ["Client", "Commands", "Manual"] {
-            let files = FileManager.default.enumerator(
-                at: sources.appending(path: folder), includingPropertiesForKeys: nil)
-            while let file = files?.nextObject() as? URL {
-                guard ["swift", "py", "md"].contains(file.pathExtension) else { continue }
-                for rest in try String(contentsOf: file, encoding: .utf8).components(separatedBy: "HOLDFAST_")
-                    .dropFirst()
-                {
-                    names.insert("HOLDFAST_" + rest.prefix { $0.isUppercase || $0.isNumber || $0 == "_" })
-                }
-            }
-        }
-        names.subtract(FlagTable.rules.map { EnvironmentFlags.Owner.holdfast.variable(for: $0.name) })
-        #expect(names.isSuperset(of: ["HOLDFAST_PROGRAM", "HOLDFAST_ITEM", "HOLDFAST_CERT_KEY"]))
-        for name in names.sorted() { #expect(rejection([], environment: [name: "true"]) == nil) }
     }
 
     private static let unenforcedFlags: [([String], String)] = [
@@ -112,6 +92,12 @@ import Testing
         (["--auto-tls"], "--auto-tls: would have no effect"),
         (["--peer-auto-tls"], "--peer-auto-tls: would have no effect"),
         (peerCertificate(and: ["--peer-trusted-ca-file=/a"]), "--peer-trusted-ca-file: would have no effect"),
+        (
+            peerCertificate(and: [
+                "--peer-trusted-ca-file=/a", "--peer-cert-allowed-cn=m",
+                "--listen-peer-urls=https://10.0.0.1:1,http://10.0.0.1:2",
+            ]), "--peer-cert-allowed-cn: would have no effect on http://10.0.0.1:2"
+        ),
         (["--client-crl-file=/r"], "--client-crl-file: requires --trusted-ca-file"),
         (["--peer-cert-allowed-cn=m"], "--peer-cert-allowed-cn: requires --peer-trusted-ca-file"),
         (

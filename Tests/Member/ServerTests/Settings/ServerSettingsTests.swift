@@ -94,7 +94,7 @@ import Testing
             "HOLDFAST_CLIENT_PORT_1_TCP": "tcp://10.0.0.1:1", "HOLDFAST_SHARED": "/shared",
         ]
         let (_, notes) = try accepted(["--data-dir=d"], environment: kubernetes)
-        #expect(notes.count == 9 && notes.last == "information: HOLDFAST_SHARED is not a setting of a member")
+        #expect(notes.count == 8)
         #expect(notes.dropLast().allSatisfy { $0.hasSuffix("describes a Kubernetes service and is not a setting") })
         #expect(
             rejection([], environment: ["HOLDFAST_LISTEN_CLIENT_URL": "http://localhost:1"])
