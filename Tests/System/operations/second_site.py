@@ -18,7 +18,7 @@ TIMEOUT = ["--timeout", "60s"]
 
 
 def holdfast(member: Member, words: str) -> str:
-    return run(programs.built("holdfast"), *words.split(), "--endpoints", member.url, *TIMEOUT)
+    return run(programs.built("holdfast"), "--endpoints", member.url, *TIMEOUT, *words.split())
 
 
 def mirror(lab: Lab, first: Member, second: Member, *flags: str) -> Process:

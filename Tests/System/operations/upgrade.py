@@ -197,6 +197,8 @@ def test_from_681333c0(lab: Lab) -> None:
     check_merging("finished")
     new("unique configure mail --steps trim,email")
     expect("a stored namespace keeps its steps", "ann@x.org" in new("unique claim mail ann@x.org 2"))
+    (lab.folder / "mail.csv").write_text(new("unique export mail"), encoding="utf-8")
+    expect("and so does its export", "2 claimed" in new("unique import copy mail.csv"))
     run(older.path, "partition", "configure", "finished", "--pause", *at)
     last = cluster[2]
     last.stop()

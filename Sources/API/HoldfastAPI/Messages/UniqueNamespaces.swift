@@ -45,12 +45,14 @@ public struct DefineNamespaceRequest: DescribedMessage {
     public var namespace: NamespaceMessage?
     /// Whether to return the effects of the change without making it.
     public var dryRun = false
+    /// Whether the policy is that of an export, which is taken as it is.
+    public var isExported = false
 
     public init() {}
 
     public static let name = "holdfast.v1.DefineNamespaceRequest"
     public static let fields: MessageFields<Self> = [
-        .message(1, "namespace", \.namespace), .bool(2, "dry_run", \.dryRun),
+        .message(1, "namespace", \.namespace), .bool(2, "dry_run", \.dryRun), .bool(3, "exported", \.isExported),
     ]
 }
 

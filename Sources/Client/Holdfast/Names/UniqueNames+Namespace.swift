@@ -34,7 +34,16 @@ extension UniqueNames {
     public func define(
         _ policy: NamePolicy, replacing version: Int = 0, isRehearsal: Bool = false
     ) async throws(HoldfastError) -> NamePolicyEffect {
+        try await define(policy, replacing: version, isRehearsal: isRehearsal, isExported: false)
+    }
+
+    /// - Parameter isExported: whether the member must take the policy as it is, because an export has names under it.
+    @discardableResult
+    package func define(
+        _ policy: NamePolicy, replacing version: Int = 0, isRehearsal: Bool = false, isExported: Bool
+    ) async throws(HoldfastError) -> NamePolicyEffect {
         var request = DefineNamespaceRequest()
+        request.isExported = isExported
         request.namespace = policy.message(namespace, version: version)
         request.dryRun = isRehearsal
         let response: DefineNamespaceResponse

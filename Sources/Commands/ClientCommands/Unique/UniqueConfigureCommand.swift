@@ -56,6 +56,7 @@ struct UniqueConfigureCommand: CheckingCommand {
     ) { line throws(UsageError) in try UniqueConfigureCommand(line) }
 
     let namespace: String
+    private let unreserved: [String]
     let isRehearsal: Bool
     let change: @Sendable (inout NamePolicy) -> Void
 
@@ -74,6 +75,7 @@ struct UniqueConfigureCommand: CheckingCommand {
         if let word = reserved?.first(where: unreserved.contains) {
             throw line.problem("\(UsageError.quoted(word)) is both in --reserved and in --unreserve")
         }
+        self.unreserved = unreserved
         change = { policy in
             policy.steps = steps ?? policy.steps
             policy.allowed = allowed ?? policy.allowed
@@ -97,6 +99,13 @@ struct UniqueConfigureCommand: CheckingCommand {
         var known = try await names.definition()
         while true {
             var policy = known?.policy ?? NamePolicy()
+            if let word = unreserved.first(where: { word in
+                !policy.reserved.contains { $0.utf8.elementsEqual(word.utf8) }
+            }) {
+                throw CommandError(
+                    "\(UsageError.quoted(word)) is not among the reserved words: write it as `holdfast unique namespaces` shows it\nNothing was changed."
+                )
+            }
             change(&policy)
             if let known, Set(known.policy.steps) != Set(policy.steps) {
                 context.showProgress("comparing \(known.claims) names by the new rules")

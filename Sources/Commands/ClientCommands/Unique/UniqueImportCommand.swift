@@ -148,7 +148,7 @@ struct UniqueImportCommand: CheckingCommand {
             while try await trial.advance(&rows) {}
             return trial.known >= known.claims
         }
-        if !isDryRun { try await names.define(policy) }
+        if !isDryRun { try await names.define(policy, isExported: true) }
         context.note("namespace \(namespace) \(isDryRun ? "would be" : "was") created with the rules in the file")
         return isDryRun ? nil : true
     }

@@ -32,7 +32,8 @@ extension NamespaceMessage {
     /// The stored form of the namespace. Rejects invalid settings.
     ///
     /// - Parameter old: the policy that it replaces.
-    func namespace(replacing old: NamingPolicy?) throws(RequestError) -> UniqueNamespace {
+    /// - Parameter isExported: whether names were claimed under this policy elsewhere, so that it must stay as it is.
+    func namespace(replacing old: NamingPolicy?, isExported: Bool) throws(RequestError) -> UniqueNamespace {
         func require(_ condition: Bool, _ rule: String) throws(RequestError) {
             if !condition { throw RequestError(.invalidArgument, "holdfast: \(rule)") }
         }
@@ -62,14 +63,15 @@ extension NamespaceMessage {
                 && !reserved.contains { $0.isEmpty || $0.utf8.contains(where: "\r\n".utf8.contains) },
             "reserved words must not be empty or contain line breaks, and can have \(UniqueLimits.reservedBytesMax) bytes together"
         )
+        let given = try Self.steps(steps)
         let policy = NamingPolicy(
-            steps: try Self.steps(steps).completed(after: old?.steps ?? []), allowed: Array(allowed.utf8),
+            steps: isExported ? given : given.completed(after: old?.steps ?? []), allowed: Array(allowed.utf8),
             bytesMin: max(Int(bytesMin), 1), bytesMax: most,
             reserved: Array(words.utf8))
         if let problem = policy.problem { throw RequestError(.invalidArgument, "holdfast: \(problem)") }
         // A stored word that had no effect before may stay.
         let known = Set(old?.ineffectiveWords ?? [])
-        if let word = policy.ineffectiveWords.first(where: { !known.contains($0) }) {
+        if !isExported, let word = policy.ineffectiveWords.first(where: { !known.contains($0) }) {
             throw RequestError(
                 .invalidArgument,
                 "holdfast: the reserved word \(String(decoding: word, as: UTF8.self)) would have no effect, because the steps reject it: reserve only whole names, and remove others with --unreserve"

@@ -43,7 +43,7 @@ extension UniqueService {
             try member.requireWritable([key], call)
         }
         let old = view.get(key).map { UniqueNamespace($0.value) }
-        let next = try requested.namespace(replacing: old?.policy)
+        let next = try requested.namespace(replacing: old?.policy, isExported: request.isExported)
         if request.dryRun, let old, old.indexesOwners != next.indexesOwners,
             view.count(.prefix(ClaimName.claims(in: name))) + view.count(.prefix(ClaimName.blocks(in: name))) > 0
         {
