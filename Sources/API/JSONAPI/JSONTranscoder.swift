@@ -2,6 +2,7 @@ internal import Bytes
 public import EtcdAPI
 internal import HoldfastAPI
 public import JSON
+internal import Protobuf
 
 /// Converts requests and responses of the JSON API between JSON and encoded gRPC messages.
 public struct JSONTranscoder: Sendable {
@@ -25,6 +26,11 @@ public struct JSONTranscoder: Sendable {
                     let text = "unexpected text after the request, at byte \(reader.offset): send one JSON object"
                     throw JSONError(.unsuitable(text), at: reader.offset)
                 }
+                if method.path == Self.transactionPath, (try? TxnRequest(decoding: request))?.ignoresOperand == true {
+                    let text =
+                        "a comparison has an operand of another target: set target to VALUE, VERSION, CREATE, MOD or LEASE"
+                    throw JSONError(.unsuitable(text), at: reader.offset)
+                }
                 return [request]
             }
             var requests: [[UInt8]] = []
@@ -45,10 +51,12 @@ public struct JSONTranscoder: Sendable {
         return bytes
     }
 
+    private static let transactionPath = "/etcdserverpb.KV/Txn"
+
     /// Whether nothing in a request may be left unread. A transaction without its misspelled comparisons would be unconditional.
     /// etcd's other methods ignore unknown fields, as its clients expect.
     private static func isStrict(_ method: AnyMethod) -> Bool {
-        method.path == "/etcdserverpb.KV/Txn" || method.path.hasPrefix("/holdfast.v1.")
+        method.path == transactionPath || method.path.hasPrefix("/holdfast.v1.")
     }
 
     private func message(_ name: String) -> TranscodingTable.MessageID {
@@ -70,5 +78,24 @@ public struct JSONTranscoder: Sendable {
         json.appendJSON(#"{"result":"#)
         try append(response, of: method, to: &json)
         json.appendJSON("}\n")
+    }
+}
+
+extension TxnRequest {
+    /// Whether a comparison would take 0 in place of its operand, as one without a target does.
+    fileprivate var ignoresOperand: Bool {
+        compares.contains { compare in
+            switch compare.operand {
+            case nil: false
+            case .version(let number): number != 0 && compare.target != .version
+            case .createRevision(let number): number != 0 && compare.target != .create
+            case .modRevision(let number): number != 0 && compare.target != .mod
+            case .lease(let number): number != 0 && compare.target != .lease
+            case .value(let value): !value.isEmpty && compare.target != .value
+            }
+        }
+            || [success, failure].joined().contains {
+                if case .txn(let nested) = $0.request { nested.ignoresOperand } else { false }
+            }
     }
 }

@@ -59,6 +59,11 @@ import Testing
             (transaction, #"{"compare":[{"key":"YQ==","modrevision":3}]}"#, "modrevision"),
             (transaction, #"{"failure":[{"request_txn":{"success":[{"requestPut":{"leese":1}}]}}]}"#, "leese"),
             (transaction, #"{"success":[]},"compare":[]}"#, "after the request"),
+            (transaction, #"{"compare":[{"key":"YQ==","value":"YQ=="}]}"#, "another target"),
+            (
+                transaction, #"{"success":[{"request_txn":{"compare":[{"target":"MOD","version":7}]}}]}"#,
+                "another target"
+            ),
             (publish, #"{"topic":"t","payload":"YQ=="}"#, #"unknown field "payload""#),
         ] {
             let error = #expect(throws: JSONError.self) { try requests(method, body) }

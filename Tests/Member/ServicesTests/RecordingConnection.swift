@@ -69,6 +69,7 @@ final class RecordingConnection: CallConnection {
     func fences(of call: CallID) -> [[UInt8]] { calls[call]?.fences ?? [] }
     func number(of field: [UInt8], _ call: CallID) -> UInt64? { nil }
     func has(_ field: [UInt8], _ call: CallID) -> Bool { false }
+    func unknownField(of call: CallID) -> String? { nil }
 
     func respond(_ call: CallID, _ message: [UInt8], again replay: Outcome.Replay) {
         calls[call]?.replay = replay

@@ -61,6 +61,26 @@ extension HeaderList {
     /// The highest one; nil if one is malformed.
     var minRevision: UInt64? { numbers(of: ConditionsText.minRevisionField).map { $0.max() ?? 0 } }
 
+    /// The first name that begins as Holdfast's own fields do, and is none of them.
+    var unknownField: String? {
+        for index in 0..<count {
+            let unknown = withName(at: index) { name -> String? in
+                func equals(_ known: StaticString) -> Bool {
+                    name.count == known.utf8CodeUnitCount && name.hasPrefix(known)
+                }
+                guard name.hasPrefix("holdfast-") || name.hasPrefix("holdfast_") else { return nil }
+                let isKnown =
+                    equals("holdfast-request-id") || equals("holdfast-failover") || equals("holdfast-fence")
+                    || equals("holdfast-min-revision") || equals("holdfast-read-set") || equals("holdfast-learner-read")
+                    || equals("holdfast-lease-ttl-milliseconds") || equals("holdfast-partition-member")
+                    || equals("holdfast-ignore-alarm")
+                return isKnown ? nil : String(decoding: name.prefix(80), as: UTF8.self)
+            }
+            if let unknown { return unknown }
+        }
+        return nil
+    }
+
     private func forEachValue(of field: [UInt8], _ body: (UnsafeRawBufferPointer) -> Void) {
         field.withUnsafeBytes { field in
             for index in 0..<count where withName(at: index, field.isEqual) { withValue(at: index, body) }
@@ -85,7 +105,7 @@ private struct MetadataIndexes {
                 case UInt8(ascii: "a"): if name.count == 13, name.hasPrefix("authorization") { authorization = index }
                 case UInt8(ascii: "h"):
                     if name.count == 9, name.hasPrefix("hasleader") { hasLeader = index }
-                    if name.hasPrefix("holdfast-") { hasOwnFields = true }
+                    if name.hasPrefix("holdfast-") || name.hasPrefix("holdfast_") { hasOwnFields = true }
                 default: break
                 }
             }

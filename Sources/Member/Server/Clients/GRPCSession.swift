@@ -134,6 +134,8 @@ final class GRPCSession: ConnectionHandler, CallConnection {
 
     func has(_ field: [UInt8], _ call: CallID) -> Bool { ownFields(of: call)?.firstIndex(of: field) != nil }
 
+    func unknownField(of call: CallID) -> String? { ownFields(of: call)?.unknownField }
+
     func hasConditions(_ call: CallID) -> Bool {
         readMetadata(of: call)
         return metadata.hasOwnFields

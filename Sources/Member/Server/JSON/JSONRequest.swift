@@ -87,7 +87,7 @@ struct JSONRequest {
     ]
 
     static func metadataName(_ field: String) -> String? {
-        if field == "authorization" || field.hasPrefix("holdfast-") { return field }
+        if field == "authorization" || field.hasPrefix("holdfast-") || field.hasPrefix("holdfast_") { return field }
         guard field.hasPrefix(prefix) else { return nil }
         let name = String(field.dropFirst(prefix.count))
         return name.isEmpty || name.hasPrefix("grpc") || reserved.contains(name) ? nil : name

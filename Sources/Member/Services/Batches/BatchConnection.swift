@@ -159,6 +159,7 @@ final class BatchConnection: CallConnection {
     func minRevision(of call: CallID) -> UInt64? { parts[place(of: call)].minRevision }
     func number(of field: [UInt8], _ call: CallID) -> UInt64? { nil }
     func has(_ field: [UInt8], _ call: CallID) -> Bool { false }
+    func unknownField(of call: CallID) -> String? { nil }
 
     // MARK: Responses
 

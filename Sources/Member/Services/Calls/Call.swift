@@ -66,6 +66,8 @@ public struct Call: Hashable {
 
     func has(_ field: [UInt8]) -> Bool { connection.has(field, id) }
 
+    var unknownField: String? { connection.unknownField(of: id) }
+
     var peer: SocketAddress { connection.peer }
 
     /// Whether the client is etcd's library for Go, as in etcdctl and Kubernetes.

@@ -25,6 +25,8 @@ public protocol CallConnection: AnyObject {
     func number(of field: [UInt8], _ call: CallID) -> UInt64?
     /// Whether the call has this field of Holdfast's own, with any value.
     func has(_ field: [UInt8], _ call: CallID) -> Bool
+    /// The name of a field that has the prefix of Holdfast's own, and is none of them.
+    func unknownField(of call: CallID) -> String?
 
     // MARK: Responses
 

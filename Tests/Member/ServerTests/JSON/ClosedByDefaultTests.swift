@@ -52,6 +52,9 @@ struct ClosedByDefaultTests {
             #expect(try grant("Grpc-Timeout: 5S", "Grpc-Timeout: 6S").status == 400)
             #expect(try grant("Holdfast-Request-ID: u/a;expires=1, u/b;expires=1").body.contains("given once"))
             #expect(try grant("Holdfast-Fence: held/a=, held/b=4").body.contains("holdfast-fence must be"))
+            for name in ["Holdfast-Fences", "Holdfast_Fence", "Grpc-Metadata-Holdfast-Token"] {
+                #expect(try grant("\(name): held/a=4").body.contains("is not known"))
+            }
         }
     }
 
