@@ -19,6 +19,8 @@ extension ScheduledBackups {
             let reason =
                 metrics.failure.map { "The last attempt failed: \($0)" } ?? "Check --backup-directory and the log."
             problems.append("the last verified backup is too old. \(reason)")
+        } else if let failure = metrics.failure {
+            problems.append("the last backup has failed: \(failure)")
         }
         if metrics.isBackupMissing {
             problems.append("the last backup is no longer in --backup-directory; a new one follows.")
