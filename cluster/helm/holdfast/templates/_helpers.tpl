@@ -187,6 +187,14 @@ volumeMounts:
 {{- if and (eq (get $installed "CHART_PEER_SCHEME") "https") (eq $peerScheme "http") }}
 {{- fail "the peers of this release use TLS, and that cannot be changed: keep tls.peer.secretName, or set insecure=false" }}
 {{- end }}
+{{- range dig "spec" "template" "spec" "volumes" list (lookup "apps/v1" "StatefulSet" .Release.Namespace $name) }}
+{{- $port := trimSuffix "-tls" .name }}
+{{- if and (has $port (list "client" "peer")) (not $.Values.insecure) (not (index $.Values.tls $port).secretName) }}
+{{- if ne .secret.secretName (include (ternary "holdfast.peerSecret" "holdfast.serverSecret" (eq $port "peer")) $) }}
+{{- fail (printf "this release has its own certificates, and new ones would lock out its members and clients: keep tls.%s.secretName=%s" $port .secret.secretName) }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- if ne (empty .Values.restore.file) (empty .Values.restore.existingClaim) }}
 {{- fail "restore.file and restore.existingClaim require each other" }}
 {{- end }}

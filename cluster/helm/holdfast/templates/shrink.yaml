@@ -49,4 +49,7 @@ spec:
             {{- include "holdfast.scriptMounts" . | nindent 12 }}
       volumes:
         - {name: scripts, configMap: {name: {{ $name }}-shrink}}
-        {{- include "holdfast.adminVolume" . | nindent 8 }}
+        {{- with include "holdfast.adminSecret" . }}
+        # The upgrade that renews this secret creates it only after the job.
+        - {name: admin-tls, secret: {secretName: {{ quote . }}, defaultMode: 288, optional: true}} # 0440
+        {{- end }}
