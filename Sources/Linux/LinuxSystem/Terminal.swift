@@ -52,6 +52,12 @@ public enum Terminal {
         }
     }
 
+    /// Whether standard input has bytes, or ends, within this time.
+    public static func hasInput(withinMilliseconds time: Int32) -> Bool {
+        var waiting = pollfd(fd: 0, events: Int16(POLLIN), revents: 0)
+        return poll(&waiting, 1, time) > 0
+    }
+
     public static func isTerminal(_ stream: Stream) -> Bool { clinux_is_terminal(stream.rawValue) == 1 }
 
     /// Returns the columns and rows; nil if the stream is not a terminal.

@@ -72,3 +72,19 @@ def test_scripts_as_etcdctl_reads_them(lab: Lab) -> None:
                 expect(f"{script!r} has the same effect", keys, theirs[1])
                 alike += 1
     expect("most scripts are accepted by both", alike > 60)
+
+
+def test_script_ends_before_its_writer(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    with subprocess.Popen([lab.holdfast, "txn", "-i"], stdin=subprocess.PIPE, env=sh.variables) as command:
+        command.stdin.write(b"\nput a b\n\n\n")
+        command.stdin.flush()
+        expect("it runs while its input is open", (command.wait(120), sh.member.get("a")), (0, "b"))
+    sh.fails(r"printf '\nput c d\n\n\nput e f\n' >script; holdfast txn -i <script", "has ended the transaction", 2)
+
+
+def test_names_in_messages(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh(r"holdfast queue put $'q\nforged\e[31m' item")
+    errors = sh(r"holdfast queue work $'q\nforged\e[31m' --limit 1 --attempts 1 -- false 2>&1 || true")
+    expect("a name stays in its line of the log", (r"q\nforged\x1b" in errors, "\nforged" in errors), (True, False))

@@ -135,7 +135,9 @@ extension CommandContext {
         configuration.hooks.log = { entry in
             guard entry.level == .warning, isShown(entry.fields) else { return }
             note(
-                ([entry.message] + entry.fields.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }).joined(
+                ([entry.message] + entry.fields.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }).map(
+                    VisibleText.line
+                ).joined(
                     separator: "; "))
         }
         return configuration

@@ -40,7 +40,7 @@ struct ClientOptions: Hashable, Sendable {
     static let isPlain = Flag(
         "insecure-transport",
         "connect without TLS (default: true); =false uses TLS; applies only to endpoints without http:// or https://"
-    ).known(hasVariable: false)
+    ).known()
     static let user = Flag(
         "user", .text("NAME[:PASSWORD]"), "user to log in as, if authentication is enabled"
     ).known()

@@ -5,10 +5,10 @@ struct VariableReader {
     let environment: [String: String]
     let dialect: Dialect
 
-    /// The names that etcdctl read for version 2 of the API, with today's.
+    /// The names that etcdctl read for version 2 of the API, or that follow from our flags, with the right ones.
     private static let formerNames = [
         "ETCDCTL_PEERS": "ETCDCTL_ENDPOINTS", "ETCDCTL_CA_FILE": "ETCDCTL_CACERT", "ETCDCTL_CERT_FILE": "ETCDCTL_CERT",
-        "ETCDCTL_KEY_FILE": "ETCDCTL_KEY", "ETCDCTL_USERNAME": "ETCDCTL_USER",
+        "ETCDCTL_KEY_FILE": "ETCDCTL_KEY", "ETCDCTL_USERNAME": "ETCDCTL_USER", "ETCDCTL_CERT_KEY": "ETCDCTL_KEY",
     ]
 
     func add(to line: inout ParsedArguments) throws(UsageError) {

@@ -51,7 +51,12 @@ struct TransactionCommand: ResponseCommand {
     func run(in context: CommandContext) async throws -> ExitCode {
         let script: TransactionScript
         do {
-            script = needsEnd(in: context) && context.console.isInputTyped ? try ask(context) : try read(context)
+            // etcdctl does not run a script whose writer has ended early.
+            let needsEnd = isInteractive || (context.dialect == .etcdctl && path == nil)
+            script =
+                needsEnd
+                ? try ask(context)
+                : try TransactionScript(context.console.read(path, bytesMax: Self.scriptBytesMax), context.options)
         } catch let mistake as TransactionScript.Failure {
             throw UsageError("txn", "line \(mistake.line): \(mistake.problem)\nNothing was changed.")
         }
@@ -92,36 +97,26 @@ struct TransactionCommand: ResponseCommand {
         return .object(members + [(name, value)])
     }
 
-    /// etcdctl does not run a script whose writer has ended before the third empty line.
-    private func needsEnd(in context: CommandContext) -> Bool {
-        isInteractive || (context.dialect == .etcdctl && path == nil)
-    }
-
-    private func read(_ context: CommandContext) throws -> TransactionScript {
-        if isInteractive { try context.write(Lines(Self.prompts)) }
-        let bytes = try context.console.read(path, bytesMax: Self.scriptBytesMax)
-        let script = try TransactionScript(bytes, context.options)
-        guard script.part == .end || !needsEnd(in: context) else { throw Self.incomplete }
-        return script
-    }
-
-    /// Reads the script from a terminal. As in etcdctl, it ends with the third empty line.
+    /// Reads the script from standard input. As in etcdctl, it ends with the third empty line, also if the writer keeps its end open.
     private func ask(_ context: CommandContext) throws -> TransactionScript {
         var script = TransactionScript(context.options)
-        var requested = -1
-        while script.part != .end {
-            if isInteractive, script.part.rawValue > requested {
+        var (requested, bytes) = (-1, 0)
+        // Text that follows must not be left unread.
+        while script.part != .end || context.console.hasMoreInput() {
+            if isInteractive, script.part != .end, script.part.rawValue > requested {
                 requested = script.part.rawValue
                 try context.write(Lines(Self.prompts[requested]))
             }
-            guard let line = try context.console.readLine() else { throw Self.incomplete }
+            guard let line = try context.console.readLine() else { break }
+            bytes += line.count + 1
+            guard bytes <= Self.scriptBytesMax else { throw Console.excess(of: nil, over: Self.scriptBytesMax) }
             try script.add(line[...])
         }
+        guard script.part == .end else {
+            throw CommandError(
+                "standard input ended before the transaction was complete\nNothing was changed.", code: .usage)
+        }
         return script
-    }
-
-    private static var incomplete: CommandError {
-        CommandError("standard input ended before the transaction was complete\nNothing was changed.", code: .usage)
     }
 
     private static func lines(_ response: ResponseOp, _ notation: ByteNotation) -> Lines {

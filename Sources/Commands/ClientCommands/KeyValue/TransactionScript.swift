@@ -39,16 +39,14 @@ struct TransactionScript: Hashable, Sendable {
     /// Parses a complete script. Parts may be missing at its end, and it may end with any number of empty lines.
     init(_ text: [UInt8], _ options: ClientOptions) throws(Failure) {
         self.init(options)
-        var lines = text.dropFirst(text.starts(with: "\u{FEFF}".utf8) ? 3 : 0)
-            .split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
-        if lines.last?.isEmpty == true { lines.removeLast() }
-        for line in lines { try add(line) }
+        for line in text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false) { try add(line) }
     }
 
     init(_ text: String, _ options: ClientOptions) throws(Failure) { try self.init(Array(text.utf8), options) }
 
     /// Parses the next line. An empty line ends a part.
     mutating func add(_ line: ArraySlice<UInt8>) throws(Failure) {
+        let line = line.dropFirst(lineCount == 0 && line.starts(with: "\u{FEFF}".utf8) ? 3 : 0)
         lineCount += 1
         guard let first = line.first(where: { !ScriptWords.isSpace($0) }) else {
             part = Part(rawValue: part.rawValue + 1) ?? .end

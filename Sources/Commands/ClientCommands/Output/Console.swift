@@ -1,4 +1,3 @@
-internal import Glibc
 public import LinuxSystem
 internal import Synchronization
 
@@ -12,6 +11,8 @@ public struct Console: Sendable {
     var readArrived: (@Sendable () throws -> [UInt8])?
     /// Reads a line without its terminator; nil at the end of the input.
     let readLine: @Sendable () throws -> [UInt8]?
+    /// Whether ``readLine`` would return without a long wait, and without a person typing.
+    var hasMoreInput: @Sendable () -> Bool = { true }
     /// Whether a stream is connected to a terminal.
     let isTerminal: @Sendable (Terminal.Stream) -> Bool
     /// Prompts for a line without showing the input; empty if the user enters nothing. Nil if standard input is not a terminal.
@@ -43,6 +44,7 @@ public struct Console: Sendable {
     public static var standard: Console {
         var console = streams
         console.readBeyond = { try Terminal.readInput(beyond: $0) }
+        console.hasMoreInput = { StandardInput.hasMore }
         console.readArrived = { try Terminal.readArrivedInput() }
         console.isInputTyped = Terminal.isInputTyped
         console.isOutputPiped = Terminal.isPiped(.output)
@@ -61,10 +63,14 @@ public struct Console: Sendable {
     func read(_ path: String?, bytesMax: Int) throws -> [UInt8] {
         let bytes = if let path { try File.contents(of: path, bytesMax: bytesMax) } else { try readBeyond(bytesMax) }
         guard let bytes, bytes.count <= bytesMax else {
-            throw CommandError(
-                "\(path ?? "standard input") has more than the limit of \(bytesMax >> 20) MiB\nNothing was changed.")
+            throw Self.excess(of: path, over: bytesMax)
         }
         return bytes
+    }
+
+    static func excess(of path: String?, over bytesMax: Int) -> CommandError {
+        CommandError(
+            "\(path ?? "standard input") has more than the limit of \(bytesMax >> 20) MiB\nNothing was changed.")
     }
 
     /// The password for a login. As with etcdctl, it is the first line of a pipe.
@@ -90,18 +96,28 @@ public struct Console: Sendable {
 
 /// Reads standard input line by line.
 private enum StandardInput {
+    /// What has been read behind the last line.
+    private static let rest = Mutex<ArraySlice<UInt8>>([])
+
+    static var hasMore: Bool {
+        !Terminal.isInputTyped && (rest.withLock { !$0.isEmpty } || Terminal.hasInput(withinMilliseconds: 250))
+    }
+
     /// Returns a line without its terminator; nil at the end of the input.
-    static func readLine() throws(CommandError) -> [UInt8]? {
-        // Swift's readLine would replace bytes that are not UTF-8.
-        var line: [UInt8] = []
-        while let byte = UInt8(exactly: getchar()) {
-            if byte == UInt8(ascii: "\n") { return line.last == UInt8(ascii: "\r") ? line.dropLast() : line }
-            guard line.count < Console.requestBytesMax else {
-                throw CommandError("a line of standard input has more than the limit of \(line.count >> 20) MiB")
+    static func readLine() throws -> [UInt8]? {
+        try rest.withLock { rest in
+            var line: [UInt8] = []
+            while line.count <= Console.requestBytesMax {
+                if rest.isEmpty { rest = try Terminal.readArrivedInput()[...] }
+                guard !rest.isEmpty else { return line.isEmpty ? nil : line }
+                let part = rest.prefix { $0 != UInt8(ascii: "\n") }
+                line += part
+                rest = rest.dropFirst(part.count)
+                if rest.popFirst() != nil { return line.last == UInt8(ascii: "\r") ? line.dropLast() : line }
             }
-            line.append(byte)
+            throw CommandError(
+                "a line of standard input has more than the limit of \(Console.requestBytesMax >> 20) MiB")
         }
-        return line.isEmpty ? nil : line
     }
 }
 

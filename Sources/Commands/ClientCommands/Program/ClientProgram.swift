@@ -68,8 +68,7 @@ public struct ClientProgram: Sendable {
                 return .pending({ [line] in await carryOut(command, line, context) }, runsPrograms: runsPrograms)
             }
         } catch {
-            let bytes = Array("\(error.message)\n".utf8)
-            _ = console.write(console.isTerminal(.error) ? VisibleText.harmless(bytes) : bytes, .error)
+            _ = console.write(VisibleText.harmless(Array("\(error.message)\n".utf8)), .error)
             return .ended(.usage)
         }
     }

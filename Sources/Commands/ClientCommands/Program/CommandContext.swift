@@ -158,8 +158,6 @@ struct CommandContext: Sendable {
 
     /// Prints a message to standard error.
     func note(_ text: String) {
-        let bytes = Array("\(text)\n".utf8)
-        _ = console.write(
-            console.isTerminal(.error) ? VisibleText.harmless(bytes) : VisibleText.withoutDirections(bytes), .error)
+        _ = console.write(VisibleText.harmless(Array("\(text)\n".utf8)), .error)
     }
 }
