@@ -126,7 +126,7 @@ package final class LoadWorkload: Workload {
     private func operate(_ group: PartitionGroup, _ worker: Worker) async throws {
         try await worker.takeTurns(every: .seconds(5), expecting: [.conflict, .notFound, .invalid]) {
             let table = try await group.table()
-            guard try table.settings.balance == .load else { return try await group.configure(usual) }
+            guard try table.settings.balance == .load else { return try await group.restore(usual, after: table) }
             guard hasOperator else { return }
             let plan = try await group.plan()
             guard plan.moves.isEmpty else {
@@ -167,7 +167,7 @@ package final class LoadWorkload: Workload {
         }
         let table = try await group.table()
         guard try table.settings == usual else {
-            try await group.configure(usual)
+            try await group.restore(usual, after: table)
             return (.goesOn, "the settings of the group still change")
         }
         var loads: [String: Double] = [:]

@@ -164,7 +164,7 @@ package final class PartitionWorkload: Workload {
             try await client.partitions(of: "group").table(), PartitionSettings(partitions: Self.count)
         )
         guard try table.settings == usual else {
-            try await client.partitions(of: "group").configure(usual)
+            try await client.partitions(of: "group").restore(usual, after: table)
             return (.goesOn, "the settings of the group still change")
         }
         for number in 0..<Self.count where !holders.isRunning("partition-\(number)", token: table[number].epoch) {
@@ -174,5 +174,14 @@ package final class PartitionWorkload: Workload {
             )
         }
         return nil
+    }
+}
+
+extension PartitionGroup {
+    /// Replaces all settings, unless another client has changed them since the table.
+    func restore(_ settings: PartitionSettings, after table: PartitionTable) async throws(HoldfastError) {
+        do throws(HoldfastError) { try await configure(settings, replacingThoseOf: table) } catch {
+            guard error.code == .failedPrecondition else { throw error }
+        }
     }
 }
