@@ -232,6 +232,11 @@ def test_nested_topic(lab: Lab) -> None:
     for kind in ["topic", "consume"]:
         users.root(f"role grant-permission app readwrite --{kind} orders")
         expect("it cannot keep another topic's consumer waiting", "permission denied" in users.app(take).stderr)
+    holder = lab.start("holder", *users.holdfast, "root:secret", "lock", "holdfast/consumers/orders/eu/mailer")
+    holder.wait_for_output("[0-9]")
+    revoke = f"lease revoke {users.root('lease list').strip()}"
+    expect("nor end that consumer's lease", "permission denied" in users.app(revoke).stderr)
+    users.root(revoke)
     users.root("role grant-permission app readwrite --consume orders/eu")
     expect("that topic's own permission allows it", users.app(take).returncode, 0)
 

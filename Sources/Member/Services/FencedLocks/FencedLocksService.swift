@@ -76,18 +76,8 @@ final class FencedLocksService: Service {
                 "holdfast: a lock name must have 1 to \(FencedLockLimits.nameBytesMax) bytes, none of them zero"
             )
         }
-        if let topic = Self.nestedTopic(ofConsumerLock: queue.name) {
-            try member.requireReadable(KeyRange(key: topic.recordKey), call)
-        }
+        try member.requireNestedTopic(of: queue, call)
         return queue
-    }
-
-    /// A consumer's lock is `holdfast/consumers/TOPIC/CONSUMER`. No range of keys has the locks of `orders` without those of `orders/eu`,
-    /// so these need permission for their topic too.
-    private static func nestedTopic(ofConsumerLock name: [UInt8]) -> Topic? {
-        let (prefix, slash) = ("holdfast/consumers/".utf8, UInt8(ascii: "/"))
-        guard name.starts(with: prefix), let end = name.lastIndex(of: slash), end > prefix.count else { return nil }
-        return name[prefix.count..<end].contains(slash) ? Topic(Array(name[prefix.count..<end])) : nil
     }
 
     private func lockRequest(_ request: AcquireRequest, _ call: Call) throws(RequestError) -> FencedLockRequest {
