@@ -329,6 +329,8 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case countsSuccessAfterTerminate = 493
     case plainKeyIsItem = 494
     case retriesWithoutPause = 495
+    case lostRenewalsWait = 496
+    case showsHiddenOwners = 497
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

@@ -350,7 +350,7 @@
             case .stopUsesAttempt:
                 Row("an orderly stop uses an attempt of a queue's item", whole: "program", seeds: 100)
             case .ignoresSuccessAfterStop:
-                Row("an item that is finished during a stop is not completed", whole: "program", seeds: 100)
+                Row("an item that is finished during a stop is not completed", whole: "program", seeds: 400)
             case .secondCopyTakesRegistration:
                 Row("a second copy of a service replaces the key of the first", whole: "program", seeds: 100)
             case .listedWhileStopping: Row("a service is listed while its program stops", whole: "program", seeds: 100)
@@ -426,6 +426,12 @@
                 Row("a worker takes a key that was not put into its queue", whole: "queue", seeds: 40)
             case .retriesWithoutPause:
                 Row("a failed item comes again without a pause", whole: "queue", seeds: 40)
+            case .lostRenewalsWait:
+                Row(
+                    "renewals that a closed connection has lost keep all later ones waiting", whole: "revocation",
+                    seeds: 200)
+            case .showsHiddenOwners:
+                Row("a user reads the owners in a namespace that hides them", whole: "permission", seeds: 40)
             default: nil
             }
         }
