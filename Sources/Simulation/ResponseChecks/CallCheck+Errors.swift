@@ -116,6 +116,18 @@ extension CallCheck {
         let range = read.map { KeyRange(key: $0.key, end: $0.rangeEnd) } ?? .all
         return !history.hasAuthentication(for: call.user, in: window.moments)
             || window.moments.contains { !history.mayRead(range, as: call.user, at: $0) }
+            || call.user != "root" && hidesOwners(in: range, history)
+    }
+
+    /// Whether the range begins among the claims of a namespace that hides its owners.
+    private func hidesOwners(in range: KeyRange, _ history: CommittedHistory) -> Bool {
+        let all = ClaimName.namespaceKey([])
+        return window.revisions.contains { revision in
+            history.keys.list(.prefix(all), at: revision).contains {
+                UniqueNamespace($0.value).hidesOwners
+                    && range.key.starts(with: ClaimName.claims(in: Array($0.key.dropFirst(all.count))))
+            }
+        }
     }
 
     /// For errors that a member finds in its state.

@@ -158,6 +158,8 @@ extension CallCheck {
             // Until a conversion is done, a claim may be stored under either form.
             let conversion = keys[ClaimName.conversionKey(Array(request.namespace.utf8)), at: revision]
             guard request.revision == 0, conversion == nil else { return }
+            let namespace = keys[ClaimName.namespaceKey(Array(request.namespace.utf8)), at: revision]
+            let hidesOwners = namespace.map { UniqueNamespace($0.value).hidesOwners } == true
             for shown in response.claims where shown.state != .unfit {
                 let name = ClaimName(Array(request.namespace.utf8), Array(shown.value.utf8))
                 let (claim, block) = (
@@ -166,6 +168,11 @@ extension CallCheck {
                 )
                 let isRight = times.contains { time in
                     if let claim, claim.record.expires == 0 || claim.record.expires > time {
+                        // The workload checks from whom an owner is hidden.
+                        var shown = shown
+                        if hidesOwners, shown.owner.isEmpty {
+                            shown.owner = String(decoding: claim.record.owner, as: UTF8.self)
+                        }
                         return claim.isShown(by: shown)
                     }
                     // A look-alike may be blocked.

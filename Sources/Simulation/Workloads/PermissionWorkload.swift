@@ -8,6 +8,8 @@ internal import Protobuf
 package final class PermissionWorkload: Workload {
     package static let needsAuthentication = true
     private static let secret = "hunter2"
+    /// The user may read these claims, but not their owner, which is the secret.
+    private static let hiddenClaims = KeyRange.prefix("\0holdfast/unique/c/hidden/")
     package static let needsNewestLevel = true
     private let host: WorkloadHost
 
@@ -20,6 +22,12 @@ package final class PermissionWorkload: Workload {
         try await retryPreparation {
             try await client.users.grantPermission(.readAndWrite, on: .prefix("s/open/"), to: "open")
         }
+        var policy = NamePolicy()
+        policy.hidesOwners = true
+        let hidden = client.uniqueNames(in: "hidden")
+        try await retryPreparation { _ = try await hidden.createIfMissing(policy) }
+        try await retryPreparation { _ = try await hidden.claim("key", for: Self.secret) }
+        try await retryPreparation { try await client.users.grantPermission(.read, on: Self.hiddenClaims, to: "open") }
         try await retryPreparation { try await client.users.add("ann", password: "ann") }
         try await retryPreparation { try await client.users.grant("open", to: "ann") }
     }
@@ -65,7 +73,9 @@ package final class PermissionWorkload: Workload {
 
     /// Returns what was tried, and the bytes of the response.
     private func attempt(_ worker: Worker, as ann: HoldfastClient) async throws -> (String, [UInt8]) {
-        let ranges: [KeyRange] = [.key("s/secret"), .prefix("s/"), .prefix("s/open/"), .all, .prefix("\0holdfast/")]
+        let ranges: [KeyRange] = [
+            .key("s/secret"), .prefix("s/"), .prefix("s/open/"), .all, .prefix("\0holdfast/"), Self.hiddenClaims,
+        ]
         let range = ranges[worker.draw(below: ranges.count)]
         let key: Key = worker.draw(below: 2) == 0 ? "s/secret" : "s/open/a"
         let (start, end) = range.bounds
@@ -79,7 +89,9 @@ package final class PermissionWorkload: Workload {
         case 2: return ("a transaction", bytes(try await ann.transaction { $0.then { $0.get(range) } }))
         case 3: return ("a compare-and-set", bytes(try await ann.compareAndSet(key, expected: .missing, to: "forged")))
         case 4: return ("a put", bytes(try await ann.put(key, "forged")))
-        case 5: return ("a search", bytes(try await ann.uniqueNames(in: "secrets").find("key") as Any))
+        case 5:
+            let names = ann.uniqueNames(in: worker.pick(["secrets", "hidden"]))
+            return ("a search", bytes(try await names.find("key") as Any))
         case 6:
             let revision = try await ann.put("s/open/a", "")
             let events = try await ann.withWatch(of: range, after: Revision(max(revision.number - 20, 1))) { changes in

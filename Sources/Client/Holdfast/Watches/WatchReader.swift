@@ -142,7 +142,7 @@ final class WatchReader: Sendable {
             try await stream.logInAgain()
             return .nothing
         case .ended(let reason, let isPassing):
-            let isDenied = reason.hasSuffix(EtcdError.permissionDenied.message)
+            let isDenied = reason.contains(EtcdError.permissionDenied.message)
             guard isPassing else {
                 var error = HoldfastError(isDenied ? .permissionDenied : .failedPrecondition, .notApplied, reason)
                 var course = stream.course

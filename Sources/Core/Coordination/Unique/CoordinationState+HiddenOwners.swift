@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 public import MVCC
 
 /// A namespace with ``UniqueNamespace/hidesOwners`` shows the owners of its names only to users that may change its rules.
@@ -21,6 +25,9 @@ extension CoordinationState {
             }
             return found == nil
         }
+        #if Mutations
+            if found != nil, hasMutation(.showsHiddenOwners) { return nil }
+        #endif
         return found
     }
 }

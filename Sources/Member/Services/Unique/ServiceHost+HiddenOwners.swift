@@ -1,5 +1,6 @@
 internal import Bytes
 internal import Coordination
+internal import EtcdAPI
 internal import GRPC
 internal import MVCC
 internal import Replica
@@ -13,7 +14,7 @@ extension ServiceHost {
         let key = ClaimName.namespaceKey(name).map { String(0x100 + Int($0), radix: 16).dropFirst() }.joined()
         return RequestError(
             .permissionDenied,
-            "holdfast: namespace \(String(decoding: name, as: UTF8.self)) hides its owners, so this user can only look up single names, and list its own. Users that may change the rules see all: holdfast role grant-permission ROLE readwrite --hex \(key)"
+            "\(EtcdError.permissionDenied.message): namespace \(String(decoding: name, as: UTF8.self)) hides its owners, so this user can only look up single names, and list its own. Users that may change the rules see all: holdfast role grant-permission ROLE readwrite --hex \(key)"
         )
     }
 
