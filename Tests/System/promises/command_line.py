@@ -23,7 +23,7 @@ def test_without_proc(lab: Lab) -> None:
         shutil.copy(library, f"root{library}")
     shutil.copy(lab.holdfast, "root/holdfast")
     sh = Shell(member)
-    sh("chroot root /holdfast put key value")
+    sh("for run in $(seq 20); do chroot root /holdfast put key value; done")
     expect("arguments and variables count", member.get("key"), "value")
     sh.fails("chroot root /holdfast lock job /holdfast version", "mount /proc")
 

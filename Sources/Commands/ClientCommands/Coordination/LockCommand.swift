@@ -35,7 +35,7 @@ struct LockCommand: SupervisingCommand {
                                     commands once the lock is lost; other clients send its value in the
                                     metadata holdfast-fence
               HOLDFAST_ENDPOINTS    the endpoints of the cluster
-            Without a program, prints the token and holds the lock until Ctrl-C. Put -- before a program that has flags.
+            Without a program, prints the token and holds the lock until Ctrl-C. Every word after the name of the program belongs to it.
             The exit code is the program's, or 75 if other processes held the lock until the end of --wait. If the cluster did not respond by then, it is 1. If the cluster does not respond for three quarters of --ttl, the program receives SIGTERM.
             It is killed before another process can get the lock, and the exit code is then 1.
             The lock is released when the program and all that it has started have ended. Processes that outlive the program get SIGTERM after a second.

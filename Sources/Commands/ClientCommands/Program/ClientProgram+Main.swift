@@ -14,7 +14,7 @@ extension ClientProgram {
             switch start(arguments, interruption) {
             case .ended(let code): return code.rawValue
             case .pending(let work, let runsPrograms):
-                guard !runsPrograms || (try? ProcessStatistics(pid: ThisProcess.id)) != nil else {
+                guard !runsPrograms || Self.hasProcessFiles else {
                     let text =
                         "holdfast: mount /proc, in which the processes of the program are found. It was not started.\n"
                     _ = Console.standard.write(Array(text.utf8), .error)
@@ -30,6 +30,8 @@ extension ClientProgram {
         }
     }
 
+    private static var hasProcessFiles: Bool { (try? ProcessStatistics(pid: ThisProcess.id)) != nil }
+
     private func runToEnd(
         _ work: @escaping @Sendable () async -> ExitCode, runsPrograms: Bool, _ interruption: SignalHandler
     ) throws(SystemError) -> Int32 {
@@ -44,7 +46,8 @@ extension ClientProgram {
         try signals.withRaw { (raw) throws(SystemError) in try poll.add(raw, .readable, data: 0) }
         try end.bell.withRaw { (raw) throws(SystemError) in try poll.add(raw, .readable, data: 1) }
 
-        if runsPrograms { try TaskThreads.start() }
+        // Dispatch ends the process if it does not find its threads in /proc.
+        if runsPrograms || !Self.hasProcessFiles { try TaskThreads.start() }
         Task {
             let code = await work()
             end.code.store(code.rawValue, ordering: .releasing)
