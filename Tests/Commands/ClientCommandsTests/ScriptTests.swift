@@ -34,6 +34,7 @@ import Testing
         // As saved on Windows.
         let windows = "\u{FEFF}" + text.replacing("\n", with: "\r\n")
         #expect(try TransactionScript(windows, ClientOptions()).request == script)
+        #expect(try TransactionScript(text.replacing("\n", with: "\r"), ClientOptions()).request == script)
     }
 
     @Test(arguments: [#"{"a":"b"}"#, "mode='fast'", #"C:\new"#, "-", "it's", "\u{301}e", "a\u{FEFF}b", "`a`"])

@@ -39,7 +39,8 @@ struct TransactionScript: Hashable, Sendable {
     /// Parses a complete script. Parts may be missing at its end, and it may end with any number of empty lines.
     init(_ text: [UInt8], _ options: ClientOptions) throws(Failure) {
         self.init(options)
-        for line in text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false) { try add(line) }
+        let lineEnd = UInt8(ascii: text.contains(UInt8(ascii: "\n")) ? "\n" : "\r")
+        for line in text.split(separator: lineEnd, omittingEmptySubsequences: false) { try add(line) }
     }
 
     init(_ text: String, _ options: ClientOptions) throws(Failure) { try self.init(Array(text.utf8), options) }
