@@ -156,7 +156,7 @@
             case .feedAcceptsForeignPosition:
                 Row("a feed continues at a position that was copied from another cluster", whole: "feed", seeds: 40)
             case .feedGetsOneResponse:
-                Row("a slow follower gets one change in each batch, and never catches up", whole: "feed", seeds: 60)
+                Row("a slow follower gets one change in each batch, and never catches up", whole: "feed", seeds: 200)
             case .followsFeedWithoutLock:
                 Row("a slow follower rebuilds a feed's derived keys beside another one", whole: "feed", seeds: 40)
             case .largeRevisionEndsFeed:
@@ -428,7 +428,8 @@
                 Row("a failed item comes again without a pause", whole: "queue", seeds: 40)
             case .lostRenewalsWait:
                 Row(
-                    "renewals that a closed connection has lost keep all later ones waiting", whole: "revocation",
+                    "renewals that a closed connection has lost keep all later ones waiting",
+                    whole: "session,damaged-frames",
                     seeds: 200)
             case .showsHiddenOwners:
                 Row("a user reads the owners in a namespace that hides them", whole: "permission", seeds: 40)

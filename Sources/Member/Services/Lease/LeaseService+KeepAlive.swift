@@ -146,28 +146,34 @@ extension LeaseService {
             return member.loop.requestTurn()
         }
         let write = Request.Operation.write(command: Command.renewLeases(batch).encode())
-        var hasReply = false
+        let attempt = Attempt()
         member.submit(write, deadline: deadline, usesReserve: true, checkedAt: index) { [unowned self] reply in
-            guard !exchange(&hasReply, with: true) else { return }
+            guard !exchange(&attempt.hasReply, with: true) else { return }
             if index > 0, case .rejected(.noLeader) = reply { return readBeforeRenewals(outcome: .notApplied) }
             completed(reply)
         }
-        guard index == 0 else { return }
-        // A batch on its way to the leader is lost if their connection closes, and all later renewals would wait for its timeout.
-        member.loop.schedule(at: member.loop.now + Self.repeatTime) { [unowned self] in
-            guard !hasReply else { return }
+        if index == 0 { submitAgain(write, of: attempt, until: deadline) }
+    }
+
+    private final class Attempt {
+        var hasReply = false
+    }
+
+    /// A batch on its way to the leader is lost if their connection closes, and all later renewals would wait for its timeout.
+    private func submitAgain(_ write: Request.Operation, of attempt: Attempt, until deadline: Instant) {
+        member.loop.schedule(at: member.loop.now + .milliseconds(400)) { [unowned self] in
+            guard !attempt.hasReply, member.loop.now < deadline else { return }
             #if Mutations
                 if hasMutation(.lostRenewalsWait) { return }
             #endif
             member.submit(write, deadline: deadline, usesReserve: true) { [unowned self] reply in
                 // After an error the first one may still be applied.
-                if case .applied = reply, !exchange(&hasReply, with: true) { completed(reply) }
+                if case .applied = reply, !exchange(&attempt.hasReply, with: true) { completed(reply) }
             }
             member.loop.requestTurn()
+            submitAgain(write, of: attempt, until: deadline)
         }
     }
-
-    private static let repeatTime = Duration.milliseconds(500)
 
     private func completed(_ reply: Reply) {
         if case .rejected(let rejection) = reply { return retryRenewals(after: rejection) }

@@ -46,6 +46,8 @@ package enum RunFeature: String, CaseIterable, Sendable {
     /// Members that are stopped get SIGTERM first, some while their disk hangs.
     case orderlyStops = "orderly-stops"
     case slowResponses = "slow-responses"
+    /// Links between members often close because of a damaged frame, which loses what is on its way. Only with a focus.
+    case damagedFrames = "damaged-frames"
     case replacedMember = "replaced-member"
     /// `--force-new-cluster`, in runs with a backup or a mirror.
     case forcedCluster = "forced-cluster"
@@ -62,6 +64,7 @@ package enum RunFeature: String, CaseIterable, Sendable {
         case .restrictedUser: 15
         case .replacedMember: 10
         case .unequalLimits: 5
+        case .damagedFrames: 0
         }
     }
 }

@@ -59,6 +59,7 @@ final class Kernel: @unchecked Sendable {
         var links = options.baseline.network
         // TCP hides duplicates and repairs the order.
         (links.duplication, links.isOrdered) = (.never, false)
+        if options.has(.damagedFrames) { links.corruption = Odds(perMillion: 5_000) }
         network = SimulatedNetwork(
             nodes: SimulatedNetwork.nodesMax, options: links, seed: SplitMix64.seed(of: .network, options.seed))
         wakeDelay = DelayDistribution(minimum: 2_000, mean: random.pick([5_000, 50_000, 50_000, 1_000_000]))
