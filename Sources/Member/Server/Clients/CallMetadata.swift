@@ -45,8 +45,9 @@ extension HeaderList {
         return numbers
     }
 
-    /// A second ID would have to be ignored, so it is malformed.
+    /// A second ID would have to be ignored, so it is malformed. So is an unknown field, which may be a misspelt ID or token.
     var requestID: RequestIDField {
+        guard unknownField == nil else { return .malformed }
         var field = RequestIDField.absent
         forEachValue(of: ConditionsText.operationField) { field = field == .absent ? RequestIDField($0) : .malformed }
         return field

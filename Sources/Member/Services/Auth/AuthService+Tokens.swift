@@ -16,9 +16,11 @@ extension AuthService {
     }
 
     @inline(__always)
-    func principal(token: [UInt8]?, certifiedName: @autoclosure () -> String?) throws(RequestError) -> Principal? {
+    func principal(token: @autoclosure () -> [UInt8]?, certifiedName: @autoclosure () -> String?) throws(RequestError)
+        -> Principal?
+    {
         let member = member
-        guard let text = token else {
+        guard let text = token() else {
             guard member.settings.authenticatesByCertificate, let name = certifiedName() else { return nil }
             return Principal(UserName(name), at: member.node.state.auth.revision)
         }

@@ -81,17 +81,16 @@ extension ServiceHost {
 
     /// Fills empty conditions from the call's metadata. Rejects the write if they are malformed.
     func readConditions(of call: Call, into conditions: inout Conditions) throws(RequestError) {
-        // It may be a misspelt token or request ID, without which the write must not happen.
-        if let name = call.unknownField {
-            throw RequestError(
-                .invalidArgument,
-                "holdfast: the metadata \(name) is not known; a fencing token is holdfast-fence, and a request ID holdfast-request-id"
-            )
-        }
         switch call.requestIDField {
         case .absent: break
         case .valid(let id, let acknowledged): (conditions.operation, conditions.acknowledged) = (id, acknowledged)
         case .malformed:
+            if let name = call.unknownField {
+                throw RequestError(
+                    .invalidArgument,
+                    "holdfast: the metadata \(name) is not known; a fencing token is holdfast-fence, and a request ID holdfast-request-id"
+                )
+            }
             throw RequestError(
                 .invalidArgument,
                 "holdfast: holdfast-request-id must be given once, as c/<client>/<sequence>, or u/<text>;expires=<cluster time in milliseconds>"

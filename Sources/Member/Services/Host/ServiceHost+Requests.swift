@@ -39,9 +39,9 @@ extension ServiceHost {
         case .alarm: break
         // A mirror's own users protect its copy, perhaps for years.
         case .auth(.changePassword) where isMigrating: break
-        case .transaction(let transaction), .registry(_, let transaction?):
+        case .transaction, .registry:
             try checkReliable()
-            try requireVisibleOwners(transaction, call)
+            try requireVisibleOwners(in: command, call)
         default: try checkReliable()
         }
         if flags.hasQuotas, try !services.quotas.admits(command, call) { return }

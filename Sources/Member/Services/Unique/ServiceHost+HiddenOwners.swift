@@ -23,6 +23,15 @@ extension ServiceHost {
         if let error = hiddenOwnersError(range, try principal(of: call)) { throw error }
     }
 
+    /// Not inlined, because every write would then retain its command's contents.
+    @inline(never)
+    func requireVisibleOwners(in command: Command, _ call: Call) throws(RequestError) {
+        switch command {
+        case .transaction(let transaction), .registry(_, let transaction?): try requireVisibleOwners(transaction, call)
+        default: break
+        }
+    }
+
     /// Comparisons of values count as reads, because they find a value byte by byte.
     func requireVisibleOwners(_ transaction: Transaction, _ call: Call) throws(RequestError) {
         guard isAuthEnabled else { return }
