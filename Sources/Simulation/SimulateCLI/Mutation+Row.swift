@@ -156,7 +156,7 @@
             case .feedAcceptsForeignPosition:
                 Row("a feed continues at a position that was copied from another cluster", whole: "feed", seeds: 40)
             case .feedGetsOneResponse:
-                Row("a slow follower gets one change in each batch, and never catches up", whole: "feed", seeds: 200)
+                Row("a slow follower gets one change in each batch, and never catches up", whole: "feed", seeds: 600)
             case .followsFeedWithoutLock:
                 Row("a slow follower rebuilds a feed's derived keys beside another one", whole: "feed", seeds: 40)
             case .largeRevisionEndsFeed:

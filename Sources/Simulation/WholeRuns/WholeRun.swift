@@ -133,6 +133,7 @@ package final class WholeRun: WorkloadSite {
     package var hasFiles: Bool { true }
 
     package var hasTinyStore: Bool { plan == .fullStore }
+    package var sliceMax: Int { composition.sliceMax }
 
     package var requestBytesMax: Int? { composition.requestBytesMax }
 

@@ -16,7 +16,8 @@ package final class FeedWorkload: Workload {
 
     package init(_ host: WorkloadHost) {
         (self.host, extraOperations, hasMirror) = (host, host.choose(below: 2) * 50, host.choose(below: 2) == 0)
-        isSlow = extraOperations == 0 && host.choose(below: 2) == 0
+        // The clients write about four changes a second, so a slow follower could not catch up with smaller batches.
+        isSlow = extraOperations == 0 && host.choose(below: 2) == 0 && host.sliceMax >= 8
     }
 
     package func work(_ worker: Worker) async throws {

@@ -23,6 +23,8 @@ package protocol WorkloadSite: Sendable {
     var hasFiles: Bool { get }
     /// Whether the store holds only a few kilobytes at first.
     var hasTinyStore: Bool { get }
+    /// The most items that the run allows in a page or a batch.
+    var sliceMax: Int { get }
     /// The members' `--max-request-bytes`; nil if requests of that size would make the run too slow.
     var requestBytesMax: Int? { get }
     /// When users or roles last changed, which makes clients log in again; nil if that is not known.

@@ -48,6 +48,7 @@ final class FeatureClients: WorkloadSite {
     var isRecovering: Bool { false }
     var hasFiles: Bool { false }
     var hasTinyStore: Bool { false }
+    var sliceMax: Int { .max }
     var requestBytesMax: Int? { 1_572_864 }
 
     // A real machine may stall at any time, so checks that need these are left out.
