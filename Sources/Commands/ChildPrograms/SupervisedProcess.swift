@@ -17,7 +17,7 @@ package protocol SupervisedProcess: Sendable {
     func handles(_ signal: Signal) -> Bool
 }
 
-/// Whether somebody signals all processes of the command, as systemd does at a stop.
+/// Whether a signal was sent to all processes of the command, as systemd does at a stop.
 package enum Broadcast: Hashable, Sendable {
     case absent
     case seen(Signal)

@@ -59,7 +59,7 @@ final class SimulatedProgram: SupervisedProcess {
 
     func handles(_ signal: Signal) -> Bool { plan.reaction != .dies }
 
-    /// What SIGTERM does, whoever has sent it.
+    /// Handles SIGTERM, from the command or from another process.
     func terminate() {
         if plan.reaction != .ignores { exit(plan.reaction == .dies ? 143 : plan.code) }
     }
