@@ -130,8 +130,7 @@ let api = inFolder(
     "Sources/API",
     [
         module("CoreMessages", ["Bytes", "Protobuf"]),
-        // Its `Protos`, and `Sources/EtcdAPI` and `Sources/HoldfastAPI`, are links for scripts that know the path of `holdfast.proto`.
-        module("EtcdAPI", ["CoreMessages", "Protobuf"], exclude: ["Protos"]).unoptimised,
+        module("EtcdAPI", ["CoreMessages", "Protobuf"]).unoptimised,
         module("HoldfastAPI", ["Bytes", "EtcdAPI", "Protobuf"], exclude: ["Protos"]).unoptimised,
         module("JSONAPI", ["EtcdAPI", "JSON", "Protobuf", "Bytes", "HoldfastAPI"]),
     ])
@@ -448,10 +447,6 @@ let clientTests = inFolder(
                 "ClientCore", "Determinism", "EtcdAPI", "Holdfast", "HoldfastAPI", "HoldfastFoundation",
                 "HoldfastTestKit", "LinuxSystem", "Protobuf", "Server", "ServerConfiguration", "TimeTestKit",
             ]),
-        // Programs written for the first release. They use old names, so deprecation warnings are not errors here.
-        .testTarget(
-            name: "ReleasedAPITests", dependencies: ["Holdfast", "HoldfastTestKit", "TimeTestKit"],
-            swiftSettings: strict + [.treatWarning("DeprecatedDeclaration", as: .warning)]),
     ])
 
 let commandsTests = inFolder(
@@ -509,8 +504,7 @@ let package = Package(
     traits: [
         .trait(
             name: "Mutations",
-            description: "Known bugs that can be switched on, to test the tests; never for a member that serves."),
-        .trait(name: "Zoo", description: "The former name of Mutations.", enabledTraits: ["Mutations"]),
+            description: "Known bugs that can be switched on, to test the tests; never for a member that serves.")
     ],
     dependencies: [],
     targets: Array(

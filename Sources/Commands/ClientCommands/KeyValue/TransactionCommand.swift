@@ -71,30 +71,13 @@ struct TransactionCommand: ResponseCommand {
         }
         let members: [(name: String, value: JSONValue)] = [("succeeded", .flag(false)), ("responses", .array([]))]
         try context.show(
-            result, lines, adding: members, changing: Self.withPlainNames,
+            result, lines, adding: members,
             table: TextTable(
                 ["outcome", "answer"],
                 result.responses.map {
                     [title, String(decoding: Self.lines($0, notation).bytes.dropLast(), as: UTF8.self)]
                 }))
         return .done
-    }
-
-    /// Adds members such as `response_put` next to etcdctl's `Response.response_put`, for scripts that use the names of earlier releases.
-    private static func withPlainNames(_ json: JSONValue) -> JSONValue {
-        guard case .object(let members) = json else { return json }
-        return .object(
-            members.map { name, value in
-                guard name == "responses", case .array(let responses) = value else { return (name, value) }
-                return (name, .array(responses.map(withPlainName)))
-            })
-    }
-
-    private static func withPlainName(_ response: JSONValue) -> JSONValue {
-        guard case .object(let members) = response, case .object(let inner)? = members.first?.value,
-            let (name, value) = inner.first
-        else { return response }
-        return .object(members + [(name, value)])
     }
 
     /// Reads the script from standard input. As in etcdctl, it ends with the third empty line, also if the writer keeps its end open.

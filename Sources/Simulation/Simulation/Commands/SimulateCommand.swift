@@ -34,9 +34,9 @@ public enum SimulateCommand: Hashable, Sendable {
         }
         switch arguments.first {
         case nil, "help": self = .help
-        case "mutations", "zoo": self = .mutations(try Self.mutations(rest))
+        case "mutations": self = .mutations(try Self.mutations(rest))
         case "shrink": self = .shrink(try Self.shrink(rest))
-        case "model-check", "scope": self = .scope(try ScopeRequest(rest))
+        case "model-check": self = .scope(try ScopeRequest(rest))
         case "leases": self = .leases(try LeaseBenchmarkOptions(rest))
         case Self.workName: self = try Self.work(rest)
         case let first? where first.hasPrefix("-"): self = try Self.runs(arguments)

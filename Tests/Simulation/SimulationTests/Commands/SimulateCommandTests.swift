@@ -97,17 +97,6 @@ import Testing
         #expect(request.command("figure8").contains("--traits Mutations"))
     }
 
-    @Test(
-        "the old words of commands still work, and help names only the new ones",
-        arguments: [("mutations", "zoo"), ("model-check", "scope")])
-    func oldWords(_ new: String, _ old: String) throws {
-        for arguments in ["", " --help"] { #expect(try parse(new + arguments) == parse(old + arguments)) }
-        #expect(try parse("mutations --row Z21 --jobs 2") == parse("zoo --row Z21 --jobs 2"))
-        #expect(try parse("model-check pair --states 5") == parse("scope pair --states 5"))
-        #expect(SimulateCommand.helpText.contains("simulate \(new) "))
-        #expect(!SimulateCommand.helpText.contains("simulate \(old)"))
-    }
-
     @Test("the examples in the help text are valid command lines")
     func examples() throws {
         let examples = SimulateCommand.helpText.split(separator: "\n").filter { $0.contains("swift run") }
