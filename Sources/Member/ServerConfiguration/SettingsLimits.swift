@@ -13,7 +13,7 @@ public enum SettingsLimits {
     public static let requestBytes: ClosedRange<Int64> = 1...33_554_432
     /// From this size on a member logs a warning when it starts, as in etcd: each request of this size delays all others.
     public static let requestBytesRecommended: Int64 = 10_485_760
-    /// Requests up to this size fit into every segment of the log, and older releases accept them.
+    /// Requests up to this size fit into every segment of the log.
     public static let ordinaryRequestBytes: Int64 = 7_864_320
     static let transactionOperations: ClosedRange<Int64> = 1...1_000_000
     /// The range of HTTP/2's setting.

@@ -27,11 +27,6 @@ public struct InheritedLocks: Sendable {
         }
     }
 
-    /// Whether a move of these keys would bring any along. Reads all keys.
-    public static func exist(in copy: StoreView) -> Bool {
-        !InheritedLocks(in: copy, copy.leasedKeys(), through: copy.revision).isEmpty
-    }
-
     var isEmpty: Bool { keys.isEmpty }
 
     /// Whether an entry of one of etcd's locks is among them. The candidate of an election has a value.

@@ -43,14 +43,6 @@ public enum MigrationStep: Hashable, Sendable {
     /// Only a step with a single version is larger. Members accept this size whatever their limit for requests is.
     public static let usualBytesMax = 256 << 10
 
-    /// Whether members without ``Feature/fullMirrors`` cannot decode it.
-    public var needsFullMirrors: Bool {
-        switch self {
-        case .fill, .rules: true
-        case .restart, .add, .compact, .tables, .finish, .abort, .report, .mirror: false
-        }
-    }
-
     /// The maximum number of versions in one step, which is applied at once.
     public static let versionsMax = 2_048
 }

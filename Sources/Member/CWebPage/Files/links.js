@@ -7,7 +7,7 @@ const nameLengthMax = 18;
 
 // Each member reports from whom it receives nothing. Between two members that send no reports, nothing is known.
 function linkState(one, other, members) {
-  // Nobody expects reports of a member that has never started, or runs an old release.
+  // Nobody expects reports of a member that has never started.
   const isTracked = ({ id, report }) => report || members.some((member) => member.report?.unheard?.includes(id));
   if (!isTracked(one) || !isTracked(other)) return "unknown";
   const hears = [[one, other], [other, one]].filter(([{ report }]) => report?.lists_unheard)

@@ -63,7 +63,7 @@ final class ClusterReporter: MemberPart {
     private func broadcast(_ report: MemberReport) {
         hasReportedOutOfMemory = report.outOfMemory
         let payload = report.encoded()
-        for peer in links.peers where links.isLinked(to: peer) && readsReports(peer) {
+        for peer in links.peers where links.isLinked(to: peer) {
             links.send(payload, kind: Self.reportFrame, group: MemberServer.group, to: peer)
         }
     }
@@ -106,7 +106,7 @@ final class ClusterReporter: MemberPart {
         if !isUp { observer.forget(member) }
         linkedAt[member] = isUp ? loop.now : nil
         // A member that has just started needs the leader's quota before it serves.
-        guard isUp, host.node.raft.isLeader, readsReports(member) else { return }
+        guard isUp, host.node.raft.isLeader else { return }
         links.send(ownReport(host.node).encoded(), kind: Self.reportFrame, group: MemberServer.group, to: member)
     }
 
@@ -134,15 +134,6 @@ final class ClusterReporter: MemberPart {
         host.name(of: member) ?? "member \(String(member.rawValue, radix: 16))"
     }
 
-    /// A member that joins has published no level, and knows none of the others.
-    private func readsReports(_ peer: MemberID) -> Bool {
-        links.version(of: peer) >= Preface.versionWithHealthReports || sendsReports(peer, host.node)
-    }
-
-    private func sendsReports(_ member: MemberID, _ node: ReplicaNode) -> Bool {
-        node.state.members[member.rawValue]?.featureLevel ?? 0 >= Feature.memberReports.level
-    }
-
     @_optimize(none)
     private func describe(_ member: MemberID, _ node: ReplicaNode) -> ClusterHealth.Member {
         let published = member == id ? node.attributes : node.state.members[member.rawValue]
@@ -163,7 +154,7 @@ final class ClusterReporter: MemberPart {
             overview.entriesBehind = committed - min(applied, committed)
         }
         // The connection to a process that hangs stays open for a while, but its reports end.
-        let isReachable = overview.report != nil || (!sendsReports(member, node) && links.isLinked(to: member))
+        let isReachable = overview.report != nil
         let isVoter = node.raft.configuration.isVoter(member)
         overview.nonVoter = !isVoter
         overview.role =
@@ -200,7 +191,7 @@ final class ClusterReporter: MemberPart {
         // Until the first reports can have arrived, nobody is missed.
         report.listsUnheard = loop.now >= began + ClusterObserver.reportLifetime
         report.unheard = node.raft.configuration.members.filter {
-            report.listsUnheard && $0 != id && sendsReports($0, node) && !observer.hasHeard($0)
+            report.listsUnheard && $0 != id && node.state.members[$0.rawValue] != nil && !observer.hasHeard($0)
                 && linkedAt[$0].map { loop.now >= $0 + ClusterObserver.reportLifetime } != false
         }.map(\.rawValue)
         report.slowness = node.slowness?.text ?? ""

@@ -108,12 +108,6 @@ extension ServiceHost {
                     "holdfast: holdfast-fence must be lock/<name>=<token>, held/<name>=<token>, claim/<namespace>/<value>=<token>, partition/<group>/<number>=<epoch>, item/<queue>/<id>=<token> or lease/<id>=<token>"
                 )
             }
-            if case .item = fence.resource, !node.state.allows(.queueItemTokens) {
-                throw RequestError(
-                    .failedPrecondition,
-                    "holdfast: the token of a queue item needs feature level \(Feature.queueItemTokens.level): run `holdfast upgrade finish`"
-                )
-            }
             #if Mutations
                 if !conditions.fences.isEmpty, hasMutation(.checksLastFenceOnly) { conditions.fences = [] }
             #endif

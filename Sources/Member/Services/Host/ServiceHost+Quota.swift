@@ -112,8 +112,7 @@ extension ServiceHost {
     /// The registries compact their history by themselves, but may keep more than a small quota. So this ignores `--quota-compaction`.
     private func reclaimForQuota(_ view: StoreView) {
         let floor = view.changesFloor(ofKeysLike: SystemKeyspace.prefix)
-        guard quota.isWorthCompacting(view.registryHistoryBytes), floor < view.revision, view.isSwept, mayReclaim
-        else { return }
+        guard quota.isWorthCompacting(view.registryHistoryBytes), floor < view.revision, view.isSwept else { return }
         let half = Revision((floor.number + view.revision.number + 1) / 2)
         compact(with: .policy(.reclaim(.registryHistory(before: quota.level(view) > .tight ? view.revision : half))))
     }
@@ -124,7 +123,7 @@ extension ServiceHost {
         let isStuck =
             view.registryHistoryBytes > view.historyBytes / 2
             ? registryFloor == view.revision : view.compacted == view.revision
-        guard isStuck, view.isSwept, node.state.allows(.revisionForCompaction) else { return }
+        guard isStuck, view.isSwept else { return }
         // If the users' keys were compacted up to the last revision, this also frees the tombstones of that revision.
         let (next, goesOn) = (view.revision.next, view.compacted == view.revision)
         compact(with: .policy(.reclaim(.registryHistory(before: next)))) { [unowned self] in

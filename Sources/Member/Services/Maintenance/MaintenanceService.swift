@@ -145,8 +145,7 @@ extension MaintenanceService {
         let view = member.node.state.view
         guard hashings.count < Self.hashingsMax else { throw RequestError(EtcdError.tooManyRequests) }
         do throws(StoreError) {
-            let withRegistries = revision == nil || !member.node.state.allows(.hashWithoutRegistries)
-            let hash = try StoreHash(view, at: revision ?? .zero, withRegistries: withRegistries)
+            let hash = try StoreHash(view, at: revision ?? .zero, withRegistries: revision == nil)
             hashings.append(Hashing(call: call, hash: hash, isWhole: revision == nil))
         } catch {
             throw RequestError(error)

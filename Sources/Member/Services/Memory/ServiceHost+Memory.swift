@@ -154,7 +154,7 @@ extension ServiceHost {
         {
             command = .compactByItself(Compaction(revision: target(after: view.compacted)))
         } else if memory.wantsCompaction(of: history.registryHistory, writeWaits: writeWaits, responsesWait: waits),
-            registryFloor < view.revision, mayReclaim
+            registryFloor < view.revision
         {
             command = .policy(.reclaim(.registryHistory(before: target(after: registryFloor))))
         } else {
@@ -167,7 +167,4 @@ extension ServiceHost {
         metrics.compactionsForMemory &+= 1
         compact(with: command)
     }
-
-    /// Whether every member knows ``Coordination/Reclaim``.
-    var mayReclaim: Bool { node.state.allows(.reclaim) }
 }

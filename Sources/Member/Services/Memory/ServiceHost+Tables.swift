@@ -46,7 +46,7 @@ extension ServiceHost {
 
     /// Proposes the removal of idle client IDs if they take too much memory.
     func evictClientIDs() {
-        guard memory.state.clientIDs > clientBytesMax, !isEvicting, mayReclaim else { return }
+        guard memory.state.clientIDs > clientBytesMax, !isEvicting else { return }
         isEvicting = true
         let command = Command.policy(.reclaim(.clientIDs(bytesKept: UInt64(clientBytesMax / 8 * 7))))
         submit(.write(command: command.encode()), usesReserve: true) { [unowned self] _ in isEvicting = false }
@@ -54,7 +54,7 @@ extension ServiceHost {
 
     /// Only entries about request IDs remove expired ones, and a full table admits none that would. Call this about once a second.
     func expireRequestIDs() {
-        guard node.raft.isLeader, mayReclaim,
+        guard node.raft.isLeader,
             node.state.operations.hasExpiredNames(at: node.clusterTime(at: loop.now), behind: 10_000_000_000)
         else { return }
         propose(.policy(.reclaim(.expiredRequestIDs)))

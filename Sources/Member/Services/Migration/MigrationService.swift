@@ -64,20 +64,6 @@ final class MigrationService: Service {
         else {
             throw RequestError(.requestTooLarge)
         }
-        if case .step(_, _, let step) = command, step.needsFullMirrors, !member.node.state.allows(.fullMirrors) {
-            throw RequestError(
-                .failedPrecondition,
-                "holdfast: this step of a mirror needs feature level \(Feature.fullMirrors.level): run `holdfast upgrade finish`"
-            )
-        }
-        if case .step(_, _, .finish) = command, !member.node.state.allows(.inheritedLocks), let copy,
-            InheritedLocks.exist(in: copy)
-        {
-            throw RequestError(
-                .failedPrecondition,
-                "holdfast: locks are held in etcd, and below feature level \(Feature.inheritedLocks.level) others could take them here: run `holdfast upgrade finish` at the new cluster"
-            )
-        }
         try checkRoom(for: command, copyBytes: request.copyBytes)
         if request.copyBytes > 0 { try checkRoom(forNewCopy: request) }
         let encoded = try member.authorised(.migration(addingDetails(of: request, to: command)), call).encode()
@@ -144,20 +130,15 @@ final class MigrationService: Service {
 
     private func addingDetails(of request: MigrationApplyRequest, to command: MigrationCommand) -> MigrationCommand {
         guard case .step(let attempt, let number, .report(var report)) = command else { return command }
-        report.details = nil
-        if member.node.state.allows(.fullMirrors) {
-            // The request may have waited, and the sender's clock may be ahead. The earlier time is true in both cases.
-            let now = Clocks.realtime() / 1_000_000
-            let own = now - min(now, UInt64(report.lagMilliseconds))
-            report.details = MirrorReport.Details(
-                sourceHistory: request.sourceHistory,
-                sourceMilliseconds: request.sourceMilliseconds <= Self.millisecondsMax ? request.sourceMilliseconds : 0,
-                completeUnixMilliseconds: request.completeUnixMilliseconds == 0
-                    ? own : min(own, request.completeUnixMilliseconds))
-        }
-        if member.node.state.allows(.timelines) {
-            report.details?.sourceBookmark = HistoryBookmark(request.sourceBookmark)
-        }
+        // The request may have waited, and the sender's clock may be ahead. The earlier time is true in both cases.
+        let now = Clocks.realtime() / 1_000_000
+        let own = now - min(now, UInt64(report.lagMilliseconds))
+        report.details = MirrorReport.Details(
+            sourceHistory: request.sourceHistory,
+            sourceMilliseconds: request.sourceMilliseconds <= Self.millisecondsMax ? request.sourceMilliseconds : 0,
+            completeUnixMilliseconds: request.completeUnixMilliseconds == 0
+                ? own : min(own, request.completeUnixMilliseconds))
+        report.details?.sourceBookmark = HistoryBookmark(request.sourceBookmark)
         return .step(attempt: attempt, number: number, .report(report))
     }
 

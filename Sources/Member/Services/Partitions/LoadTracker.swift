@@ -47,14 +47,7 @@ final class LoadTracker {
 
     /// Takes the report of a client. The caller passes it on to the peers.
     func admit(_ request: ReportLoadsRequest, bytes: Int) throws(RequestError) {
-        let node = member.node
-        guard node.raft.leader != nil else { throw RequestError(EtcdError.noLeader) }
-        guard node.state.allows(.partitionLoad) else {
-            throw RequestError(
-                .failedPrecondition,
-                "holdfast: reports of load need feature level \(Feature.partitionLoad.level): run `holdfast upgrade finish`"
-            )
-        }
+        guard member.node.raft.leader != nil else { throw RequestError(EtcdError.noLeader) }
         guard request.loads.count <= ReportLoadsRequest.loadsMax,
             request.loads.allSatisfy({
                 $0.keys.count <= PartitionLoadMessage.keysMax && $0.keys.count == $0.keyLoadsMilli.count

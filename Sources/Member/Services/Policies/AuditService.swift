@@ -84,10 +84,8 @@ final class AuditService: Service {
                 "holdfast: the sizes of all audited ranges may add up to \(share) bytes, half of what the memory limit leaves to the store"
             )
         }
-        if member.node.state.allows(.auditRules) {
-            settings.kept = UInt8(request.kept & 7)
-            settings.totalBytesMax = min(UInt64(share), member.quota.bytesMax.map { UInt64($0 / 2) } ?? .max)
-        }
+        settings.kept = UInt8(request.kept & 7)
+        settings.totalBytesMax = min(UInt64(share), member.quota.bytesMax.map { UInt64($0 / 2) } ?? .max)
         return settings
     }
 

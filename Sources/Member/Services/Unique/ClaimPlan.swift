@@ -11,9 +11,7 @@ enum ClaimPlan {
     case rejected(RegistryError)
 
     /// Uses the policies in `view`.
-    ///
-    /// - Parameter hasNameRules: whether the cluster has ``Feature/nameRules``.
-    init(_ changes: [ClaimChange], in view: StoreView, hasNameRules: Bool) throws(RequestError) {
+    init(_ changes: [ClaimChange], in view: StoreView) throws(RequestError) {
         guard (1...UniqueLimits.stepsMax).contains(changes.count) else {
             throw RequestError(.invalidArgument, "holdfast: a request can have 1 to \(UniqueLimits.stepsMax) changes")
         }
@@ -22,14 +20,11 @@ enum ClaimPlan {
         var known: (name: String, namespace: UniqueNamespace)?
         for (place, change) in changes.enumerated() {
             try change.check()
-            guard hasNameRules || change.action != .quarantine && change.action != .restore else {
-                throw RequestError(needing: .nameRules, for: "QUARANTINE or RESTORE")
-            }
             do throws(RegistryError) {
                 if known?.name != change.namespace {
                     known = (change.namespace, try UniqueNamespace.find(change.namespace, in: view))
                 }
-                if let known { steps.append(try change.step(in: known.namespace, hasNameRules: hasNameRules)) }
+                if let known { steps.append(try change.step(in: known.namespace)) }
             } catch {
                 var rejection = error
                 rejection.part = place + 1
@@ -123,10 +118,9 @@ extension ClaimChange {
         return step(first, in: policy, .claimFree(others: plain.dropFirst().map(\.value), terms, metadata: metadata))
     }
 
-    fileprivate func step(in policy: UniqueNamespace, hasNameRules: Bool) throws(RegistryError) -> ClaimStep {
+    fileprivate func step(in policy: UniqueNamespace) throws(RegistryError) -> ClaimStep {
         guard drawnCharacters == 0 else { return try drawnStep(in: policy) }
         var step = try namedStep(in: policy)
-        guard hasNameRules else { return step }
         if replacesMetadata { step.options.insert(.replacesMetadata) }
         if action == .restore { step.options.insert(.restores) }
         if case .block = step.action {
@@ -168,14 +162,6 @@ extension ClaimChange {
             token: token, action)
         step.lookalikes = name.lookalikes
         return step
-    }
-}
-
-extension RequestError {
-    init(needing feature: Feature, for what: String) {
-        self.init(
-            .failedPrecondition, "holdfast: \(what) needs feature level \(feature.level): run `holdfast upgrade finish`"
-        )
     }
 }
 

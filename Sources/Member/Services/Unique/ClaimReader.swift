@@ -18,7 +18,6 @@ struct ClaimReader {
     let time: UInt64
     /// The same by this member's clock, which goes on while no entry is applied. Only for times that are shown.
     var now: UInt64 = 0
-    var hasNameRules = true
     /// Lowers the sizes of pages.
     var sliceMax = Int64.max
 
@@ -111,9 +110,6 @@ struct ClaimReader {
         -> [ClaimBlock.Reason]
     {
         func read(_ key: [UInt8]) -> [UInt8]? { (try? get(key, at: revision))?.value }
-        guard hasNameRules else {
-            return names.compactMap { read($0.blockKey) }.flatMap { ClaimBlock($0).reasons(at: time) }
-        }
         let forms = NameForms(value: names[0].value, lookalikes: names.dropFirst().map(\.value))
         let found = forms.blocks(in: names[0].namespace, namespace.policy, at: time, read: read) { prefix in
             view.count(.prefix(prefix)) > 0 || revision > .zero && prefix == ClaimName.blocks(in: names[0].namespace)

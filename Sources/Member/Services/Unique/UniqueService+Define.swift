@@ -25,8 +25,6 @@ extension UniqueService {
     /// The same for a policy with the step `unicode`.
     private static let unicodeKeysPerTurn = 1_024
     private static let policyChangesMax = 8
-    /// Bytes of the log entry that changes a policy, without the values that change.
-    private static let definitionBytesMax = UniqueLimits.reservedBytesMax + 4_096
 
     /// Requires a linearizable read before.
     @_optimize(none)
@@ -51,17 +49,8 @@ extension UniqueService {
         }
         if let old, old.version == next.version, old.policy.steps != next.policy.steps {
             try member.requireReadable(.prefix(ClaimName.claims(in: name)), call)
-            let isUnicode = next.policy.steps.contains(.unicode)
-            // Otherwise the namespace would be locked for a change that cannot be logged.
-            guard request.dryRun || !isUnicode || member.node.state.allows(.unicodeNames)
-            else { throw RequestError(needing: .unicodeNames, for: "the step unicode") }
             guard !old.isConverting else { throw RequestError(UniqueNamespace.beingChanged) }
-            let definitionBytes = Self.definitionBytesMax + (isUnicode ? UniqueLimits.reservedFormsBytesMax : 0)
-            let change = PolicyChange(
-                name, from: old, to: next, isDryRun: request.dryRun,
-                moveBytesMax: member.node.state.allows(.nameRules)
-                    ? nil : member.settings.requestBytesMax - definitionBytes, call)
-            try scan(change)
+            try scan(PolicyChange(name, from: old, to: next, isDryRun: request.dryRun, call))
         } else if request.dryRun {
             let version = old?.version ?? 0
             guard version == next.version else {
@@ -112,9 +101,7 @@ extension UniqueService {
     }
 
     private func needsExtension(_ change: PolicyChange) -> Bool {
-        // Only releases with the step unicode know the entry.
-        member.node.state.allows(.unicodeNames)
-            && change.standstillSince.map { member.loop.now - $0 > Self.extensionInterval } == true
+        change.standstillSince.map { member.loop.now - $0 > Self.extensionInterval } == true
     }
 
     /// Keeps the namespace locked during a long scan.
@@ -139,7 +126,7 @@ extension UniqueService {
         let ended = standstills.filter { hasEnded($0.call) }
         standstills.removeAll { standstill in ended.contains { $0.call == standstill.call } }
         // The entry that locks may still be on its way, and this one follows it. If it is lost, the standstill ends by itself.
-        for standstill in ended where member.node.state.allows(.nameRules) {
+        for standstill in ended {
             member.propose(.registry(.unique(.resume(namespace: standstill.name, version: standstill.version)), nil))
         }
     }
@@ -152,13 +139,13 @@ extension UniqueService {
         }
     }
 
-    /// Continues after the scan of the claims: responds to a dry run, locks the namespace, stores look-alike forms, or puts the new policy in force.
+    /// Continues after the scan of the claims: responds to a dry run, locks the namespace, or puts the new policy in force.
     private func goOn(_ change: PolicyChange, _ call: Call) throws(RequestError) {
         if change.isDryRun {
             var received = DefineNamespaceResponse()
             received.header = member.header()
             received.version = change.old.version
-            (received.moved, received.inSlices) = (UInt64(change.moved), change.moveBytesMax == nil)
+            (received.moved, received.inSlices) = (UInt64(change.moved), true)
             received.collisions = change.collisions
             received.moreCollisions = UInt64(change.collisionCount - change.collisions.count)
             return call.respond(received.encoded())
@@ -177,21 +164,8 @@ extension UniqueService {
             guard member.pending[call.requestID.number] != nil else { return }
             return standstills.append(Standstill(name: change.name, version: change.old.version, call: call))
         }
-        let forms = change.takeUnindexed()
-        guard forms.isEmpty else {
-            let command = UniqueCommand.index(namespace: change.name, standstill: change.standstill, forms)
-            return try member.write(.registry(.unique(command), nil), call) {
-                [unowned self] outcome throws(RequestError) in
-                do throws(RequestError) { _ = try outcome.success() } catch { return try giveUp(change, error, call) }
-                var change = change
-                change.stoodStill(at: outcome.revision, since: member.loop.now)
-                try proceed(change)
-            }
-        }
-        let definition = UniqueDefinition(
-            change.name, change.new, standstill: change.standstill, claims: change.claims, blocks: change.blocks)
-        let command: UniqueCommand =
-            change.moveBytesMax == nil ? .redefine(definition, count: conversions.sliceSize) : .define(definition)
+        let definition = UniqueDefinition(change.name, change.new, standstill: change.standstill)
+        let command = UniqueCommand.redefine(definition, count: conversions.sliceSize)
         try member.write(.registry(.unique(command), nil), call) {
             [unowned self] outcome throws(RequestError) in
             if case .success(.rejected(let rejection)) = outcome.result, rejection.code == .staleToken {
@@ -235,18 +209,6 @@ extension UniqueNamespace {
 extension PolicyChange {
     @_optimize(none)
     fileprivate var rejection: RegistryError? {
-        if hasTooManyMoves {
-            return RegistryError(
-                .limit,
-                "the new policy would change the normalized form of too many values at once (the limit is \(UniqueLimits.movesMax)), or of values that are too long; from feature level \(Feature.nameRules.level) there is no limit",
-                current: Int64(UniqueLimits.movesMax))
-        }
-        if replacesLookalikes {
-            return RegistryError(
-                .policyRejected,
-                "the look-alike forms of claims would change: first change the steps without lookalike, then add it again"
-            )
-        }
         guard let first = collisions.first else { return nil }
         return RegistryError(
             .exists, "\(first.original) \(first.reason); a dry run lists all conflicts", current: Int64(collisionCount))

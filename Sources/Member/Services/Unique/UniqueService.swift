@@ -98,7 +98,7 @@ final class UniqueService: Service {
         let state = member.node.state
         return ClaimReader(
             view: state.view, time: state.time, now: member.node.clusterTime(at: member.loop.now),
-            hasNameRules: state.allows(.nameRules), sliceMax: Int64(member.slice(.max)))
+            sliceMax: Int64(member.slice(.max)))
     }
 
     private func find(_ request: FindClaimsRequest, _ call: Call) throws(RequestError) {
@@ -138,16 +138,8 @@ final class UniqueService: Service {
     ) throws(RequestError) {
         let transaction = try member.attachedTransaction(request.transaction)
         let view = member.node.state.view
-        switch try ClaimPlan(request.changes, in: view, hasNameRules: member.node.state.allows(.nameRules)) {
+        switch try ClaimPlan(request.changes, in: view) {
         case .steps(let steps):
-            if !member.node.state.allows(.nameRules), try !member.isRetry(call),
-                let loss = steps.lazy.compactMap({ [time = member.node.state.time] in
-                    $0.lossUnderOldRules(in: view, at: time)
-                }).first
-            {
-                try member.requireWritable(request.changes.map { $0.subject(in: view) }, call)
-                throw RequestError(needing: .nameRules, for: loss)
-            }
             let command = Command.registry(.unique(try command(steps, request)), transaction)
             let hasOneCode = steps.contains { if case .claimFree = $0.action { !$0.lookalikes.isEmpty } else { false } }
             try member.write(command, requested: request, call) { [unowned self] outcome throws(RequestError) in
@@ -180,9 +172,6 @@ final class UniqueService: Service {
 
     private func remove(_ request: RemoveNamespaceRequest, _ call: Call) throws(RequestError) {
         member.read(call) { [unowned self] () throws(RequestError) in
-            guard member.node.state.allows(.nameRules) else {
-                throw RequestError(needing: .nameRules, for: "the removal of a namespace")
-            }
             let name = Array(request.name.utf8)
             guard ClaimName.isNamespace(name) else {
                 throw RequestError(RegistryError(.notFound, "there is no such namespace"))
