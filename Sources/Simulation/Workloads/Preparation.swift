@@ -1,3 +1,4 @@
+internal import EtcdAPI
 internal import Holdfast
 
 /// Adds a user, role or namespace that a run needs. These calls have no request IDs, and a new leader can lose the response.
@@ -9,8 +10,10 @@ package func retryPreparation(_ step: () async throws -> Void) async throws {
             continue
         } catch let error as HoldfastError where attempt > 1 {
             // An earlier attempt has added it, or has enabled authentication.
-            let endings = ["already exists", "user name is empty"]
-            guard error.code == .exists || endings.contains(where: error.message.hasSuffix) else { throw error }
+            guard
+                error.code == .exists
+                    || [.userAlreadyExist, .roleAlreadyExist, .leaseExists, .userEmpty].contains(error.etcdError)
+            else { throw error }
             return
         }
     }

@@ -187,7 +187,7 @@ package final class RevocationWorkload: Workload {
             host.violate(.permission, "\(name) has read or renewed its key after a revocation of its \(way)")
         } catch {
             // As a `where` clause, this crashes the compiler of Swift 6.3.1.
-            guard error.kind == .permissionDenied || error.message == EtcdError.authenticationFailed.message else {
+            guard error.kind == .permissionDenied || error.isWrongPassword else {
                 throw error
             }
             host.log("\(name) is denied")

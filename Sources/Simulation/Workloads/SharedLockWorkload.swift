@@ -58,7 +58,7 @@ package final class SharedLockWorkload: Workload {
         do {
             return try await worker.client.change(method, request) as Response
         } catch {
-            guard [EtcdError.electionNotLeader, .sessionExpired].map(\.message).contains(error.message) else {
+            guard error.etcdError == .electionNotLeader || error.etcdError == .sessionExpired else {
                 throw error
             }
             host.logFailure(error)

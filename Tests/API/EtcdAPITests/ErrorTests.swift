@@ -35,7 +35,7 @@ import Testing
             counts == [
                 .invalidArgument: 18, .outOfRange: 3, .resourceExhausted: 2, .notFound: 2, .failedPrecondition: 24,
                 .permissionDenied: 1, .unauthenticated: 1, .unavailable: 8, .dataLoss: 1, .canceled: 2,
-                .deadlineExceeded: 1, .unimplemented: 2, .unknown: 4,
+                .deadlineExceeded: 1, .unimplemented: 2, .unknown: 5,
             ])
     }
 

@@ -36,12 +36,12 @@ import Testing
 
     @Test func `etcd's own codes are corrected by their texts`() {
         let many = Status(.unknown, EtcdError.tooManyRequests.message)
-        #expect(many.recognized.code == .resourceExhausted)
+        #expect(ErrorMeaning(many).status.code == .resourceExhausted)
         #expect(
             CallEnd(many, .unknown, trailers: Metadata(), hasID: false) == .failed(isPassing: true, .notApplied))
         let strange = Status(.unknown, "strange")
         #expect(
-            strange.recognized == strange
+            ErrorMeaning(strange).status == strange
                 && CallEnd(strange, .unknown, trailers: Metadata(), hasID: false) == .failed(isPassing: false, .unknown)
         )
     }
@@ -50,10 +50,10 @@ import Testing
         for code in [StatusCode.internal, .cancelled, .resourceExhausted, .permissionDenied, .unavailable] {
             let status = Status(code, "stream terminated by RST_STREAM with error code: 2")
             #expect(CallEnd(status, .unknown, trailers: Metadata(), hasID: false) == .failed(isPassing: true, .unknown))
-            #expect(status.endsOnlyThisStream)
+            #expect(ErrorMeaning(status).endsOnlyThisStream)
         }
-        #expect(!Status(.internal, "grpc: error unmarshalling request").endsOnlyThisStream)
-        #expect(!Status(.permissionDenied, EtcdError.permissionDenied.message).endsOnlyThisStream)
+        #expect(!ErrorMeaning(Status(.internal, "grpc: error unmarshalling request")).endsOnlyThisStream)
+        #expect(!ErrorMeaning(Status(.permissionDenied, EtcdError.permissionDenied.message)).endsOnlyThisStream)
     }
 
     @Test func `a request that no member processed was not applied`() {

@@ -34,11 +34,15 @@ import Testing
 
     @Test func `a login is retried while too many others wait`() {
         let message = "holdfast: more than 64 password checks wait on this member; retry later"
-        #expect(Status(.resourceExhausted, message).isPassing)
+        #expect(ErrorMeaning(Status(.resourceExhausted, message)).isPassing)
     }
 
     @Test func `a limit passes if the member says to retry later`() {
-        func isPassing(_ message: String) -> Bool { HoldfastError(.limit, .notApplied, message).isPassing }
+        func isPassing(_ message: String) -> Bool {
+            HoldfastError(
+                Status(.resourceExhausted, "holdfast: LIMIT: \(message)"), trailers: Metadata(), mayBeApplied: false
+            ).isPassing
+        }
         #expect(isPassing("the cluster has its maximum number of client IDs; retry later"))
         #expect(!isPassing("this lock has its maximum number of waiters"))
     }

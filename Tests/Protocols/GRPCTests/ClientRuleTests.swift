@@ -123,7 +123,7 @@ struct ClientRuleTests {
         }
         #expect(
             large.last
-                == "finished 1 resourceExhausted grpc: received message larger than max (4278190080 vs. 2097152)")
+                == "finished 1 resourceExhausted the response has 4278190080 bytes, and the client accepts 2097152")
         let compressed = outcome { server, stream in
             server.sendHeaders(stream, Self.head, endStream: false)
             server.sendData(stream, [1, 0, 0, 0, 0], endStream: false)

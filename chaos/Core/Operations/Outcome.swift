@@ -42,7 +42,7 @@ extension Outcome {
         case .rejected: self = .failed(reason)
         case .timedOut, .disconnected, .malformedResponse: self = .unknown(reason)
         case .status(let status, let trailers):
-            let isDefinite = CallEnd.reportsNotApplied(trailers) ?? CallEnd.isDefinite(status)
+            let isDefinite = CallEnd.reportsNotApplied(trailers) ?? ErrorMeaning(status).isRejection
             self = isDefinite ? .failed(reason) : .unknown(reason)
         }
     }

@@ -155,7 +155,7 @@ struct HistoryCompaction: Sendable {
                 .kvCompact, CompactionRequest(revision: revision, physical: true), timeout: timeout)
         } catch {
             // An earlier attempt may have succeeded although its response was lost.
-            guard error.description.hasSuffix(EtcdError.compacted.rawValue) else { throw error }
+            guard error.etcdError == .compacted else { throw error }
         }
     }
 }

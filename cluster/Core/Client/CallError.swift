@@ -1,3 +1,4 @@
+public import EtcdAPI
 public import GRPC
 public import LinuxSystem
 
@@ -32,6 +33,9 @@ public struct CallError: Error, Sendable, CustomStringConvertible {
         if case .status(let status, _) = cause { return status }
         return nil
     }
+
+    /// Set if the member returned one of etcd's errors.
+    public var etcdError: EtcdError? { status.flatMap { EtcdError(rawValue: $0.message) } }
 
     public var description: String {
         switch cause {

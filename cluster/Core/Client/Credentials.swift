@@ -28,7 +28,7 @@ public struct Credentials: Hashable, Sendable {
                 .authenticate, AuthenticateRequest(name: user, password: password), timeout: timeout)
             metadata.append("token", response.token, isSensitive: true)
         } catch {
-            guard error.status?.message == EtcdError.authNotEnabled.message else { throw error }
+            guard error.etcdError == .authNotEnabled else { throw error }
         }
         return metadata
     }
@@ -37,8 +37,8 @@ public struct Credentials: Hashable, Sendable {
 extension CallError {
     /// Whether the call has failed for lack of a user, a password or a permission.
     var needsLogin: Bool {
-        [EtcdError.userEmpty, .authenticationFailed, .permissionDenied].contains { $0.message == status?.message }
+        [.userEmpty, .authenticationFailed, .permissionDenied].contains(etcdError)
     }
 
-    var hasOldToken: Bool { [EtcdError.invalidAuthToken, .authOldRevision].contains { $0.message == status?.message } }
+    var hasOldToken: Bool { [.invalidAuthToken, .authOldRevision].contains(etcdError) }
 }

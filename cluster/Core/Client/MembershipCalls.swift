@@ -38,7 +38,7 @@ public struct MembershipCalls: Sendable {
                     for _ in 0..<2 { if let members = try step(to: goal, client, metadata) { return members } }
                 } catch {
                     if error.needsLogin { throw error }
-                    let isOfLearner = error.status?.message == EtcdError.notSupportedForLearner.message
+                    let isOfLearner = error.etcdError == .notSupportedForLearner
                     if error.status != nil, !isOfLearner { failure = error }
                 }
             }

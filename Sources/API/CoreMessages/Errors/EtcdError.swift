@@ -97,6 +97,7 @@ public enum EtcdError: String, Error, CaseIterable, Hashable, Sendable {
     case electionNotLeader = "election: not leader"
     case leaderFieldMissing = "\"leader\" field must be provided"
     case sessionExpired = "mutex: session is expired"
+    case leaderTransferTimeout = "etcdserver: request timed out, leader transfer took too long"
 }
 
 extension EtcdError {
@@ -138,7 +139,7 @@ extension EtcdError {
             .deadlineExceeded
         case .rangeStreamSortOrder, .rangeStreamRevisionFilter:
             .unimplemented
-        case .electionNoLeader, .electionNotLeader, .leaderFieldMissing, .sessionExpired:
+        case .electionNoLeader, .electionNotLeader, .leaderFieldMissing, .sessionExpired, .leaderTransferTimeout:
             .unknown
         }
     }

@@ -72,7 +72,8 @@ public struct WatchProgress: StreamProgress {
                 let isUnwanted = response.compactRevision <= current
                 return isUnwanted ? .ended(reason: "", isPassing: true) : .compacted(response.compactRevision)
             }
-            let isPassing = response.cancelReason.isEmpty || response.cancelReason == EtcdError.noLeader.message
+            let isPassing =
+                response.cancelReason.isEmpty || ErrorMeaning(reason: response.cancelReason).declinedHealth != nil
             return .ended(reason: response.cancelReason, isPassing: isPassing)
         }
         if response.created {

@@ -324,11 +324,12 @@ final class Channel: ConnectionHandler {
         guard !isSpare else { return engine.spareWasProbed(self, serves: serves) }
         if serves { isSuspect = false }
         guard status.code == .deadlineExceeded else {
-            sickness = status.declinedHealth != nil ? status.message : found == .unable ? "it cannot serve now" : nil
-            guard status.code == .ok || status.declinedHealth != nil else {
+            let declined = ErrorMeaning(status, trailers: grpc.received).declinedHealth
+            sickness = declined != nil ? status.message : found == .unable ? "it cannot serve now" : nil
+            guard status.code == .ok || declined != nil else {
                 return engine.feed(.heard(endpoint, askedAt: sentAt))
             }
-            return engine.feed(.probed(endpoint, status.declinedHealth ?? found, askedAt: sentAt))
+            return engine.feed(.probed(endpoint, declined ?? found, askedAt: sentAt))
         }
         // Otherwise the response waits behind others.
         guard lastContactAt <= sentAt.nanoseconds else { return }
@@ -337,18 +338,21 @@ final class Channel: ConnectionHandler {
     }
 
     private func finished(_ batch: CallBatch, _ status: Status, _ reach: ClientEvent.Reach) {
-        let isUnsupported = CallEnd.isDefinite(status.recognized) && status.declinedHealth == nil
-        if !batch.hasResults, reach == .unknown, status.declinedHealth == nil,
+        let error = status.code == .ok ? nil : ErrorMeaning(status, trailers: grpc.received)
+        let isUnsupported = error?.isRejection == true && error?.declinedHealth == nil
+        if !batch.hasResults, reach == .unknown, error?.declinedHealth == nil,
             isUnsupported || CallEnd.reportsNotApplied(grpc.received) == true
         {
             if isUnsupported { takesBatches = false }
             return startEachAlone(batch)
         }
-        // The trailers of a batch say nothing about the other attempts of its calls.
+        // The outcome of a batch says nothing about the other attempts of its calls.
+        var trailers = Metadata()
+        if let error, !isUnsupported { trailers.append(ErrorClass.field, error.errorClass.rawValue) }
         let isPlausible = status.code != .ok && !isUnsupported
         let status = isPlausible ? status : Status(.internal, "invalid response from the member: a call has no result")
         for place in batch.calls.indices {
-            if let call = batch.remove(at: place) { end(call, status, Metadata(), reach) }
+            if let call = batch.remove(at: place) { end(call, status, trailers, reach) }
         }
     }
 
@@ -358,8 +362,8 @@ final class Channel: ConnectionHandler {
 
     private func end(_ call: PendingCall, _ status: Status, _ trailers: Metadata, _ reach: ClientEvent.Reach) {
         call.place = nil
-        call.end = (status.recognized, trailers)
-        if status.code != .deadlineExceeded { call.cause = status.recognized.message }
+        call.end = (status, trailers)
+        if status.code != .deadlineExceeded { call.cause = status.message }
         // A new term means that another member may lead.
         if !hasReportedTerm, call.request.isWrite, let term = call.result.flatMap(ResponseHeader.first)?.raftTerm {
             hasReportedTerm = true

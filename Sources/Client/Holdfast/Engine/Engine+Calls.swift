@@ -138,11 +138,11 @@ extension Engine {
         }
         let isWrite = call.request.isWrite || !call.request.isRepeatable
         var error = HoldfastError(last.status, trailers: last.trailers, mayBeApplied: mayBeApplied && isWrite)
-        if last.status.code == .permissionDenied {
+        if error.etcdError == .permissionDenied || last.status.code == .permissionDenied {
             let tokens = call.request.isFenced ? call.request.grants.tokens : []
             error.denied = DeniedRequest(method: call.request.method, message: call.request.message, tokens: tokens)
         }
-        if login.mustRenew(after: last.status, call) {
+        if login.mustRenew(after: error, call) {
             guard !call.hasStreamed else {
                 // Its reader resumes it behind the last message.
                 error.code = .unavailable
@@ -166,7 +166,9 @@ extension Engine {
         }
         error.request = call.id.map { RequestID(text: $0.text) }
         // An error with details is a decision of the cluster, and ends the stream. After all other errors the stream resumes.
-        if call.inbox != nil, last.status.endsOnlyThisStream, last.trailers.first("grpc-status-details-bin") == nil {
+        if call.inbox != nil, ErrorMeaning(last.status, trailers: last.trailers).endsOnlyThisStream,
+            last.trailers.first("grpc-status-details-bin") == nil
+        {
             error.code = .unavailable
         }
         end(call, .failure(error))

@@ -63,7 +63,8 @@ extension Engine {
         else { return .serving }
         feed(.learned(endpoint, member: member, leader: status.leader, term: status.raftTerm))
         let isCorrupt = status.errors.contains { $0.hasPrefix("memberID:\(member) alarm:CORRUPT") }
-        return status.leader == 0 || isCorrupt || status.errors.contains(Failover.diskFull) ? .unable : .serving
+        let isFull = status.errors.contains { ErrorMeaning(reason: $0).errorClass == .diskFull }
+        return status.leader == 0 || isCorrupt || isFull ? .unable : .serving
     }
 
     /// Stops new calls on this connection.

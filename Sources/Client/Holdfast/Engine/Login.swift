@@ -1,6 +1,6 @@
 internal import ClientCore
 internal import EtcdAPI
-internal import GRPC
+internal import HoldfastAPI
 internal import Protobuf
 
 /// The authentication token of the user. The client requests it with the first call, and again when it is no longer
@@ -77,7 +77,7 @@ struct Login {
             let token = (try? AuthenticateResponse(decoding: response.message))?.token ?? ""
             (state, self.token) = token.isEmpty ? (.unneeded, nil) : (.known, token)
             return waiting.map { ($0, nil) }
-        case .failure(let error) where error.message == EtcdError.authNotEnabled.message:
+        case .failure(let error) where error.etcdError == .authNotEnabled:
             // Older releases of etcd reject the placeholder, which leads to another login.
             (state, token) = (.unneeded, hasCertificate && token != Self.placeholder ? Self.placeholder : nil)
             return waiting.map { ($0, nil) }
@@ -90,17 +90,12 @@ struct Login {
     }
 
     /// Whether a call was rejected only because of its token, and is worth a retry with a new one. The next call then requests the token.
-    mutating func mustRenew(after status: Status, _ call: PendingCall) -> Bool {
-        guard Self.isStaleToken(status.message), call.request.method != .authenticate else { return false }
+    mutating func mustRenew(after error: HoldfastError, _ call: PendingCall) -> Bool {
+        guard error.errorClass == .logIn, call.request.method != .authenticate else { return false }
         call.staleRun = (call.attempts == call.staleRun.lastAttempt + 1 ? call.staleRun.count + 1 : 1, call.attempts)
         guard call.staleRun.count <= Self.renewalsMax else { return false }
         forgetToken(of: call)
         return true
-    }
-
-    /// Whether an error or the reason for a canceled watch, which ends with the error, is about the token.
-    static func isStaleToken(_ message: String) -> Bool {
-        [EtcdError.invalidAuthToken, .authOldRevision, .userEmpty].contains { message.hasSuffix($0.message) }
     }
 
     mutating func forgetToken(of call: PendingCall) {
@@ -114,11 +109,4 @@ struct Login {
     }
 
     mutating func remove(_ ticket: RoutedCallID) { waiting.removeAll { $0.ticket == ticket } }
-}
-
-extension HoldfastError {
-    package var isWrongPassword: Bool { message.hasSuffix(EtcdError.authenticationFailed.message) }
-
-    /// The password is wrong, or the client has none and needs one.
-    package var isLoginFailure: Bool { isWrongPassword || message.hasSuffix(EtcdError.userEmpty.message) }
 }

@@ -172,9 +172,7 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
     private func history(after earlier: StreamHistory) async throws(HoldfastError) -> StreamHistory {
         let now = try await earlier.present(of: client)
         guard !now.continues(earlier) else { return now }
-        var error = HoldfastError(
-            method == .watch ? .compacted : .offsetGone, .notApplied,
-            TimeRequest.otherHistoryMessage)
+        var error = HoldfastError.otherHistory(method == .watch ? .compacted : .offsetGone)
         if method == .watch { error.restartAt = now.revision }
         state.withLock { ($0.history, $0.lostHistory, $0.hasMoved, $0.gap) = (now, earlier, false, error) }
         end()

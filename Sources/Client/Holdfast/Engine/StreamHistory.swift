@@ -98,8 +98,3 @@ struct StreamHistory: Sendable {
     /// By how much a member's cluster time may be ahead of that in a backup from the same moment.
     private static let unloggedMillisecondsMax: UInt64 = 60_000
 }
-
-extension HoldfastError {
-    /// Whether a stream has ended because the cluster has lost data, and not because of a compaction or a retention.
-    package var isOfOtherHistory: Bool { message.contains(TimeRequest.otherHistoryMessage) }
-}

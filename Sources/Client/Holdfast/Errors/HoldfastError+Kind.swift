@@ -54,30 +54,39 @@ extension HoldfastError {
         #endif
         // The cluster has made room for other clients while a write was repeated. The next one gets a new client ID.
         if code == .requestForgotten { return request?.isNamed == false }
-        return isOutage || isQuota || (kind == .limit && message.hasSuffix("; retry later"))
+        return isOutage || errorClass.action == .wait
     }
 
-    /// A watch beyond a quota ends with the other code.
-    package var isQuota: Bool { (kind == .limit || code == .failedPrecondition) && message.contains("the quota of ") }
+    package var isQuota: Bool { errorClass == .quota || isWriteRate }
 
-    package var lacksFeatureLevel: Bool { code == .failedPrecondition && message.contains("needs feature level") }
+    var isWriteRate: Bool { errorClass == .writeRate }
 
-    /// Whether the request is beyond the member's limit, or that of gRPC.
-    package var isTooLarge: Bool { message.contains("too large") || message.contains("larger than") }
+    package var lacksFeatureLevel: Bool { errorClass == .featureLevel }
 
-    /// Whether the parts of a transaction might be accepted.
-    package var exceedsTransaction: Bool { isTooLarge || message.contains(EtcdError.tooManyOperations.message) }
+    /// Whether the request has more bytes than the member or gRPC accepts.
+    package var isTooLarge: Bool { errorClass == .tooLarge }
 
-    var isWriteRate: Bool { isQuota && message.contains(" writes per second") }
+    /// Whether the parts of the request might be accepted.
+    package var needsSplit: Bool { errorClass.action == .split }
+
+    /// Whether the cluster's data does not continue what a reader has delivered.
+    package var isOfOtherHistory: Bool { errorClass == .otherHistory }
+
+    package var isWrongPassword: Bool { etcdError == .authenticationFailed }
+
+    /// The password is wrong, or the client has none and needs one.
+    package var isLoginFailure: Bool { isWrongPassword || etcdError == .userEmpty }
 
     /// Whether the cluster is unavailable, overloaded, out of space or stopped by a CORRUPT alarm, as in a planned move.
-    /// As with etcd, only the message tells these from other limits.
     var isOutage: Bool {
-        let shortages = [
-            EtcdError.noSpace.message, EtcdError.tooManyRequests.message,
-            Failover.diskFull,
-        ]
-        return (kind == .unavailable && !isLockBusy) || (kind == .limit && shortages.contains(message))
-            || message == EtcdError.corrupt.message
+        (kind == .unavailable && !isLockBusy) || (kind == .limit && errorClass == .retry)
+            || [.noSpace, .diskFull, .corrupt].contains(errorClass)
+    }
+
+    static func otherHistory(_ code: Code, of subject: String? = nil) -> HoldfastError {
+        var error = HoldfastError(
+            code, .notApplied, (subject.map { "\($0): " } ?? "") + TimeRequest.otherHistoryMessage)
+        error.errorClass = .otherHistory
+        return error
     }
 }

@@ -6,29 +6,38 @@ extension HoldfastError {
     /// Creates the error for the status in a member's response.
     init(_ status: Status, trailers: Metadata, mayBeApplied: Bool) {
         let details = trailers.first("grpc-status-details-bin").flatMap(ErrorDetails.init(encoded:))
-        let code = details.map { Code($0.reason) } ?? Code(status)
-        self.init(code, mayBeApplied ? .unknown : .notApplied, status.message)
-        current = details?.current
+        let meaning = ErrorMeaning(status, trailers: trailers)
+        let code = details.map { Code($0.reason) } ?? Code(meaning)
+        self.init(code, mayBeApplied ? .unknown : .notApplied, meaning.status.message)
+        (current, errorClass, etcdError) = (details?.current, meaning.errorClass, meaning.etcdError)
+    }
+
+    /// Creates the error for the reason of a canceled watch.
+    init(cancelReason: String) {
+        let meaning = ErrorMeaning(reason: cancelReason)
+        self.init(
+            meaning.etcdError == .permissionDenied ? .permissionDenied : .failedPrecondition, .notApplied, cancelReason)
+        (errorClass, etcdError) = (meaning.errorClass, meaning.etcdError)
     }
 }
 
 extension HoldfastError.Code {
-    fileprivate init(_ status: Status) {
+    fileprivate init(_ error: ErrorMeaning) {
         self =
-            switch status.code {
+            switch error.status.code {
             case .unavailable, .aborted: .unavailable
             case .deadlineExceeded: .timedOut
             case .cancelled: .cancelled
             // Users or roles have changed during each attempt.
-            case .invalidArgument where status.message == EtcdError.authOldRevision.message: .unavailable
+            case .invalidArgument where error.etcdError == .authOldRevision: .unavailable
             case .invalidArgument, .alreadyExists: .invalidArgument
             case .permissionDenied, .unauthenticated: .permissionDenied
             case .resourceExhausted: .resourceExhausted
             case .notFound: .notFound
             // A learner does not offer this service, but other members do.
-            case .failedPrecondition where status.message == EtcdError.notSupportedForLearner.message: .unavailable
+            case .failedPrecondition where error.etcdError == .notSupportedForLearner: .unavailable
             case .failedPrecondition: .failedPrecondition
-            case .outOfRange: status.message == EtcdError.compacted.message ? .compacted : .invalidArgument
+            case .outOfRange: error.etcdError == .compacted ? .compacted : .invalidArgument
             case .unimplemented: .unsupported
             case .ok, .unknown, .internal, .dataLoss: .failed
             }

@@ -1,3 +1,6 @@
+package import EtcdAPI
+package import HoldfastAPI
+
 /// The error of a request: what went wrong, and whether a write was applied.
 public struct HoldfastError: Error, Sendable {
     /// Whether a write that failed was applied.
@@ -21,6 +24,11 @@ public struct HoldfastError: Error, Sendable {
     /// The number that the message mentions, such as the current token, a limit, or the revision since which a name is taken.
     public var current: Int64?
 
+    /// Whether to retry, wait, split or give up.
+    package var errorClass = ErrorClass.giveUp
+    /// Set if the error is one of etcd's.
+    package var etcdError: EtcdError?
+
     /// Set for ``Code/lockTimeout``: the clients that held the lock.
     public var holders: [LockRequest] = []
     /// Set when a wait for a lock ends with ``Code/timedOut``, and the cluster has confirmed that others are ahead.
@@ -34,6 +42,7 @@ public struct HoldfastError: Error, Sendable {
         self.code = code
         self.outcome = outcome
         self.message = message
+        if kind == .unavailable { errorClass = .retry }
     }
 }
 

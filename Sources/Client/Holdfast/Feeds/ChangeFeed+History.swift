@@ -18,6 +18,6 @@ extension ChangeFeed {
     func abandonPosition() async throws(HoldfastError) -> Never {
         _ = try await client.withoutPrefix.delete(.key(key))
         delivered.history = nil
-        throw HoldfastError(.snapshotNeeded, .notApplied, "feed \(name): \(TimeRequest.otherHistoryMessage)")
+        throw HoldfastError.otherHistory(.snapshotNeeded, of: "feed \(name)")
     }
 }

@@ -58,7 +58,7 @@ public struct ChangeFeed: Sendable {
             .snapshotNeeded, .notApplied,
             "feed \(name) is too far behind: changes that it has not read were compacted. Start it again from a snapshot"
         )
-        if compacted.isOfOtherHistory { error.message = "feed \(name): \(compacted.message)" }
+        if compacted.isOfOtherHistory { error = .otherHistory(.snapshotNeeded, of: "feed \(name)") }
         error.current = compacted.restartAt?.number
         return error
     }

@@ -1,3 +1,5 @@
+internal import HoldfastAPI
+
 /// How many keys to read at once. Neither server limits a page by bytes, so the size follows the values that were read.
 package struct PageSize: Sendable {
     private var keys: Int
@@ -45,7 +47,7 @@ extension HoldfastClient {
             do throws(HoldfastError) {
                 return attempt == 1 ? try await list(range) : try await listInPages(range)
             } catch {
-                let isOfSize = !error.isPassing || error.message.contains("read less at once")
+                let isOfSize = !error.isPassing || error.errorClass == .noMemory
                 let isTooLarge = attempt == 1 && error.code == .resourceExhausted && isOfSize
                 guard isTooLarge || (error.code == .compacted && attempt < Self.listingsMax) else { throw error }
                 attempt += 1

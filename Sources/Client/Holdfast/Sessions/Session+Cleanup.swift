@@ -61,9 +61,10 @@ extension Session {
             }
             guard lasting == nil, HoldfastClock().now < deadline else {
                 let reason = pending.lastError.map { ": \($0.message)" } ?? ""
-                throw HoldfastError(
-                    lasting?.code ?? .unavailable, .notApplied,
-                    "an earlier call of this session has not yet released \(subject)\(reason)")
+                var error = lasting ?? HoldfastError(.unavailable, .notApplied, "")
+                error.message = "an earlier call of this session has not yet released \(subject)\(reason)"
+                (error.outcome, error.request) = (.notApplied, nil)
+                throw error
             }
             try await client.pause(for: .milliseconds(20))
         }

@@ -33,7 +33,7 @@ extension Topic {
     /// Ends a consumer that would deliver other messages with offsets that it has delivered before.
     func checkCluster(continues delivered: ReaderHistory) async throws(HoldfastError) {
         guard let read = delivered.history, try await read.isLost(in: client) else { return }
-        throw HoldfastError(.offsetGone, .notApplied, TimeRequest.otherHistoryMessage)
+        throw HoldfastError.otherHistory(.offsetGone)
     }
 
     func lockName(of consumer: String) -> String {

@@ -57,7 +57,7 @@ extension HoldfastClient {
                 return try await read(.kvRange, request, fields: [(LearnerRead.field, "1")]).header?.revision ?? 0
             } catch {
                 // A learner of 0.2.0.
-                guard error.message.contains(EtcdError.notSupportedForLearner.message) else { throw error }
+                guard error.etcdError == .notSupportedForLearner else { throw error }
                 return 0
             }
         } ?? 0

@@ -1,5 +1,6 @@
 internal import ClientCore
 internal import EtcdAPI
+internal import HoldfastAPI
 internal import Protobuf
 internal import Synchronization
 
@@ -136,17 +137,18 @@ final class WatchReader: Sendable {
             error.restartAt = Revision(revision)
             throw error
         // A watch is rejected with a response, so the engine sees no error.
-        case .ended(let reason, _)
-        where hasUser && Login.isStaleToken(reason)
-            && staleTokens.add(1, ordering: .relaxed).newValue <= Login.renewalsMax:
-            try await stream.logInAgain()
-            return .nothing
         case .ended(let reason, let isPassing):
-            let isDenied = reason.contains(EtcdError.permissionDenied.message)
+            var error = HoldfastError(cancelReason: reason)
+            if hasUser, error.errorClass == .logIn, staleTokens.add(1, ordering: .relaxed).newValue <= Login.renewalsMax
+            {
+                try await stream.logInAgain()
+                return .nothing
+            }
             guard isPassing else {
-                var error = HoldfastError(isDenied ? .permissionDenied : .failedPrecondition, .notApplied, reason)
                 var course = stream.course
-                if isDenied { error.denied = DeniedRequest(method: .watch, message: course.begin().encoded()) }
+                if error.code == .permissionDenied {
+                    error.denied = DeniedRequest(method: .watch, message: course.begin().encoded())
+                }
                 if error.isQuota, !isSpare { stream.client.runtime.spareWatches.close(after: error) }
                 throw error
             }

@@ -1,3 +1,4 @@
+internal import EtcdAPI
 internal import Holdfast
 internal import HoldfastAPI
 
@@ -29,7 +30,7 @@ struct ClusterDiagnosis: Sendable {
 
     /// A member, and the result of its status request.
     struct Visit: Sendable {
-        var member: Member
+        var member: Holdfast.Member
         /// Nil for a member that has never been started.
         var result: Result<MemberStatus, HoldfastError>?
 
@@ -97,7 +98,7 @@ struct ClusterDiagnosis: Sendable {
         findings = [
             Finding(
                 severity: isServing
-                    && (error.kind != .unavailable || error.message.contains("not supported for learner"))
+                    && (error.kind != .unavailable || error.etcdError == .notSupportedForLearner)
                     ? .warning : .critical, text: text)
         ]
         for probe in probes {
@@ -128,7 +129,7 @@ struct ClusterDiagnosis: Sendable {
 
     private static func leadership(_ visits: [Visit], _ reports: [MemberOverview]) -> [Finding] {
         // An added member votes only once it has caught up. In etcd, which has no reports, it counts at once.
-        func isJoining(_ member: Member) -> Bool {
+        func isJoining(_ member: Holdfast.Member) -> Bool {
             reports.contains {
                 $0.id == member.id.number && (member.name.isEmpty || $0.nonVoter || $0.role == "learner")
             }

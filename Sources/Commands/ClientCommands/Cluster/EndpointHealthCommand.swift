@@ -43,7 +43,7 @@ struct EndpointHealthCommand: CheckingCommand {
             _ = try await client.get("health")
         } catch {
             // Permissions are checked after the read was confirmed by a quorum, so the member serves.
-            guard error.message == EtcdError.permissionDenied.message else { throw error }
+            guard error.etcdError == .permissionDenied else { throw error }
         }
         var alarms = try await client.alarms()
         if alarms.contains(where: { $0.kind == .corrupt }) {

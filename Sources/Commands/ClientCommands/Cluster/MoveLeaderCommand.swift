@@ -46,7 +46,7 @@ struct MoveLeaderCommand: ResponseCommand {
                     return try await client.change(.moveLeader, MoveLeaderRequest(targetID: target))
                 } catch {
                     // etcd's text speaks of a timeout, whatever the cause.
-                    guard error.message.contains("leader transfer took"),
+                    guard error.etcdError == .leaderTransferTimeout,
                         let overview = try? await TopCommand.overview(client)
                     else { throw error }
                     let causes =
@@ -54,7 +54,7 @@ struct MoveLeaderCommand: ResponseCommand {
                     throw CommandError((["\(ErrorText(error, changesData: true))"] + causes).joined(separator: "\n"))
                 }
             }
-        } catch let error as HoldfastError where error.message == EtcdError.notLeader.message && connections > 1 {
+        } catch let error as HoldfastError where error.etcdError == .notLeader && connections > 1 {
             return try await transfer(to: target, at: endpoint, connections: connections - 1, context)
         }
     }

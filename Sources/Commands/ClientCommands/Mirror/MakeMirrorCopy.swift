@@ -205,7 +205,7 @@ final class MakeMirrorCopy: Sendable {
         do {
             try await write(operations, mayDivide: first == last)
             written(last)
-        } catch let error as HoldfastError where first < last && error.exceedsTransaction {
+        } catch let error as HoldfastError where first < last && error.needsSplit {
             let middle = events[events.startIndex + events.count / 2].revision
             let half = events.prefix { $0.revision < middle || $0.revision == first }
             for part in [half, events.dropFirst(half.count)] { try await write(revisions: part, written: written) }
@@ -346,7 +346,7 @@ final class MakeMirrorCopy: Sendable {
             }
             copied.wrappingAdd(part.count, ordering: .relaxed)
         } catch let error as HoldfastError {
-            guard error.exceedsTransaction, mayDivide else { throw error }
+            guard error.needsSplit, mayDivide else { throw error }
             guard part.count > 1 else {
                 var error = error
                 if case .put(let key, _) = part.first {

@@ -123,7 +123,7 @@ public struct ClientProgram: Sendable {
         } catch let error as HoldfastError {
             context.note("holdfast \(line.command): \(ErrorText(error, changesData: command.changesData))")
             // `user add ""` has the same error.
-            if error.message.contains(EtcdError.userEmpty.message), line.words.first != "" {
+            if error.etcdError == .userEmpty, line.words.first != "" {
                 context.note(
                     "Authentication is enabled. Log in with --user, or set HOLDFAST_USER and HOLDFAST_PASSWORD.")
                 if command is any TwoClusterCommand {

@@ -9,7 +9,7 @@ struct ErrorText: CustomStringConvertible {
     init(_ error: HoldfastError, changesData: Bool) {
         var text = error.codeAndMessage
         if let role = error.clusterRole { text += " (at \(role))" }
-        if error.code == .unsupported, error.message.contains("unknown method"), error.message.contains("holdfast.v1") {
+        if error.code == .unsupported, error.lacksFeatureLevel {
             text += "\nThe member runs an older release: upgrade it, or ask another member."
         }
         if let revision = error.restartAt, !error.isOfOtherHistory {
@@ -32,7 +32,7 @@ struct ErrorText: CustomStringConvertible {
 extension HoldfastError {
     /// A rejection does not use up an ID of the application, and says nothing about other attempts with it.
     fileprivate var rejectsNamedWrite: Bool {
-        let isFull = isQuota || message == EtcdError.noSpace.message
+        let isFull = isQuota || etcdError == .noSpace
         return request?.isNamed == true && (isFull || [.permissionDenied, .invalid, .notFound, .lost].contains(kind))
     }
 

@@ -129,7 +129,7 @@ struct TopicPublishCommand: ClientCommand {
             do {
                 done.published(at: try await client.topic(topic).publish(batch, id: requestID))
             } catch {
-                if error.isTooLarge, error.outcome == .notApplied, batch.count > 1, requestID == nil {
+                if error.needsSplit, error.outcome == .notApplied, batch.count > 1, requestID == nil {
                     for half in [batch[..<(batch.count / 2)], batch[(batch.count / 2)...]] {
                         try await publish(Array(half), done, client)
                     }

@@ -77,7 +77,7 @@ struct UserGetCommand: ResponseCommand {
                     found = try await client.ask(.roleGet, AuthRoleGetRequest(role: role))
                 } catch {
                     // This role can be granted without being added.
-                    guard role == "root", context.dialect == .holdfast, error.message == EtcdError.roleNotFound.message
+                    guard role == "root", context.dialect == .holdfast, error.etcdError == .roleNotFound
                     else { throw error }
                 }
                 permissions.append(RolePermissions(role: role, response: found))

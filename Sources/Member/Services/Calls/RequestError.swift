@@ -97,9 +97,8 @@ extension RequestError {
         // etcd's tables have status codes for these two, but all its releases send them without one.
         case .notEnoughStarted: self.init(.unknown, EtcdError.memberNotEnoughStarted.message)
         case .transferFailed:
-            self.init(.unknown, "etcdserver: request timed out, leader transfer took too long")
             // The target may still campaign, and then it or a third member leads.
-            outcome = .unknown
+            self.init(.leaderTransferTimeout, outcome: .unknown)
         case .notVoter: self.init(EtcdError.badLeaderTransferee)
         case .malformed: self.init(.invalidArgument, "holdfast: the change has no steps, or too many")
         case .memberIsZero: self.init(.invalidArgument, "holdfast: the member ID must not be 0")

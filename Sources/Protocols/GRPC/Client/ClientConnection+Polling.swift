@@ -143,7 +143,7 @@ extension ClientConnection {
                 return .finished(call, Status(.internal, text), .unknown)
             case .tooLarge(let claimed):
                 end(slot, resetting: .cancel)
-                let text = "grpc: received message larger than max (\(claimed) vs. \(limits.messageBytesMax))"
+                let text = "the response has \(claimed) bytes, and the client accepts \(limits.messageBytesMax)"
                 return .finished(call, Status(.resourceExhausted, text), .unknown)
             }
         }

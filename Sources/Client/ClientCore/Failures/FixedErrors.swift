@@ -1,0 +1,80 @@
+internal import EtcdAPI
+internal import GRPC
+internal import HoldfastAPI
+
+/// The only place where the client reads the text of an error: the fixed texts of etcd, of gRPC libraries, and of members of 0.3.0.
+enum FixedErrors {
+    /// `…` stands for any text. The first row that matches counts.
+    private static let rows: [(text: String, errorClass: ErrorClass, isRejection: Bool)] = [
+        ("stream terminated by RST_STREAM…", .retry, false),
+        ("grpc: received message …larger than max…", .tooLarge, true),
+        ("grpc: trying to send message larger than max…", .split, false),
+        ("trying to send message larger than max…", .split, false),
+        ("grpc: …", .giveUp, false),
+        ("unknown method … for service holdfast.v1.…", .featureLevel, true),
+
+        // A watcher is rejected in a response, which has no trailers.
+        ("holdfast: the quota of …", .quota, true),
+
+        // Members of 0.3.0 state no classes.
+        (Failover.unablePrefix + "…", .memberUnable, true),
+        (Failover.slowPrefix + "…", .memberSlow, true),
+        (Failover.diskFull, .diskFull, true),
+        ("holdfast: BUSY: …", .retry, true),
+        ("holdfast: LIMIT: the quota of … writes per second", .writeRate, true),
+        ("holdfast: LIMIT: the quota of …", .quota, true),
+        ("holdfast: LIMIT: …; retry later", .wait, true),
+        ("holdfast: LIMIT: …", .giveUp, true),
+        ("holdfast: OFFSET_GONE: " + TimeRequest.otherHistoryMessage, .otherHistory, true),
+        ("holdfast: more than … password checks wait on this …", .retry, true),
+        ("holdfast: this member has no memory for so large a …", .noMemory, true),
+        ("holdfast: the response would take …", .split, true),
+        ("holdfast: the write was applied …", .giveUp, false),
+        ("holdfast: this needs feature level …", .featureLevel, true),
+        ("holdfast: … needs feature level …: run `holdfast upgrade finish`", .featureLevel, true),
+    ]
+
+    private static let etcdRejections: Set<EtcdError> = [.noLeader, .tooManyRequests, .noSpace]
+    private static let rejections: Set<StatusCode> = [
+        .invalidArgument, .notFound, .alreadyExists, .permissionDenied, .failedPrecondition, .outOfRange,
+        .unimplemented, .unauthenticated,
+    ]
+
+    static func find(_ status: Status) -> (
+        status: Status, etcdError: EtcdError?, errorClass: ErrorClass, isRejection: Bool
+    ) {
+        // etcd's snapshots and some other calls pass on the internal form of that error.
+        if let error = status.message == "auth: permission denied"
+            ? .permissionDenied : EtcdError(rawValue: status.message)
+        {
+            let code =
+                status.code == .unknown ? StatusCode(rawValue: Int(error.code.rawValue)) ?? .unknown : status.code
+            let isRejection = rejections.contains(code) || etcdRejections.contains(error)
+            return (Status(code, error.message), error, ErrorClass(error), isRejection)
+        }
+        let isRejection = rejections.contains(status.code)
+        if let row = rows.first(where: { matches(status.message, $0.text) }) {
+            return (status, nil, row.errorClass, row.isRejection || (isRejection && row.errorClass != .retry))
+        }
+        let isShortage = status.code == .resourceExhausted && matches(status.message, "…; retry later")
+        return (status, nil, isShortage ? .wait : ErrorClass(statusCode: status.code.rawValue), isRejection)
+    }
+
+    /// etcd's reasons have the form in which gRPC libraries print an error.
+    static func status(ofReason reason: String) -> Status {
+        let error = EtcdError.allCases.first { matches(reason, "rpc error: code = … desc = \($0.message)") }
+        return Status(.unknown, error?.message ?? reason)
+    }
+
+    private static func matches(_ text: String, _ pattern: String) -> Bool {
+        let parts = pattern.split(separator: "…", omittingEmptySubsequences: false).map { Array($0.utf8) }
+        var rest = Array(text.utf8)[...]
+        guard let first = parts.first, let last = parts.last, rest.starts(with: first) else { return false }
+        guard parts.count > 1 else { return rest.count == first.count }
+        for part in parts.dropLast() where !part.isEmpty {
+            guard let place = rest.firstRange(of: part) else { return false }
+            rest = rest[place.upperBound...]
+        }
+        return rest.suffix(last.count).elementsEqual(last)
+    }
+}
