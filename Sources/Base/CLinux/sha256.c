@@ -1,6 +1,5 @@
 #include <dlfcn.h>
 #include <pthread.h>
-#include <string.h>
 
 #include "CLinux.h"
 
@@ -19,8 +18,8 @@ static const uint32_t round_words[64] = {
 #define ROTATED(word, count) ((word) >> (count) | (word) << (32 - (count)))
 
 // The rounds are unrolled, so that the working variables stay in registers and change their roles without moves.
-static inline __attribute__((always_inline)) void add_blocks(uint32_t *state, const uint8_t *block, size_t count) {
-    for (; count > 0; count--, block += 64) {
+void clinux_sha256_blocks(uint32_t *state, const void *blocks, size_t count) {
+    for (const uint8_t *block = blocks; count > 0; count--, block += 64) {
         uint32_t a = state[0], b = state[1], c = state[2], d = state[3];
         uint32_t e = state[4], f = state[5], g = state[6], h = state[7];
         uint32_t words[16];
@@ -47,48 +46,48 @@ static inline __attribute__((always_inline)) void add_blocks(uint32_t *state, co
     }
 }
 
-#if defined(__x86_64__)
-// BMI2 has a rotation that keeps its operand.
-__attribute__((target("bmi2"))) static void add_blocks_with_bmi2(uint32_t *state, const uint8_t *blocks, size_t count) {
-    add_blocks(state, blocks, count);
-}
-#endif
+// MARK: OpenSSL's SHA-256, which uses the processor's vector or SHA instructions
 
-// SHA256_CTX of OpenSSL 3 and 4, whose code uses the processor's vector or SHA instructions.
-struct system_context {
-    uint32_t state[8], bits[2], pending[16], pending_count, digest_bytes;
-};
+#define FUNCTIONS(F)                                               \
+    F(int, OPENSSL_init_crypto, (uint64_t, const void *))          \
+    F(void *, EVP_MD_fetch, (void *, const char *, const char *))  \
+    F(void *, EVP_MD_CTX_new, (void))                              \
+    F(void, EVP_MD_CTX_free, (void *))                             \
+    F(int, EVP_MD_CTX_copy_ex, (void *, const void *))             \
+    F(int, EVP_DigestInit_ex, (void *, const void *, void *))      \
+    F(int, EVP_DigestUpdate, (void *, const void *, size_t))       \
+    F(int, EVP_DigestFinal_ex, (void *, uint8_t *, unsigned *))
+#define DECLARE(result, name, arguments) static result(*name) arguments;
+#define FIND(result, name, arguments) \
+    if (!(*(void **)&name = dlsym(library, #name))) return;
 
-static int (*system_update)(struct system_context *, const void *, size_t);
+FUNCTIONS(DECLARE)
 
-// A command that hashes only names and passwords does not load the library.
-enum { SYSTEM_BLOCKS_MIN = 256 };
+enum { OPENSSL_INIT_NO_ATEXIT = 0x80000 };
+
+static void *algorithm;
 
 static void load(void) {
     void *library = dlopen("libcrypto.so.4", RTLD_NOW | RTLD_LOCAL);
     if (!library) library = dlopen("libcrypto.so.3", RTLD_NOW | RTLD_LOCAL);
-    if (library) *(void **)&system_update = dlsym(library, "SHA256_Update");
+    if (!library) return;
+    FUNCTIONS(FIND)
+    // Other threads may still hash while the process exits.
+    if (OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL) == 1) algorithm = EVP_MD_fetch(NULL, "SHA2-256", NULL);
 }
 
-int clinux_sha256_load(void) {
+void *clinux_sha256_new(const void *original) {
     static pthread_once_t once = PTHREAD_ONCE_INIT;
     pthread_once(&once, load);
-    return system_update != NULL;
+    void *context = algorithm ? EVP_MD_CTX_new() : NULL;
+    if (!context) return NULL;
+    if ((original ? EVP_MD_CTX_copy_ex(context, original) : EVP_DigestInit_ex(context, algorithm, NULL)) == 1) return context;
+    EVP_MD_CTX_free(context);
+    return NULL;
 }
 
-void clinux_sha256_blocks(uint32_t *state, const void *blocks, size_t count) {
-    if (count >= SYSTEM_BLOCKS_MIN && clinux_sha256_load()) {
-        struct system_context context = {.digest_bytes = 32};
-        memcpy(context.state, state, sizeof context.state);
-        system_update(&context, blocks, 64 * count);
-        memcpy(state, context.state, sizeof context.state);
-        return;
-    }
-#if defined(__x86_64__)
-    if (__builtin_cpu_supports("bmi2")) {
-        add_blocks_with_bmi2(state, blocks, count);
-        return;
-    }
-#endif
-    add_blocks(state, blocks, count);
-}
+int clinux_sha256_add(void *context, const void *bytes, size_t count) { return EVP_DigestUpdate(context, bytes, count); }
+
+int clinux_sha256_finish(void *context, uint8_t *digest) { return EVP_DigestFinal_ex(context, digest, NULL); }
+
+void clinux_sha256_free(void *context) { EVP_MD_CTX_free(context); }

@@ -36,19 +36,29 @@ import Testing
         #expect(hex == expected)
     }
 
-    @Test("SHA-256 of a million letters, and in pieces of any size")
-    func securePieces() {
-        let bytes = (0..<300).map { UInt8(truncatingIfNeeded: $0 &* 31) }
-        for size in [1, 3, 55, 56, 63, 64, 65, 127, 128, 299] {
+    @Test("SHA-256 of a million letters, with and without OpenSSL", arguments: [false, true])
+    func secureMillion(mayUseOpenSSL: Bool) {
+        var hash = SHA256()
+        hash.mayUseOpenSSL = mayUseOpenSSL
+        hash.add(Array(repeating: UInt8(ascii: "a"), count: 1_000_000))
+        #expect(hash.digest.bytes.prefix(4) == [0xCD, 0xC7, 0x6E, 0x5C])
+        #expect(SHA256Digest(hash.digest.bytes) == hash.digest && SHA256Digest([1]) == nil)
+    }
+
+    @Test("SHA-256 in pieces of any size, and of a copy that was made on the way", arguments: [false, true])
+    func securePieces(mayUseOpenSSL: Bool) {
+        let bytes = (0..<17_000).map { UInt8(truncatingIfNeeded: $0 &* 31 &+ $0 >> 8) }
+        for size in [1, 3, 55, 56, 63, 64, 65, 127, 128, 299, 16_384, 16_385] {
             var hash = SHA256()
+            hash.mayUseOpenSSL = mayUseOpenSSL
+            var copy = (hash: hash, count: 0)
             for start in stride(from: 0, to: bytes.count, by: size) {
+                copy = (hash, start)
                 hash.add(Array(bytes[start..<min(start + size, bytes.count)]))
             }
             #expect(hash.digest == SHA256.of(bytes))
+            #expect(copy.hash.digest == SHA256.of(Array(bytes[..<copy.count])))
         }
-        let digest = SHA256.of(Array(repeating: UInt8(ascii: "a"), count: 1_000_000))
-        #expect(digest.bytes.prefix(4) == [0xCD, 0xC7, 0x6E, 0x5C])
-        #expect(SHA256Digest(digest.bytes) == digest && SHA256Digest([1]) == nil)
     }
 
     @Test("the stable hash never changes: replicas of different releases compare it")
