@@ -3,6 +3,7 @@
 #include "COpenSSL.h"
 #include "parts.h"
 
+#include <string.h>
 #include <time.h>
 
 #define FUNCTIONS(F)                                                                                       \
@@ -31,13 +32,19 @@
     F(int, X509_check_private_key, (const void *, const void *))                                           \
     F(int, X509_check_ca, (void *))                                                                        \
     F(uint32_t, X509_get_extended_key_usage, (void *))                                                     \
-    F(void, X509V3_set_ctx, (void *, void *, void *, void *, void *, int))                                 \
-    F(void *, X509V3_EXT_conf_nid, (void *, void *, int, const char *))                                    \
-    F(int, X509V3_EXT_print, (void *, void *, unsigned long, int))                                         \
+    F(const void *, X509_get0_subject_key_id, (void *))                                                    \
+    F(void *, X509_EXTENSION_create_by_NID, (void **, int, int, void *))                                   \
+    F(void *, X509_EXTENSION_get_data, (void *))                                                           \
+    F(void *, ASN1_STRING_type_new, (int))                                                                 \
+    F(int, ASN1_STRING_set, (void *, const void *, int))                                                   \
+    F(const uint8_t *, ASN1_STRING_get0_data, (const void *))                                              \
+    F(int, ASN1_STRING_length, (const void *))                                                             \
+    F(void, ASN1_STRING_free, (void *))                                                                    \
     F(int, X509_add_ext, (void *, void *, int))                                                            \
     F(int, X509_get_ext_by_NID, (const void *, int, int))                                                  \
     F(void *, X509_get_ext, (const void *, int))                                                           \
     F(void, X509_EXTENSION_free, (void *))                                                                 \
+    F(const void *, EVP_sha1, (void))                                                                      \
     F(const void *, EVP_sha256, (void))                                                                    \
     F(const void *, EVP_sha512, (void))                                                                    \
     F(int, X509_sign, (void *, void *, const void *))                                                      \
@@ -61,18 +68,20 @@ const char *copenssl_load_certificates(void *library) {
 }
 
 enum {
-    VERSION_3 = 2,
-    ASCII = 0x1001,
-    KEY_ID = 82,
-    KEY_USAGE = 83,
-    ALTERNATIVE_NAMES = 85,
-    BASIC_CONSTRAINTS = 87,
-    ISSUER_KEY_ID = 90,
-    EXTENDED_USAGE = 126,
-    FOR_SERVERS = 1,
-    FOR_CLIENTS = 2,
-    // XN_FLAG_SEP_CPLUS_SPC, ASN1_STRFLGS_UTF8_CONVERT and ASN1_STRFLGS_ESC_CTRL.
-    NAME_ON_ONE_LINE = 2 << 16 | 0x10 | 2,
+    X509_VERSION_3 = 2,
+    MBSTRING_ASC = 0x1001,
+    NID_subject_key_identifier = 82,
+    NID_key_usage = 83,
+    NID_subject_alt_name = 85,
+    NID_basic_constraints = 87,
+    NID_authority_key_identifier = 90,
+    NID_ext_key_usage = 126,
+    XKU_SSL_SERVER = 1,
+    XKU_SSL_CLIENT = 2,
+    V_ASN1_OCTET_STRING = 4,
+    XN_FLAG_SEP_CPLUS_SPC = 2 << 16,
+    ASN1_STRFLGS_UTF8_CONVERT = 0x10,
+    ASN1_STRFLGS_ESC_CTRL = 2,
 };
 
 // Moves what was written into a zero-terminated text, and frees the file. Returns 0 if the text is empty or cut.
@@ -100,53 +109,67 @@ int copenssl_new_key(const char *curve, char *text, size_t count) {
     return take(file, text, count) && is_good;
 }
 
-// An empty value adds nothing.
-static int extend(void *certificate, void *issuer, int kind, const char *value) {
-    if (!*value) return 1;
-    // Room for an X509V3_CTX, which has eight fields in OpenSSL 3 and 4.
-    void *context[16] = {0};
-    X509V3_set_ctx(context, issuer, certificate, NULL, NULL, 0);
-    void *extension = X509V3_EXT_conf_nid(NULL, context, kind, value);
-    int is_good = extension && X509_add_ext(certificate, extension, -1) == 1;
+// The value is in DER, as RFC 5280 section 4.2.1 defines it.
+static int extend(void *certificate, int kind, int is_critical, const void *value, size_t count) {
+    void *bytes = ASN1_STRING_type_new(V_ASN1_OCTET_STRING), *extension = NULL;
+    int is_good = bytes && ASN1_STRING_set(bytes, value, (int)count) == 1
+                  && (extension = X509_EXTENSION_create_by_NID(NULL, kind, is_critical, bytes))
+                  && X509_add_ext(certificate, extension, -1) == 1;
     X509_EXTENSION_free(extension);
+    ASN1_STRING_free(bytes);
     return is_good;
 }
 
-static int add_extensions(void *certificate, void *issuer, const char *usage, const char *hosts) {
-    int is_ca = !*usage;
-    // Strict verifiers, such as that of Python 3.13, require the IDs of both keys.
-    return extend(certificate, issuer, BASIC_CONSTRAINTS, is_ca ? "critical,CA:TRUE,pathlen:0" : "critical,CA:FALSE")
-           && extend(certificate, issuer, KEY_USAGE, is_ca ? "critical,keyCertSign,cRLSign" : "critical,digitalSignature")
-           && extend(certificate, issuer, EXTENDED_USAGE, usage) && extend(certificate, issuer, ALTERNATIVE_NAMES, hosts)
-           && extend(certificate, issuer, KEY_ID, "hash")
-           && extend(certificate, issuer, ISSUER_KEY_ID, issuer == certificate ? "" : "keyid,issuer");
+// Strict verifiers, such as that of Python 3.13, require the IDs of both keys.
+static int add_key_ids(void *certificate, void *issuer) {
+    uint8_t id[128] = {0x04, 20};
+    if (X509_pubkey_digest(certificate, EVP_sha1(), id + 2, NULL) != 1) return 0;
+    if (!extend(certificate, NID_subject_key_identifier, 0, id, 22)) return 0;
+    const void *issuer_id = issuer == certificate ? NULL : X509_get0_subject_key_id(issuer);
+    size_t count = issuer_id ? (size_t)ASN1_STRING_length(issuer_id) : 0;
+    if (count == 0 || count > sizeof id - 4) return 1;
+    id[0] = 0x30, id[1] = (uint8_t)(count + 2), id[2] = 0x80, id[3] = (uint8_t)count;
+    memcpy(id + 4, ASN1_STRING_get0_data(issuer_id), count);
+    return extend(certificate, NID_authority_key_identifier, 0, id, count + 4);
+}
+
+static int add_extensions(void *certificate, const uint8_t *usage, size_t usage_count, const uint8_t *hosts, size_t hosts_count) {
+    static const uint8_t last_ca[] = {0x30, 6, 0x01, 1, 0xFF, 0x02, 1, 0}, no_ca[] = {0x30, 0};
+    static const uint8_t signs_certificates_and_crls[] = {0x03, 2, 1, 0x06}, signs_data[] = {0x03, 2, 7, 0x80};
+    int is_ca = usage_count == 0;
+    return extend(certificate, NID_basic_constraints, 1, is_ca ? last_ca : no_ca, is_ca ? sizeof last_ca : sizeof no_ca)
+           && extend(certificate, NID_key_usage, 1, is_ca ? signs_certificates_and_crls : signs_data, sizeof signs_data)
+           && (is_ca || extend(certificate, NID_ext_key_usage, 0, usage, usage_count))
+           && (hosts_count == 0 || extend(certificate, NID_subject_alt_name, 0, hosts, hosts_count));
 }
 
 // The name that a certificate returns is constant since OpenSSL 4.
 static int set_subject(void *certificate, const char *field, const char *name) {
     void *subject = X509_NAME_new();
-    int is_good = subject && X509_NAME_add_entry_by_txt(subject, field, ASCII, (const unsigned char *)name, -1, -1, 0) == 1
+    int is_good = subject && X509_NAME_add_entry_by_txt(subject, field, MBSTRING_ASC, (const unsigned char *)name, -1, -1, 0) == 1
                   && X509_set_subject_name(certificate, subject) == 1;
     X509_NAME_free(subject);
     return is_good;
 }
 
 int copenssl_issue(
-    const char *field, const char *name, const char *usage, const char *hosts, uint64_t serial, int64_t seconds,
-    const char *key_text, const char *issuer_text, const char *issuer_key_text, char *text, size_t count) {
+    const char *field, const char *name, const uint8_t *usage, size_t usage_count, const uint8_t *hosts, size_t hosts_count,
+    uint64_t serial, int64_t seconds, const char *key_text, const char *issuer_text, const char *issuer_key_text, char *text,
+    size_t count) {
     ERR_clear_error();
     void *certificate = X509_new(), *file = BIO_new(BIO_s_mem());
     void *key = parse(PEM_read_bio_PrivateKey, key_text), *issuer_key = parse(PEM_read_bio_PrivateKey, issuer_key_text);
     void *issuer = issuer_text ? parse(PEM_read_bio_X509, issuer_text) : certificate;
     // Valid from an hour ago, because the verifier's clock may be behind.
     int is_good =
-        certificate && file && key && issuer_key && issuer && X509_set_version(certificate, VERSION_3) == 1
+        certificate && file && key && issuer_key && issuer && X509_set_version(certificate, X509_VERSION_3) == 1
         && ASN1_INTEGER_set_uint64(X509_get_serialNumber(certificate), serial) == 1
         && X509_gmtime_adj(X509_getm_notBefore(certificate), -3600)
         && X509_gmtime_adj(X509_getm_notAfter(certificate), (long)seconds)
         && set_subject(certificate, field, name)
         && X509_set_issuer_name(certificate, X509_get_subject_name(issuer)) == 1 && X509_set_pubkey(certificate, key) == 1
-        && X509_check_private_key(issuer, issuer_key) == 1 && add_extensions(certificate, issuer, usage, hosts)
+        && X509_check_private_key(issuer, issuer_key) == 1
+        && add_extensions(certificate, usage, usage_count, hosts, hosts_count) && add_key_ids(certificate, issuer)
         && X509_sign(certificate, issuer_key, EVP_PKEY_get_bits(issuer_key) > 256 ? EVP_sha512() : EVP_sha256()) > 0
         && PEM_write_bio_X509(file, certificate) == 1;
     if (issuer != certificate) X509_free(issuer);
@@ -160,7 +183,7 @@ int copenssl_issue(
 
 static void print_name(const void *name, char *text, size_t count) {
     void *file = BIO_new(BIO_s_mem());
-    if (file) X509_NAME_print_ex(file, name, 0, NAME_ON_ONE_LINE);
+    if (file) X509_NAME_print_ex(file, name, 0, XN_FLAG_SEP_CPLUS_SPC | ASN1_STRFLGS_UTF8_CONVERT | ASN1_STRFLGS_ESC_CTRL);
     take(file, text, count);
 }
 
@@ -169,19 +192,23 @@ static int64_t unix_seconds(const void *time) {
     return ASN1_TIME_to_tm(time, &parts) == 1 ? timegm(&parts) : 0;
 }
 
-int copenssl_describe(const char *text, copenssl_certificate *fields, char *subject, char *issuer, char *hosts, size_t count) {
+int copenssl_describe(const char *text, copenssl_certificate *fields, char *subject, char *issuer, uint8_t *hosts, size_t count) {
     ERR_clear_error();
     void *certificate = parse(PEM_read_bio_X509, text);
     if (!certificate) return 0;
     print_name(X509_get_subject_name(certificate), subject, count);
     print_name(X509_get_issuer_name(certificate), issuer, count);
-    void *file = BIO_new(BIO_s_mem()), *names = X509_get_ext(certificate, X509_get_ext_by_NID(certificate, ALTERNATIVE_NAMES, -1));
-    if (file && names) X509V3_EXT_print(file, names, 0, 0);
-    take(file, hosts, count);
+    int place = X509_get_ext_by_NID(certificate, NID_subject_alt_name, -1);
+    if (place >= 0) {
+        void *names = X509_EXTENSION_get_data(X509_get_ext(certificate, place));
+        size_t length = (size_t)ASN1_STRING_length(names);
+        fields->hosts_count = length < count ? length : count;
+        if (length > 0) memcpy(hosts, ASN1_STRING_get0_data(names), fields->hosts_count);
+    }
     // Without the extension all bits are set.
     uint32_t usage = X509_get_extended_key_usage(certificate);
-    fields->is_for_servers = (usage & FOR_SERVERS) != 0;
-    fields->is_for_clients = (usage & FOR_CLIENTS) != 0;
+    fields->is_for_servers = (usage & XKU_SSL_SERVER) != 0;
+    fields->is_for_clients = (usage & XKU_SSL_CLIENT) != 0;
     fields->is_ca = X509_check_ca(certificate) != 0;
     fields->begins = unix_seconds(X509_getm_notBefore(certificate));
     fields->ends = unix_seconds(X509_getm_notAfter(certificate));

@@ -48,7 +48,9 @@ typedef void (*free_callback)(void *parent, void *data, void *all_data, int inde
     F(void *, X509_NAME_ENTRY_get_data, (const void *))                                  \
     F(int, ASN1_STRING_to_UTF8, (unsigned char **, const void *))                        \
     F(void, CRYPTO_free, (void *, const char *, int))                                    \
-    F(void *, SSL_CTX_get0_certificate, (const void *))                                  \
+    F(void *, SSL_new, (void *))                                                         \
+    F(void, SSL_free, (void *))                                                          \
+    F(void *, SSL_get_certificate, (const void *))                                       \
     F(const void *, X509_get0_notBefore, (const void *))                                 \
     F(const void *, X509_get0_notAfter, (const void *))                                  \
     F(int, ASN1_TIME_diff, (int *, int *, const void *, const void *))                   \
@@ -57,18 +59,22 @@ typedef void (*free_callback)(void *parent, void *data, void *all_data, int inde
 
 FUNCTIONS(COPENSSL_DECLARE)
 
+// Macros and inline functions of the headers.
+#define SSL_CTX_add0_chain_cert(context, certificate) SSL_CTX_ctrl(context, 89, 0, certificate)
+#define ERR_GET_LIB(error) ((error) >> 23 & 0xFF)
+#define ERR_GET_REASON(error) ((error) & 0x7FFFFF)
+
 enum {
-    CTRL_CHAIN_CERTIFICATE = 89,
-    VERIFY_PEER = 1,
-    VERIFY_FAIL_WITHOUT_CERTIFICATE = 2,
-    VERIFY_PARTIAL_CHAIN = 0x80000,
-    CERTIFICATE_REVOKED = 23,
-    NAME_NOT_ALLOWED = 62,
-    COMMON_NAME = 13,
-    NEVER_CHECK_SUBJECT = 0x20,
-    CLASS_SSL_CTX = 1,
-    LIBRARY_PEM = 9,
-    NO_START_LINE = 108,
+    SSL_VERIFY_PEER = 1,
+    SSL_VERIFY_FAIL_IF_NO_PEER_CERT = 2,
+    X509_V_FLAG_PARTIAL_CHAIN = 0x80000,
+    X509_V_ERR_CERT_REVOKED = 23,
+    X509_V_ERR_HOSTNAME_MISMATCH = 62,
+    NID_commonName = 13,
+    X509_CHECK_FLAG_NEVER_CHECK_SUBJECT = 0x20,
+    CRYPTO_EX_INDEX_SSL_CTX = 1,
+    ERR_LIB_PEM = 9,
+    PEM_R_NO_START_LINE = 108,
 };
 
 // MARK: Additional verification rules
@@ -107,7 +113,7 @@ static struct rules *rules_of(void *context) {
 size_t copenssl_common_name(void *certificate, char *name, size_t count) {
     void *subject = X509_get_subject_name(certificate);
     int last = -1;
-    for (int next; (next = X509_NAME_get_index_by_NID(subject, COMMON_NAME, last)) >= 0;) last = next;
+    for (int next; (next = X509_NAME_get_index_by_NID(subject, NID_commonName, last)) >= 0;) last = next;
     if (last < 0) return 0;
     unsigned char *text = NULL;
     int length = ASN1_STRING_to_UTF8(&text, X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, last)));
@@ -125,7 +131,7 @@ static int is_named(void *certificate, const char *name, int is_host) {
     if (is_host) {
         // Negative if the text is not an address.
         int is_for = X509_check_ip_asc(certificate, name, 0);
-        return (is_for < 0 ? X509_check_host(certificate, name, 0, NEVER_CHECK_SUBJECT, NULL) : is_for) == 1;
+        return (is_for < 0 ? X509_check_host(certificate, name, 0, X509_CHECK_FLAG_NEVER_CHECK_SUBJECT, NULL) : is_for) == 1;
     }
     char found[256];
     return copenssl_common_name(certificate, found, sizeof found) > 0 && strcmp(found, name) == 0;
@@ -148,11 +154,11 @@ static int verify(int is_good, void *store) {
     for (size_t place = 0; place < rules->revocation_count; place++) {
         // By issuer and serial number.
         if (X509_CRL_get0_by_cert(rules->revocations[place], &entry, certificate) != 1) continue;
-        X509_STORE_CTX_set_error(store, CERTIFICATE_REVOKED);
+        X509_STORE_CTX_set_error(store, X509_V_ERR_CERT_REVOKED);
         return 0;
     }
     if (X509_STORE_CTX_get_error_depth(store) > 0 || is_allowed(certificate, rules)) return 1;
-    X509_STORE_CTX_set_error(store, NAME_NOT_ALLOWED);
+    X509_STORE_CTX_set_error(store, X509_V_ERR_HOSTNAME_MISMATCH);
     return 0;
 }
 
@@ -160,7 +166,7 @@ const char *copenssl_load_credentials(void *library) {
     const char *missing = NULL;
     FUNCTIONS(COPENSSL_FIND)
     if (missing) return missing;
-    rules_index = CRYPTO_get_ex_new_index(CLASS_SSL_CTX, 0, NULL, NULL, NULL, free_rules);
+    rules_index = CRYPTO_get_ex_new_index(CRYPTO_EX_INDEX_SSL_CTX, 0, NULL, NULL, NULL, free_rules);
     return rules_index < 0 ? "OpenSSL cannot allocate an index for application data" : NULL;
 }
 
@@ -169,7 +175,7 @@ const char *copenssl_load_credentials(void *library) {
 // Whether reading stopped at the end of the input, and not at malformed data.
 static int is_at_end(void) {
     unsigned long error = ERR_peek_last_error();
-    if ((error >> 23 & 0xFF) != LIBRARY_PEM || (error & 0x7FFFFF) != NO_START_LINE) return 0;
+    if (ERR_GET_LIB(error) != ERR_LIB_PEM || ERR_GET_REASON(error) != PEM_R_NO_START_LINE) return 0;
     ERR_clear_error();
     return 1;
 }
@@ -177,7 +183,7 @@ static int is_at_end(void) {
 // Adds the certificates after the first to the context.
 static int add_chain(void *context, void *file) {
     for (void *next; (next = PEM_read_bio_X509(file, NULL, copenssl_no_password, NULL));) {
-        if (SSL_CTX_ctrl(context, CTRL_CHAIN_CERTIFICATE, 0, next) == 1) continue;
+        if (SSL_CTX_add0_chain_cert(context, next) == 1) continue;
         X509_free(next);
         return 0;
     }
@@ -214,7 +220,7 @@ int copenssl_context_trust(copenssl_context *context, const void *authorities, s
     ERR_clear_error();
     void *store = SSL_CTX_get_cert_store(context);
     // Every listed certificate is trusted, even one that is not self-signed. Go, and so etcd, does the same.
-    X509_STORE_set_flags(store, VERIFY_PARTIAL_CHAIN);
+    X509_STORE_set_flags(store, X509_V_FLAG_PARTIAL_CHAIN);
     if (!authorities) return SSL_CTX_set_default_verify_paths(context) == 1;
     void *file = BIO_new_mem_buf(authorities, (int)count);
     int is_good = 1, found = 0;
@@ -227,7 +233,7 @@ int copenssl_context_trust(copenssl_context *context, const void *authorities, s
 }
 
 void copenssl_context_require_certificate(copenssl_context *context) {
-    SSL_CTX_set_verify(context, VERIFY_PEER | VERIFY_FAIL_WITHOUT_CERTIFICATE, verify);
+    SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, verify);
 }
 
 int copenssl_context_revoke(copenssl_context *context, const void *lists, size_t count) {
@@ -279,9 +285,11 @@ static int64_t seconds_until(const void *time) {
 }
 
 int copenssl_context_validity(copenssl_context *context, int64_t *begins, int64_t *ends) {
-    void *certificate = SSL_CTX_get0_certificate(context);
-    if (!certificate) return 0;
-    *begins = seconds_until(X509_get0_notBefore(certificate));
-    *ends = seconds_until(X509_get0_notAfter(certificate));
-    return 1;
+    void *session = SSL_new(context), *certificate = session ? SSL_get_certificate(session) : NULL;
+    if (certificate) {
+        *begins = seconds_until(X509_get0_notBefore(certificate));
+        *ends = seconds_until(X509_get0_notAfter(certificate));
+    }
+    SSL_free(session);
+    return certificate != NULL;
 }

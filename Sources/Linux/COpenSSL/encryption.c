@@ -31,11 +31,11 @@ const char *copenssl_load_encryption(void *library) {
     return missing;
 }
 
-enum { X25519 = 1034, KEY_BYTES = 32, TAG_BYTES = 16, GET_TAG = 0x10, SET_TAG = 0x11 };
+enum { EVP_PKEY_X25519 = 1034, KEY_BYTES = 32, TAG_BYTES = 16, EVP_CTRL_AEAD_GET_TAG = 0x10, EVP_CTRL_AEAD_SET_TAG = 0x11 };
 
 int copenssl_x25519(const uint8_t *scalar, const uint8_t *point, uint8_t *result) {
-    void *own = EVP_PKEY_new_raw_private_key(X25519, NULL, scalar, KEY_BYTES);
-    void *other = EVP_PKEY_new_raw_public_key(X25519, NULL, point, KEY_BYTES);
+    void *own = EVP_PKEY_new_raw_private_key(EVP_PKEY_X25519, NULL, scalar, KEY_BYTES);
+    void *other = EVP_PKEY_new_raw_public_key(EVP_PKEY_X25519, NULL, point, KEY_BYTES);
     void *context = own ? EVP_PKEY_CTX_new(own, NULL) : NULL;
     size_t count = KEY_BYTES;
     int is_good = context && other && EVP_PKEY_derive_init(context) == 1 && EVP_PKEY_derive_set_peer(context, other) == 1
@@ -59,10 +59,10 @@ int copenssl_chacha20_poly1305(int encrypts, const uint8_t *key, const uint8_t *
     uint8_t *tag = bytes + count - TAG_BYTES;
     int length = 0;
     int is_good = cipher && context && EVP_CipherInit_ex(context, cipher, NULL, key, nonce, encrypts) == 1
-                  && (encrypts || EVP_CIPHER_CTX_ctrl(context, SET_TAG, TAG_BYTES, tag) == 1)
+                  && (encrypts || EVP_CIPHER_CTX_ctrl(context, EVP_CTRL_AEAD_SET_TAG, TAG_BYTES, tag) == 1)
                   && EVP_CipherUpdate(context, bytes, &length, bytes, (int)(count - TAG_BYTES)) == 1
                   && EVP_CipherFinal_ex(context, tag, &length) == 1
-                  && (!encrypts || EVP_CIPHER_CTX_ctrl(context, GET_TAG, TAG_BYTES, tag) == 1);
+                  && (!encrypts || EVP_CIPHER_CTX_ctrl(context, EVP_CTRL_AEAD_GET_TAG, TAG_BYTES, tag) == 1);
     EVP_CIPHER_CTX_free(context);
     ERR_clear_error();
     return is_good;

@@ -44,7 +44,7 @@
     F(void *, BIO_new, (const void *))                                                                   \
     F(int, BIO_write, (void *, const void *, int))                                                       \
     F(int, BIO_read, (void *, void *, int))                                                              \
-    F(long, BIO_ctrl, (void *, int, long, void *))                                                       \
+    F(size_t, BIO_ctrl_pending, (void *))                                                                \
     F(void, ERR_clear_error, (void))                                                                     \
     F(unsigned long, ERR_get_error, (void))                                                              \
     F(const char *, ERR_reason_error_string, (unsigned long))
@@ -78,35 +78,40 @@ const char *copenssl_load(void) {
     return missing;
 }
 
-// Marks an errno among the library's own errors.
-#define ERROR_OF_SYSTEM 0x80000000ul
-
 void copenssl_explain(char *text, size_t count) {
     const char *reason = NULL;
     // The first error is the cause, the others are its consequences.
     for (unsigned long error = ERR_get_error(); error && !reason; error = ERR_get_error())
-        reason = error & ERROR_OF_SYSTEM ? strerror((int)(error & ~ERROR_OF_SYSTEM)) : ERR_reason_error_string(error);
+        reason = ERR_reason_error_string(error);
     ERR_clear_error();
     snprintf(text, count, "%s", reason ? reason : "for no reason that is told");
 }
 
 // MARK: Contexts
 
+// These macros of the headers stand for calls of the control functions.
+#define SSL_CTX_set_mode(context, mode) SSL_CTX_ctrl(context, 33, mode, NULL)
+#define SSL_CTX_set_session_cache_mode(context, mode) SSL_CTX_ctrl(context, 44, mode, NULL)
+#define SSL_CTX_set_min_proto_version(context, version) SSL_CTX_ctrl(context, 123, version, NULL)
+#define SSL_CTX_set_max_proto_version(context, version) SSL_CTX_ctrl(context, 124, version, NULL)
+#define SSL_set_tlsext_host_name(session, name) SSL_ctrl(session, 55, 0, (void *)(name))
+
 enum {
-    CTRL_SET_MIN_VERSION = 123,
-    CTRL_SET_MAX_VERSION = 124,
-    CTRL_MODE = 33,
-    CTRL_SET_SESSION_CACHE = 44,
-    CTRL_SET_HOST_NAME = 55,
-    MODE_RELEASE_BUFFERS = 0x10,
-    PROTOCOL_CHOSEN = 0,
-    PROTOCOL_LEFT_OPEN = 3,
+    SSL_MODE_RELEASE_BUFFERS = 0x10,
+    SSL_SESS_CACHE_OFF = 0,
+    SSL_TLSEXT_ERR_OK = 0,
+    SSL_TLSEXT_ERR_NOACK = 3,
+    SSL_OP_IGNORE_UNEXPECTED_EOF = 1 << 7,
+    SSL_OP_NO_TICKET = 1 << 14,
+    SSL_OP_NO_COMPRESSION = 1 << 17,
+    SSL_OP_CIPHER_SERVER_PREFERENCE = 1 << 22,
+    SSL_OP_NO_RENEGOTIATION = 1 << 30,
 };
 
 // Every connection does a full handshake: a client that resumed with a ticket would not be asked for its certificate.
-static const uint64_t options = (uint64_t)1 << 14 /* no tickets */ | (uint64_t)1 << 17 /* no compression */
-                                | (uint64_t)1 << 30 /* no renegotiation */ | (uint64_t)1 << 22 /* the server's order */
-                                | (uint64_t)1 << 7 /* allow EOF without close_notify: HTTP/2 and our frames carry their lengths */;
+// It may end without close_notify, because HTTP/2 and our frames carry their lengths.
+static const uint64_t options = SSL_OP_NO_TICKET | SSL_OP_NO_COMPRESSION | SSL_OP_NO_RENEGOTIATION
+                                | SSL_OP_CIPHER_SERVER_PREFERENCE | SSL_OP_IGNORE_UNEXPECTED_EOF;
 
 // Never prompt for the passphrase of a key.
 int copenssl_no_password(char *text, int count, int writes, void *data) {
@@ -131,9 +136,9 @@ static int choose_protocol(
     void *session, const unsigned char **chosen, unsigned char *length, const unsigned char *offered, unsigned count,
     void *data) {
     (void)session, (void)data;
-    if (!holds(offered, count, "h2", chosen) && !holds(offered, count, "http/1.1", chosen)) return PROTOCOL_LEFT_OPEN;
+    if (!holds(offered, count, "h2", chosen) && !holds(offered, count, "http/1.1", chosen)) return SSL_TLSEXT_ERR_NOACK;
     *length = (*chosen)[-1];
-    return PROTOCOL_CHOSEN;
+    return SSL_TLSEXT_ERR_OK;
 }
 
 copenssl_context *copenssl_context_new(int is_server, int lowest_version, int highest_version) {
@@ -141,10 +146,10 @@ copenssl_context *copenssl_context_new(int is_server, int lowest_version, int hi
     void *context = SSL_CTX_new(is_server ? TLS_server_method() : TLS_client_method());
     if (!context) return NULL;
     SSL_CTX_set_options(context, options);
-    SSL_CTX_ctrl(context, CTRL_MODE, MODE_RELEASE_BUFFERS, NULL);
-    SSL_CTX_ctrl(context, CTRL_SET_SESSION_CACHE, 0, NULL);
-    SSL_CTX_ctrl(context, CTRL_SET_MIN_VERSION, lowest_version, NULL);
-    SSL_CTX_ctrl(context, CTRL_SET_MAX_VERSION, highest_version, NULL);
+    SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS);
+    SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
+    SSL_CTX_set_min_proto_version(context, lowest_version);
+    SSL_CTX_set_max_proto_version(context, highest_version);
     SSL_CTX_set_num_tickets(context, 0);
     SSL_CTX_set_default_passwd_cb(context, copenssl_no_password);
     if (is_server)
@@ -170,7 +175,7 @@ const char *copenssl_suite(const char *name) {
 
 // MARK: Sessions
 
-enum { ERROR_WANT_READ = 2, ERROR_ZERO_RETURN = 6, BIO_PENDING = 10, NAME_NOT_ALLOWED = 62, PIECE_MAX = 1 << 30 };
+enum { SSL_ERROR_WANT_READ = 2, SSL_ERROR_ZERO_RETURN = 6, X509_V_ERR_HOSTNAME_MISMATCH = 62, PIECE_MAX = 1 << 30 };
 
 static int piece(size_t count) { return count > PIECE_MAX ? PIECE_MAX : (int)count; }
 
@@ -183,7 +188,7 @@ copenssl_session *copenssl_session_new(copenssl_context *context, int is_server,
         SSL_set_accept_state(session);
     else
         SSL_set_connect_state(session);
-    if (server_name) SSL_ctrl(session, CTRL_SET_HOST_NAME, 0, (void *)server_name);
+    if (server_name) SSL_set_tlsext_host_name(session, server_name);
     return session;
 }
 
@@ -197,7 +202,7 @@ int copenssl_session_greet(copenssl_session *session) {
     ERR_clear_error();
     int result = SSL_do_handshake(session);
     if (result == 1) return 1;
-    return SSL_get_error(session, result) == ERROR_WANT_READ ? 0 : -1;
+    return SSL_get_error(session, result) == SSL_ERROR_WANT_READ ? 0 : -1;
 }
 
 int64_t copenssl_session_read(copenssl_session *session, void *bytes, size_t count) {
@@ -205,8 +210,8 @@ int64_t copenssl_session_read(copenssl_session *session, void *bytes, size_t cou
     int result = SSL_read(session, bytes, piece(count));
     if (result > 0) return result;
     switch (SSL_get_error(session, result)) {
-    case ERROR_WANT_READ: return 0;
-    case ERROR_ZERO_RETURN: return COPENSSL_CLOSED;
+    case SSL_ERROR_WANT_READ: return 0;
+    case SSL_ERROR_ZERO_RETURN: return COPENSSL_CLOSED;
     default: return COPENSSL_FAILED;
     }
 }
@@ -222,7 +227,7 @@ void copenssl_session_finish(copenssl_session *session) {
 }
 
 size_t copenssl_session_pending(copenssl_session *session) {
-    return (size_t)BIO_ctrl(SSL_get_wbio(session), BIO_PENDING, 0, NULL);
+    return BIO_ctrl_pending(SSL_get_wbio(session));
 }
 
 size_t copenssl_session_take(copenssl_session *session, void *bytes, size_t count) {
@@ -232,7 +237,7 @@ size_t copenssl_session_take(copenssl_session *session, void *bytes, size_t coun
 
 const char *copenssl_session_rejection(copenssl_session *session) {
     long result = SSL_get_verify_result(session);
-    if (result == NAME_NOT_ALLOWED) return "its certificate has none of the names that are allowed";
+    if (result == X509_V_ERR_HOSTNAME_MISMATCH) return "its certificate has none of the names that are allowed";
     return result == 0 ? NULL : X509_verify_cert_error_string(result);
 }
 

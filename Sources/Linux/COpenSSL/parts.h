@@ -2,6 +2,9 @@
 #define COPENSSL_PARTS_H
 
 // How the source files of this module find their functions in the library.
+//
+// They use only functions and macros of OpenSSL's manual that are not deprecated, and none of its structures.
+// A number is the value of a macro in the headers, and has that macro's name.
 
 #include <dlfcn.h>
 

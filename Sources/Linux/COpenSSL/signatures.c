@@ -48,8 +48,7 @@ const char *copenssl_load_signatures(void) {
     return missing;
 }
 
-// EVP_PKEY_HMAC, RSA_PKCS1_PSS_PADDING, RSA_PSS_SALTLEN_DIGEST and RSA_PSS_SALTLEN_AUTO of OpenSSL's headers.
-enum { HMAC_KEY = 855, PSS = 6, SALT_AS_DIGEST = -1, SALT_FOUND = -2 };
+enum { EVP_PKEY_HMAC = 855, RSA_PKCS1_PSS_PADDING = 6, RSA_PSS_SALTLEN_DIGEST = -1, RSA_PSS_SALTLEN_AUTO = -2 };
 
 copenssl_key *copenssl_private_key(const void *text, size_t count) {
     ERR_clear_error();
@@ -76,7 +75,7 @@ copenssl_key *copenssl_public_key(const void *text, size_t count) {
 
 copenssl_key *copenssl_secret_key(const void *bytes, size_t count) {
     ERR_clear_error();
-    return EVP_PKEY_new_raw_private_key(HMAC_KEY, NULL, bytes, count);
+    return EVP_PKEY_new_raw_private_key(EVP_PKEY_HMAC, NULL, bytes, count);
 }
 
 void copenssl_key_free(copenssl_key *key) { EVP_PKEY_free(key); }
@@ -89,7 +88,7 @@ int copenssl_keys_match(const copenssl_key *one, const copenssl_key *other) { re
 
 static int set_padding(void *options, int has_salt, int salt) {
     return !has_salt
-           || (EVP_PKEY_CTX_set_rsa_padding(options, PSS) == 1 && EVP_PKEY_CTX_set_rsa_pss_saltlen(options, salt) == 1);
+           || (EVP_PKEY_CTX_set_rsa_padding(options, RSA_PKCS1_PSS_PADDING) == 1 && EVP_PKEY_CTX_set_rsa_pss_saltlen(options, salt) == 1);
 }
 
 size_t copenssl_sign(
@@ -98,7 +97,7 @@ size_t copenssl_sign(
     void *context = EVP_MD_CTX_new(), *options = NULL;
     size_t length = count;
     int is_good = context && EVP_DigestSignInit(context, &options, EVP_get_digestbyname(digest), NULL, key) == 1
-                  && set_padding(options, has_salt, SALT_AS_DIGEST)
+                  && set_padding(options, has_salt, RSA_PSS_SALTLEN_DIGEST)
                   && EVP_DigestSign(context, signature, &length, text, text_count) == 1;
     EVP_MD_CTX_free(context);
     return is_good ? length : 0;
@@ -109,7 +108,7 @@ int copenssl_verify(
     ERR_clear_error();
     void *context = EVP_MD_CTX_new(), *options = NULL;
     int is_good = context && EVP_DigestVerifyInit(context, &options, EVP_get_digestbyname(digest), NULL, key) == 1
-                  && set_padding(options, has_salt, SALT_FOUND)
+                  && set_padding(options, has_salt, RSA_PSS_SALTLEN_AUTO)
                   && EVP_DigestVerify(context, signature, count, text, text_count) == 1;
     EVP_MD_CTX_free(context);
     return is_good;

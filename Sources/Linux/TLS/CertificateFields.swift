@@ -38,13 +38,15 @@ package struct CertificateFields: Hashable, Sendable {
     }
 
     @_optimize(none)
-    private init?(_ text: String) {
+    package init?(_ text: String) {
         let empty = [CChar](repeating: 0, count: Self.textBytesMax)
-        var (fields, subject, issuer, hosts) = (copenssl_certificate(), empty, empty, empty)
+        var (fields, subject, issuer, hosts) = (
+            copenssl_certificate(), empty, empty, [UInt8](repeating: 0, count: empty.count)
+        )
         guard copenssl_describe(text, &fields, &subject, &issuer, &hosts, empty.count) == 1 else { return nil }
         self.subject = String(terminated: subject)
         self.issuer = String(terminated: issuer)
-        self.hosts = String(terminated: hosts)
+        self.hosts = AlternativeNames.text(of: Array(hosts.prefix(fields.hosts_count)))
         (isForServers, isForClients) = (fields.is_for_servers == 1, fields.is_for_clients == 1)
         (isAuthority, begins, ends) = (fields.is_ca == 1, fields.begins, fields.ends)
         keyHash = withUnsafeBytes(of: fields.key_hash) { Array($0) }

@@ -3,11 +3,19 @@ internal import LinuxSystem
 
 /// What a new certificate says. Keys and certificates are texts in PEM.
 package struct CertificateRequest {
-    package enum Usage: String {
-        case authority = ""
-        case server = "serverAuth"
-        case client = "clientAuth"
-        case serverAndClient = "serverAuth,clientAuth"
+    package enum Usage {
+        case authority, server, client, serverAndClient
+
+        /// The extended key usage in DER (RFC 5280 §4.2.1.12); empty for a CA.
+        fileprivate var encoded: [UInt8] {
+            let purpose: [UInt8] = [0x06, 8, 0x2B, 6, 1, 5, 5, 7, 3]
+            return switch self {
+            case .authority: []
+            case .server: AlternativeNames.element(0x30, purpose + [1])
+            case .client: AlternativeNames.element(0x30, purpose + [2])
+            case .serverAndClient: AlternativeNames.element(0x30, purpose + [1] + purpose + [2])
+            }
+        }
     }
 
     /// The only field of the subject.
@@ -40,14 +48,15 @@ package struct CertificateRequest {
     {
         try TLSError.requireLibrary()
         var text = [CChar](repeating: 0, count: Self.textBytesMax)
-        let names = hosts.map { $0.isNumericAddress ? "IP:\($0)" : "DNS:\($0.withoutLastDot)" }.joined(separator: ",")
+        let (usage, names) = (usage.encoded, try AlternativeNames.encode(hosts))
         // Serial numbers must be positive.
         let serial = SystemRandom.seed() >> 1 | 1
         guard
             copenssl_issue(
-                field, name, usage.rawValue, names, serial, seconds, key, issuer?.certificate, issuer?.key ?? key,
+                field, name, usage, usage.count, names, names.count, serial, seconds, key, issuer?.certificate,
+                issuer?.key ?? key,
                 &text, text.count) == 1
-        else { throw TLSError("cannot make a certificate for \(hosts.isEmpty ? name : names): \(TLSError.last())") }
+        else { throw TLSError("cannot make a certificate for \(name): \(TLSError.last())") }
         return String(terminated: text)
     }
 }

@@ -51,21 +51,23 @@ const char *copenssl_suite(const char *name);
 
 // Makes a private key on a curve such as `P-256`.
 int copenssl_new_key(const char *curve, char *text, size_t count);
-// Makes a certificate whose subject has one field. The usage is as in `serverAuth,clientAuth`, or empty for a CA. Hosts are
-// as in `DNS:localhost,IP:127.0.0.1`, or empty. Without the issuer's certificate it is self-signed.
+// Makes a certificate whose subject has one field. Usage and hosts are the values of the extensions for extended key usage
+// and alternative names, in DER, or empty. A CA has no usage. Without the issuer's certificate it is self-signed.
 int copenssl_issue(
-    const char *field, const char *name, const char *usage, const char *hosts, uint64_t serial, int64_t seconds,
-    const char *key_text, const char *issuer_text, const char *issuer_key_text, char *text, size_t count);
+    const char *field, const char *name, const uint8_t *usage, size_t usage_count, const uint8_t *hosts, size_t hosts_count,
+    uint64_t serial, int64_t seconds, const char *key_text, const char *issuer_text, const char *issuer_key_text, char *text,
+    size_t count);
 
 typedef struct {
     int is_ca, is_for_servers, is_for_clients;
     // Seconds since 1970.
     int64_t begins, ends;
     uint8_t key_hash[32];
+    size_t hosts_count;
 } copenssl_certificate;
 
-// Reads the first certificate. Each of the three names has room for `count` bytes.
-int copenssl_describe(const char *text, copenssl_certificate *fields, char *subject, char *issuer, char *hosts, size_t count);
+// Reads the first certificate. Each of the three names has room for `count` bytes. The hosts are in DER.
+int copenssl_describe(const char *text, copenssl_certificate *fields, char *subject, char *issuer, uint8_t *hosts, size_t count);
 
 // MARK: Encryption
 
