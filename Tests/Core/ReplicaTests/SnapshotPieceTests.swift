@@ -21,7 +21,7 @@ import Testing
     }
 
     @Test(
-        "chunks wait for their feature level and for the sweep, and a second snapshot of an index has the bytes of the first"
+        "chunks wait for the sweep, and a second snapshot of an index has the bytes of the first"
     )
     func formats() {
         var (state, work) = (CoordinationState(), SnapshotWork(latest: nil, bytes: 0, format: .byKey))
@@ -39,8 +39,6 @@ import Testing
             return (decoder.format, bytes)
         }
         for value in 0..<UInt8(100) { apply(.put(PutOperation(key: [1], value: [value]))) }
-        #expect(take().format == .byKey)
-        apply(.raiseFeatureLevel(5))
         #expect(take().format == .chunks)
         apply(.compact(Compaction(revision: Revision(90))))
         let unswept = take()

@@ -69,7 +69,7 @@ extension FencedLockRequest {
         // An exclusive entry is compatible with no other, so the others need not be read.
         let places = mode == .exclusive ? [] : queue.places(in: store)
         let first = places.first {
-            if case .permit = $0.mode { true } else { registry.featureLevel < Feature.semaphoresWait.level }
+            if case .permit = $0.mode { true } else { !registry.allows(.semaphoresWait) }
         }
         if case .permit = mode, let other = first, other.mode != mode {
             return .rejected(
@@ -90,7 +90,7 @@ extension FencedLockRequest {
             return .rejected(RegistryError(.taken, "the lock is held", current: firstToken(store)))
         }
         let put = PutOperation(key: queue.key(of: hold.token), value: hold.encode(), lease: lease)
-        if delayMilliseconds > 0, registry.featureLevel >= Feature.delayPerHolder.level {
+        if delayMilliseconds > 0, registry.allows(.delayPerHolder) {
             changes += registry.deletionsOfEndedDelays(besides: queue)
         }
         return .done([.put(put)] + changes, output(hold.token, standing))

@@ -114,7 +114,7 @@ public struct LockDelays: Hashable, Sendable {
 extension RegistryView {
     /// Delays for locks whose holders lost them with their leases, if the holders had requested a delay.
     func delays(after keys: [[UInt8]]) -> [PutOperation] {
-        let isPerHolder = featureLevel >= Feature.delayPerHolder.level
+        let isPerHolder = allows(.delayPerHolder)
         var changed: [FencedLockQueue: LockDelays] = [:]
         var queues: [FencedLockQueue] = []
         for key in keys {

@@ -57,7 +57,7 @@ extension CoordinationState {
             first = min(revision.number + Self.restoreRaiseMin, VersionedStore.revisionMax)
         }
         guard first > revision.number else { return }
-        let floor = TopicEnd.floor(from: Revision(first), after: view, featureLevel: featureLevel)
+        let floor = TopicEnd.floor(from: Revision(first), after: view, mayBeFromEtcd: allows(.offsetsAfterEtcd))
         replaceStore(with: VersionedStore(goingOnFrom: view, at: Revision(first), deleting: [], putting: [floor]).view)
         func raised(_ counter: UInt64) -> UInt64 {
             counter < first ? UInt64(first) : min(counter, Self.grantsMax) + UInt64(Self.restoreRaiseMin)

@@ -111,7 +111,11 @@ extension CoordinationState {
         guard complete > .zero, view.revision <= complete.next,
             complete.number <= VersionedStore.revisionMax - Self.restoreRaiseMin
         else { throw RegistryError(.stalePlan, "the mirror has no complete copy yet") }
-        var new = NewHistory(keys: withoutChanges(after: complete, view), rules: copy.rules)
+        // A revision that was too large for one step may have arrived in part.
+        let whole =
+            view.revision <= complete
+            ? view : allows(.takeoverKeepsRevisions) ? view.undoingLastRevision() : withOldValues(of: complete, view)
+        var new = NewHistory(keys: whole, rules: copy.rules)
         migration = .finished(source: source, revision: complete)
         guard allows(.takeoverHistory) else { return takeOverAtLevel4(new.keys, complete) }
         if let theirs = mirror.report.details?.sourceMilliseconds, theirs > 0, theirs < mirror.reportedAt / 1_000_000 {
@@ -122,36 +126,5 @@ extension CoordinationState {
         new.raisedTo = Revision(max(complete.number + max(Self.firstRaise(of: complete), 4), afterPostponing))
         begin(new, at: time(at: place))
         chooseFirstRevision(at: place)
-    }
-
-    private mutating func takeOverAtLevel4(_ whole: StoreView, _ complete: Revision) {
-        let leased = whole.leasedKeys()
-        let ended = leased.leases.flatMap(leased.keys(of:)).sorted(by: KeyRange.precedes)
-        let raised = Revision(complete.number + Self.restoreRaiseMin)
-        replaceStore(with: VersionedStore(goingOnFrom: whole, at: raised, deleting: ended).view)
-        // The source's counters are not mirrored. They rise more slowly than by 2⁴⁰, and each restore has raised them with the revision.
-        let floor =
-            UInt64(raised.number + Self.restoreRaiseMin) / UInt64(Self.restoreRaiseMin) * UInt64(Self.restoreRaiseMin)
-        leases = LeaseTable(grants: max(leases.grants, floor))
-        operations.issued = max(operations.issued, floor)
-    }
-
-    /// Undoes the first part of a revision that was too large for one step, and whose rest has not arrived.
-    private func withoutChanges(after complete: Revision, _ view: StoreView) -> StoreView {
-        guard view.revision > complete else { return view }
-        guard !allows(.takeoverKeepsRevisions) else { return view.undoingLastRevision() }
-        var (deleted, restored): ([[UInt8]], [PutOperation]) = ([], [])
-        let changed = [[1], SystemKeyspace.prefix].flatMap { view.changedKeys(at: complete.next, ofKeysLike: $0) }
-        for key in Set(changed).sorted(by: KeyRange.precedes) {
-            let before = view.versions(of: key, through: complete, atMost: 1).first
-            if let before, before.version != 0, before.lease == .none {
-                restored.append(PutOperation(key: key, value: before.value))
-            } else {
-                deleted.append(key)
-            }
-        }
-        var (store, unlimited) = (VersionedStore(view), Int.max)
-        _ = store.delete(deleted, putting: restored, budget: &unlimited)
-        return store.view
     }
 }

@@ -157,9 +157,9 @@ public struct StateSnapshotEncoder: Sendable {
 }
 
 extension CoordinationState {
-    /// Chunks of versions if every member can read them, and they have no compacted versions.
+    /// Chunks of versions if they have no compacted versions.
     public var fastestSnapshotFormat: SnapshotFormat {
-        allows(.snapshotChunks) && view.isSwept && !isMigrating ? .chunks : .byKey
+        view.isSwept && !isMigrating ? .chunks : .byKey
     }
 }
 

@@ -43,7 +43,7 @@ extension RegistryView {
         let count = store.count(messages) + added
         let most =
             added
-            + (featureLevel >= Feature.promptRetention.level
+            + (allows(.promptRetention)
                 ? TopicLimits.deletedPerPublishMax : 2 * retention.messagesBetweenLooks)
         var gone = 0
         var last: Int64?

@@ -39,7 +39,7 @@ extension TopicCommand {
                 TopicEnd.ofDeleted(in: registry.store), TopicEnd.floor(at: registry.revision, in: registry.store))
         }
         var changes: [MVCC.Operation] = [.put(PutOperation(key: topic.recordKey, value: record.value))]
-        if registry.featureLevel >= Feature.promptRetention.level, topic != .audit,
+        if registry.allows(.promptRetention), topic != .audit,
             let tail = TopicTail(of: topic, in: registry.store)
         {
             registry.trim(topic, to: retention, tail.end, added: 0, &changes)

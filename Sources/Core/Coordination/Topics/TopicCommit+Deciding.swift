@@ -7,7 +7,7 @@ internal import MVCC
 extension TopicCommit {
     /// For a commit with a transaction, which must not take effect twice for the same messages.
     func repetitionError(in registry: RegistryView) -> RegistryError? {
-        guard change == .advance, registry.featureLevel >= Feature.transactionsOfCommitsRunOnce.level,
+        guard change == .advance, registry.allows(.transactionsOfCommitsRunOnce),
             let known = TopicConsumer(consumer, of: topic, in: registry.store), offset <= known.offset
         else { return nil }
         #if Mutations
@@ -34,7 +34,7 @@ extension TopicCommit {
         }
         guard (0...status.next).contains(offset) else { return .rejected(topic.future(offset, next: status.next)) }
         if change == .advance, offset > known?.offset ?? 0, offset < status.initial,
-            registry.featureLevel >= Feature.commitsOfDeletedTopics.level
+            registry.allows(.commitsOfDeletedTopics)
         {
             return .rejected(
                 RegistryError(

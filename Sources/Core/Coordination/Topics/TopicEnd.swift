@@ -43,13 +43,13 @@ struct TopicEnd: Hashable, Sendable {
     /// The floor of a history that begins at this revision. Offsets start at the same time of day, beyond any floor of restores by 2⁴⁰.
     ///
     /// - Parameter store: its revision is raised already, see `CoordinationState.firstRaise(of:)`.
-    static func floor(from first: Revision, after store: StoreView, featureLevel: UInt32) -> PutOperation {
+    static func floor(from first: Revision, after store: StoreView, mayBeFromEtcd: Bool) -> PutOperation {
         var base: Int64 = 0
         if let known = store.get(floorKey) {
             base = max(Topic.offset(inKey: known.value), known.modified.number) - known.modified.number
         } else if store.revision.number < CoordinationState.timedRevisionsMin {
             base = floor(afterRestores: restores(store.revision) - 1)
-        } else if featureLevel >= Feature.offsetsAfterEtcd.level {
+        } else if mayBeFromEtcd {
             // The revisions have come from etcd without the key, so offsets have begun far above the time of day.
             base = highest(in: store) - 1
         }

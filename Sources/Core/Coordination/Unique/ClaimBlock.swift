@@ -19,7 +19,7 @@ public struct ClaimBlock: Hashable, Sendable {
         public var end: UInt64 { until == 0 ? .max : until }
 
         /// One reason in place of two: it lasts as long as the longer one, and allows a former owner only if both do.
-        fileprivate func joined(with other: Self) -> Self {
+        func joined(with other: Self) -> Self {
             Self(
                 name: name == other.name ? name : [], until: end < other.end ? other.until : until,
                 formerOwner: formerOwner == other.formerOwner ? formerOwner : [])
@@ -49,14 +49,6 @@ public struct ClaimBlock: Hashable, Sendable {
 
     /// Whether it has the format from before ``Feature/nameRules``.
     var isPlain: Bool { reasons.count == 1 && reasons[0].name.isEmpty }
-
-    /// Combines two blocks as entries from before ``Feature/nameRules`` do.
-    func joined(with other: ClaimBlock?) -> Self {
-        guard var other else { return self }
-        if isPlain, other.isPlain { return Self([reasons[0].joined(with: other.reasons[0])]) ?? self }
-        for reason in reasons { other.add(reason) }
-        return other
-    }
 
     /// It never shortens another reason.
     mutating func add(_ reason: Reason) {

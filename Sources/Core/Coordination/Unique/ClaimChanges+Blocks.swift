@@ -6,8 +6,6 @@ internal import MVCC
 
 /// Blocks and quarantines. Each lasts for its own time, whatever else happens to the name.
 extension ClaimChanges {
-    var hasNameRules: Bool { registry.featureLevel >= Feature.nameRules.level }
-
     /// Stores a reason under all forms of its name; under the name itself if the policy has none for it.
     mutating func add(_ reason: ClaimBlock.Reason, of name: ClaimName, _ policy: NamingPolicy) {
         let forms = policy.forms(of: reason, under: name.value)
@@ -74,6 +72,7 @@ extension ClaimChanges {
     mutating func checkReasons(against step: ClaimStep, after current: ClaimRecord?, _ policy: NamingPolicy)
         throws(RegistryError)
     {
+        guard hasNameRules else { return try checkPlainBlocks(against: step, after: current) }
         var found = try reasons(against: step.name, step.lookalikes, policy).filter { $0.formerOwner != step.owner }
         if let current, !found.isEmpty {
             let known = try reasons(against: step.name, current.lookalikes, policy)
@@ -86,39 +85,11 @@ extension ClaimChanges {
     }
 
     mutating func quarantine(_ name: ClaimName, after record: ClaimRecord, in namespace: UniqueNamespace) {
-        if hasNameRules, !namespace.isConverting { passQuarantines(covering: name, to: record, namespace.policy) }
+        guard hasNameRules else { return addPlainQuarantine(of: name, after: record, in: namespace) }
+        if !namespace.isConverting { passQuarantines(covering: name, to: record, namespace.policy) }
         guard namespace.quarantineMilliseconds > 0 else { return }
         let until = time(in: namespace.quarantineMilliseconds)
-        guard !hasNameRules else {
-            return add(
-                .init(name: record.original, until: until, formerOwner: record.owner), of: name, namespace.policy)
-        }
-        let quarantine = ClaimBlock(until: until, formerOwner: record.owner)
-        set(name, quarantine.joined(with: block(name)))
-        // During a standstill the step may be about to be added.
-        guard namespace.policy.steps.contains(.lookalike) || namespace.standsStillUntil > registry.time else { return }
-        add(quarantine, to: record.lookalikes, of: name)
-    }
-}
-
-/// Before ``Feature/nameRules`` a form has one block, which stands for all reasons.
-extension ClaimChanges {
-    mutating func replaceBlocks(of step: ClaimStep, by block: ClaimBlock?) {
-        for form in [step.name.value] + step.lookalikes { set(step.name.with(form), block) }
-        if block != nil { lookalikeBlocks += step.lookalikes.count }
-    }
-
-    mutating func checkPlainBlocks(of forms: [[UInt8]], _ step: ClaimStep) throws(RegistryError) {
-        for form in forms {
-            guard let block = block(step.name.with(form))?.reasons[0],
-                block.formerOwner != step.owner || block.formerOwner.isEmpty
-            else { continue }
-            let end = block.until / 1_000_000
-            let reason =
-                block.until == 0
-                ? "\(step.name) is blocked for good" : "\(step.name) is blocked until \(end) ms of cluster time"
-            throw RegistryError(.quarantined, reason, current: Int64(clamping: end))
-        }
+        add(.init(name: record.original, until: until, formerOwner: record.owner), of: name, namespace.policy)
     }
 }
 

@@ -1,7 +1,3 @@
-#if Mutations
-    internal import Mutations
-#endif
-
 public import MVCC
 
 /// Keeps values that look alike from having two claims.
@@ -12,24 +8,6 @@ extension ClaimChanges {
         let forms = NameForms(value: step.name.value, lookalikes: step.lookalikes)
         let time = registry.time
         return forms.lookalike(in: step.name.namespace, at: time) { self[$0].map { ($0.value, $0.lease) } }
-    }
-
-    /// Adds a block to these forms of a value.
-    mutating func add(_ block: ClaimBlock, to forms: [[UInt8]], of name: ClaimName) {
-        for name in forms.map(name.with) { set(name, block.joined(with: self.block(name))) }
-        lookalikeBlocks += forms.count
-    }
-
-    /// Gives the claim of a value these look-alike forms, and extends its block to them.
-    mutating func index(_ name: ClaimName, as lookalikes: [[UInt8]]) {
-        #if Mutations
-            if !lookalikes.isEmpty, hasMutation(.oldClaimsLackLookalikes) { return }
-        #endif
-        if var record = claim(name) {
-            record.lookalikes = lookalikes
-            set(name, record)
-        }
-        if let block = block(name) { add(block, to: lookalikes, of: name) }
     }
 }
 

@@ -58,24 +58,19 @@ extension ClaimChanges {
             record.token = registry.revision
             if hasNameRules { passQuarantines(covering: step.name, to: record, namespace.policy) }
             return keep(step.name, record)
+        case .block where !hasNameRules, .unblock where !hasNameRules:
+            try changePlainBlocks(step)
+            return nil
         case .block(let milliseconds):
             let until = milliseconds == 0 ? 0 : time(in: milliseconds)
-            if hasNameRules {
-                add(.init(name: step.name.value, until: until), of: step.name, namespace.policy)
-            } else {
-                replaceBlocks(of: step, by: ClaimBlock(until: until))
-            }
+            add(.init(name: step.name.value, until: until), of: step.name, namespace.policy)
             return nil
         case .blockAsWritten(let original, let milliseconds):
             let until = milliseconds == 0 ? 0 : time(in: milliseconds)
             add(.init(name: original, until: until, formerOwner: step.owner), of: step.name, namespace.policy)
             return nil
-        case .unblock where hasNameRules:
-            try unblock(step, namespace.policy)
-            return nil
         case .unblock:
-            guard block(step.name) != nil else { throw RegistryError(.notFound, "\(step.name) is not blocked") }
-            replaceBlocks(of: step, by: nil)
+            try unblock(step, namespace.policy)
             return nil
         }
     }
@@ -135,11 +130,7 @@ extension ClaimChanges {
             return keep(step.name, record)
         }
         try checkLookalikes(step, in: namespace)
-        if hasNameRules {
-            try checkReasons(against: step, after: nil, namespace.policy)
-        } else {
-            try checkPlainBlocks(of: [step.name.value] + step.lookalikes, step)
-        }
+        try checkReasons(against: step, after: nil, namespace.policy)
         // A rename adds no claim, so it works also above a limit that was lowered.
         if !isRestored, old == nil { try checkLimits(step, in: namespace) }
         var record = ClaimRecord(owner: step.owner, token: registry.revision, original: original, metadata: metadata)
@@ -171,16 +162,10 @@ extension ClaimChanges {
         throws(RegistryError)
     {
         try checkLookalikes(step, in: namespace)
-        let hasLookalikes = namespace.policy.steps.contains(.lookalike)
-        if hasNameRules {
-            try checkReasons(against: step, after: current, namespace.policy)
-            if hasLookalikes { quarantine(step.name, after: current, in: namespace) }
-            return
-        }
-        try checkPlainBlocks(of: step.lookalikes.filter { !current.lookalikes.contains($0) }, step)
-        guard hasLookalikes, namespace.quarantineMilliseconds > 0 else { return }
-        let block = ClaimBlock(until: time(in: namespace.quarantineMilliseconds), formerOwner: step.owner)
-        add(block, to: current.lookalikes.filter { !step.lookalikes.contains($0) }, of: step.name)
+        try checkReasons(against: step, after: current, namespace.policy)
+        guard namespace.policy.steps.contains(.lookalike) else { return }
+        guard hasNameRules else { return addPlainQuarantine(ofSpelling: current, after: step, in: namespace) }
+        quarantine(step.name, after: current, in: namespace)
     }
 
     private mutating func checkLimits(_ step: ClaimStep, in namespace: UniqueNamespace) throws(RegistryError) {
@@ -202,10 +187,7 @@ extension ClaimChanges {
 
     /// A reservation that is sent again must not undo its confirmation. Only `confirm` gives a permanent claim an end.
     private func staysConfirmed(_ record: ClaimRecord) -> Bool {
-        guard record.expires == 0, record.lease == .none, registry.featureLevel >= Feature.lastingConfirmations.level
-        else {
-            return false
-        }
+        guard record.expires == 0, record.lease == .none, registry.allows(.lastingConfirmations) else { return false }
         #if Mutations
             if hasMutation(.reservationUndoesConfirmation) { return false }
         #endif

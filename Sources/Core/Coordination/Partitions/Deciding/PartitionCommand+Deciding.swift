@@ -121,7 +121,7 @@ extension PartitionCommand {
                     .exists, "the group's partitions cannot be divided otherwise, since keys would belong to others",
                     current: Int64(state.settings.partitions)))
         }
-        if registry.featureLevel >= Feature.partitionSuccessors.level, settings.approval != .everything {
+        if registry.allows(.partitionSuccessors), settings.approval != .everything {
             state.cancelMoves(for: Set(state.settings.pins).subtracting(settings.pins))
             let cordoned = Set(settings.cordoned).subtracting(state.settings.cordoned)
             state.cancelDrains(of: cordoned.union(state.settings.draining).subtracting(settings.draining))
@@ -182,11 +182,11 @@ extension PartitionCommand {
             else {
                 return .rejected(RegistryError(.expired, "where partitions were before has been compacted"))
             }
-            guard state.goBack(to: before) || registry.featureLevel < Feature.partitionSuccessors.level else {
+            guard state.goBack(to: before) || !registry.allows(.partitionSuccessors) else {
                 return .rejected(
                     RegistryError(.notOwner, "the members that had the partitions before the plan have left"))
             }
-            if registry.featureLevel >= Feature.partitionSuccessors.level, case let closed = state.closedMembers,
+            if registry.allows(.partitionSuccessors), case let closed = state.closedMembers,
                 state.partitions.contains(where: { closed.contains($0.next) })
             {
                 return .rejected(
@@ -196,7 +196,7 @@ extension PartitionCommand {
             }
         }
         var puts = [PutOperation(key: state.keys.decision, value: decision.encoded)]
-        if decision.verdict == .approve, registry.featureLevel >= Feature.partitionRollback.level {
+        if decision.verdict == .approve, registry.allows(.partitionRollback) {
             puts.append(PutOperation(key: state.keys.rollback, value: PartitionRollback(state).encoded))
         }
         let changes = puts.map(MVCC.Operation.put) + withdrawal(state, registry)
@@ -206,7 +206,7 @@ extension PartitionCommand {
 
 extension PartitionGroup {
     fileprivate func keepsReleased(_ number: Revision) -> Bool {
-        guard featureLevel >= Feature.partitionSuccessors.level, let seat = seats[number] else { return false }
+        guard allows(.partitionSuccessors), let seat = seats[number] else { return false }
         return !members[seat].isAway && !settings.draining.contains(members[seat].name)
     }
 

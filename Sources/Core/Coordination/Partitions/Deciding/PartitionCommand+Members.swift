@@ -18,7 +18,7 @@ extension PartitionCommand {
                 RegistryError(
                     .policyRejected, "the group has split partitions, and the member does not support key ranges"))
         }
-        if registry.featureLevel >= Feature.partitionSuccessors.level,
+        if registry.allows(.partitionSuccessors),
             let other = state.members.first(where: member.hasOtherUse)
         {
             return .rejected(

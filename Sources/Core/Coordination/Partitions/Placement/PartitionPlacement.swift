@@ -85,7 +85,7 @@ struct PartitionPlacement {
 
     /// Loads are not known here. So only partitions that cannot stay are placed, and a member without any gets its share by number.
     private mutating func placeForLoad() {
-        if group.featureLevel >= Feature.replacementByLoad.level { replaceDrained() }
+        if group.allows(.replacementByLoad) { replaceDrained() }
         var movable = group.members.map { _ in [Int]() }
         // Those that are moving come last, and are taken first.
         for isMoving in [false, true] {

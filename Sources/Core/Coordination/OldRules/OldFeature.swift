@@ -1,0 +1,7 @@
+extension RegistryView {
+    func allows(_ feature: Feature) -> Bool { featureLevel >= feature.level }
+}
+
+extension PartitionGroup {
+    func allows(_ feature: Feature) -> Bool { featureLevel >= feature.level }
+}
