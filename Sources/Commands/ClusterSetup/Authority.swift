@@ -44,7 +44,7 @@ struct Authority {
             throw SetupError("\(folder)/\(name).crt and its key cannot be used, and a CA is never replaced: \(error)")
         }
         let records = "\(folder)/issued/\(name)"
-        let versions = try SetupFile.names(in: records).map { SetupFile(records, $0).certificates }
+        let versions = try SetupFile.names(in: records).map { try SetupFile(records, $0).certificates }
         distributed = versions.flatMap(\.self)
         let (earlier, own) = (versions.compactMap(\.first?.keyHash), trusted[0].keyHash)
         isReplaced = earlier.last.map { $0 != own } ?? false
@@ -101,7 +101,7 @@ struct Authority {
     /// Throws if a folder that is newer than `authority` trusts other further CAs. One may have been dropped after a leak.
     func checkNewerCopy(in folder: String) throws {
         let file = SetupFile(folder, "\(name).crt")
-        let (theirs, ours) = (Set(file.certificates.dropFirst()), Set(trusted.dropFirst()))
+        let (theirs, ours) = (Set(try file.certificates.dropFirst()), Set(trusted.dropFirst()))
         guard let other = theirs.symmetricDifference(ours).min(by: { $0.subject < $1.subject }) else { return }
         let (state, action) = ours.contains(other) ? ("no longer trusts", "Remove it from") : ("trusts", "Append it to")
         throw SetupError(
@@ -113,7 +113,7 @@ struct Authority {
     /// Throws if issuing into this folder would erase a CA that the operator has added there.
     func checkCopy(in folder: String) throws {
         let (file, known) = (SetupFile(folder, "\(name).crt"), (trusted + distributed).map(\.keyHash))
-        guard let added = file.certificates.first(where: { !known.contains($0.keyHash) }) else { return }
+        guard let added = try file.certificates.first(where: { !known.contains($0.keyHash) }) else { return }
         throw SetupError(
             unchanged:
                 "\(file.path) has a CA that authority has never had: \(added.subject). Delete the file to drop that CA. Append the CA to authority/\(name).crt only if it may issue every certificate of this cluster."

@@ -41,7 +41,7 @@ struct Inventory {
         // A file that is written again would lack the operator's settings, and could form a second cluster.
         for name in listed where !optional.contains(name) {
             let file = SetupFile("\(path)/members/\(name)", "holdfast.yaml")
-            guard !file.exists else { continue }
+            guard try !file.exists else { continue }
             throw SetupError(
                 unchanged:
                     "\(file.path) is missing. Copy the whole folder back from the member. If the member is gone, add --remove \(name). For a cluster that has never started, use a new directory."
@@ -93,7 +93,7 @@ struct Inventory {
         var unrecorded: [(String, SetupFile)] = []
         for (owner, folder, name, authority) in expected {
             let file = SetupFile("\(path)/\(folder)", name)
-            guard let found = file.certificates.first, try !issued(to: folder).contains(found) else {
+            guard let found = try file.certificates.first, try !issued(to: folder).contains(found) else {
                 try authority.checkCopy(in: "\(path)/\(folder)")
                 continue
             }

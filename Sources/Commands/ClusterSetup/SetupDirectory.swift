@@ -53,7 +53,7 @@ package struct SetupDirectory {
                     "\(path) was made without --plain-backups. Remove backup-recipient from each holdfast.yaml, or use a new directory."
             )
         }
-        let (changes, listed) = (directory.changedSettings(), directory.plan.members.map(\.name))
+        let (changes, listed) = (try directory.changedSettings(), directory.plan.members.map(\.name))
         var added: [PlannedMember] = []
         if recovers {
             try directory.recover(members)
@@ -66,7 +66,7 @@ package struct SetupDirectory {
         _ = consume lock
         return SetupReport(
             path: path, plan: directory.plan,
-            end: directory.end(of: "members/\(directory.plan.members[0].name)/server"),
+            end: try directory.end(of: "members/\(directory.plan.members[0].name)/server"),
             hasDroppedCA: directory.clients.hasDroppedCA || directory.peers.hasDroppedCA, notes: notes
         ).text(isNew: isNew, added: added, removed: removing, changes: added.isEmpty ? [] : changes)
     }
@@ -103,8 +103,8 @@ package struct SetupDirectory {
         try inventory.issued(to: Inventory.folder(ofUser: user)).filter(clients.accepts).map(\.ends).max()
     }
 
-    private func end(of certificate: String) -> Int64 {
-        SetupFile(path, "\(certificate).crt").certificates.first?.ends ?? 0
+    private func end(of certificate: String) throws -> Int64 {
+        try SetupFile(path, "\(certificate).crt").certificates.first?.ends ?? 0
     }
 
     private func daysOfMembers() throws -> Int64 {
@@ -117,7 +117,7 @@ package struct SetupDirectory {
         let (folder, days) = ("\(path)/\(own)", try days ?? inventory.days(of: own) ?? daysOfMembers())
         try clients.issue(CertificateRequest(user, .client), as: "user", in: folder, days: days)
         try SetupFile(folder, "env").write(plan.variables(of: user, in: Self.absolute(folder)))
-        return end(of: "\(own)/user")
+        return try end(of: "\(own)/user")
     }
 
     /// Whether a client with this CA file connects to this cluster, and not to another. Further CAs in it may be those of others.
@@ -153,13 +153,14 @@ package struct SetupDirectory {
     }
 
     /// The lines that the operator has added to the members' files.
-    private func changedSettings() -> [String] {
+    private func changedSettings() throws -> [String] {
         var changes: [String] = []
         for member in plan.members {
             let folder = "\(path)/members/\(member.name)"
-            let written = plan.configuration(of: member, in: (try? Self.absolute(folder)) ?? folder)
+            guard try SetupFile(folder, "holdfast.yaml").exists else { continue }
+            let written = plan.configuration(of: member, in: try Self.absolute(folder))
             var section: Substring = ""
-            for line in ((try? SetupFile(folder, "holdfast.yaml").read()) ?? "").split(separator: "\n")
+            for line in try SetupFile(folder, "holdfast.yaml").read().split(separator: "\n")
             where !line.hasPrefix("#") && !line.hasPrefix("initial-") {
                 if !line.hasPrefix(" ") { section = line }
                 let change = line == section ? String(line) : "\(line)   # below \(section)"
@@ -191,7 +192,7 @@ package struct SetupDirectory {
     /// Returns notes for the operator.
     private func renew(removing: [String], days: Int64?, recovers: Bool) throws -> [String] {
         let unrecorded = try inventory.check(clients: clients, peers: peers, except: removing, recovers: recovers)
-        for name in removing where SetupFile("\(path)/members/\(name)/data/member", "lock").exists {
+        for name in removing where try SetupFile("\(path)/members/\(name)/data/member", "lock").exists {
             do { _ = try DirectoryLock(Directory.open("\(path)/members/\(name)/data/member")) } catch {
                 throw SetupError("\(error). First run: holdfast member remove \(name)")
             }
@@ -221,7 +222,7 @@ package struct SetupDirectory {
             let folder = "\(path)/members/\(member.name)"
             let settings = SetupFile(folder, "holdfast.yaml")
             _ = try Directory.create(folder)
-            if !settings.exists { try settings.write(plan.configuration(of: member, in: Self.absolute(folder))) }
+            if try !settings.exists { try settings.write(plan.configuration(of: member, in: Self.absolute(folder))) }
             func hosts(_ key: String) throws -> [String] {
                 Set(try ([member.client] + inventory.urls(key, of: member)).map(\.address)).sorted()
             }

@@ -6,14 +6,29 @@ struct SetupFile {
     private let folder: String
     let name: String
 
+    private static let bytesMax = 1 << 20
+
     init(_ folder: String, _ name: String) { (self.folder, self.name) = (folder, name) }
 
     var path: String { "\(folder)/\(name)" }
-    var exists: Bool { (try? FileStamp(of: path)) != nil }
 
-    /// None if the file is missing or damaged.
+    /// Throws if that cannot be found out, as without permission.
+    var exists: Bool {
+        get throws(SystemError) {
+            do throws(SystemError) { _ = try FileStamp(of: path) } catch {
+                guard error.errno == .noSuchFile || error.errno == .notDirectory else { throw error }
+                return false
+            }
+            return true
+        }
+    }
+
+    /// None if the file is missing or damaged. Throws if it cannot be read.
     var certificates: [CertificateFields] {
-        (try? CertificateFields.all(in: CredentialText(path, .certificates))) ?? []
+        get throws {
+            guard try exists, let bytes = try File.contents(of: path, bytesMax: Self.bytesMax) else { return [] }
+            return (try? CertificateFields.all(in: CredentialText(bytes, path: path, .certificates))) ?? []
+        }
     }
 
     /// In order, without hidden ones. None if the folder is missing.
@@ -26,12 +41,12 @@ struct SetupFile {
         }
     }
 
-    static func folders(in folder: String) throws(SystemError) -> [String] {
-        try names(in: folder).filter { SetupFile("\(folder)/\($0)", ".").exists }
+    static func folders(in folder: String) throws -> [String] {
+        try names(in: folder).filter { try SetupFile("\(folder)/\($0)", ".").exists }
     }
 
-    static func certificates(in folder: String) throws(SystemError) -> [CertificateFields] {
-        try names(in: folder).flatMap { SetupFile(folder, $0).certificates }
+    static func certificates(in folder: String) throws -> [CertificateFields] {
+        try names(in: folder).flatMap { try SetupFile(folder, $0).certificates }
     }
 
     func write(_ text: String) throws {
@@ -39,6 +54,7 @@ struct SetupFile {
     }
 
     func read() throws -> String {
-        String(decoding: CredentialText.cleaned(try File.contents(of: path, bytesMax: 1 << 20) ?? []), as: UTF8.self)
+        String(
+            decoding: CredentialText.cleaned(try File.contents(of: path, bytesMax: Self.bytesMax) ?? []), as: UTF8.self)
     }
 }

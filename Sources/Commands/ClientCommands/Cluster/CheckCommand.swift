@@ -51,7 +51,8 @@ struct CheckCommand: CheckingCommand {
             do {
                 let alarms = try await context.withClient { try await $0.alarms() }
                 diagnosis = ClusterDiagnosis(visits, alarms: alarms, reports: overview?.members ?? [])
-                notes = (try? await context.withClient { try await otherKeysOfQueues($0, context) }) ?? []
+                // Only Holdfast has an overview, and can list queues.
+                if overview != nil { notes = try await context.withClient { await notesOnQueues($0, context) } }
             } catch let error as HoldfastError {
                 diagnosis.addFailedRead(error)
             }
@@ -64,6 +65,13 @@ struct CheckCommand: CheckingCommand {
     /// A page searches 5,000 keys for queues. Monitoring runs this command often, so it does not search all of a large store.
     private static let queuePagesMax = 200
 
+    private func notesOnQueues(_ client: HoldfastClient, _ context: CommandContext) async -> [String] {
+        do { return try await otherKeysOfQueues(client, context) } catch {
+            if (error as? HoldfastError)?.kind == .permissionDenied { return [] }
+            return ["the queues were not searched for other keys: \(error)"]
+        }
+    }
+
     /// Such keys are settings that do no harm, or items that no worker takes. Only the user knows which.
     private func otherKeysOfQueues(_ client: HoldfastClient, _ context: CommandContext) async throws -> [String] {
         var (names, pages) = (Set<Key>(), 0)
@@ -74,7 +82,11 @@ struct CheckCommand: CheckingCommand {
         }
         var notes: [String] = []
         for name in names.sorted() {
-            guard let key = try? await client.queue(name).firstOtherKey() else { continue }
+            // The user may lack the permission for this queue.
+            let found = try await client.unlessRejected { () throws(HoldfastError) in
+                try await client.queue(name).firstOtherKey()
+            }
+            guard let key = found ?? nil else { continue }
             let texts = [name, key].map { context.notation.text(key: $0.bytes) }
             notes.append(
                 "\(texts[1]) was not put into queue \(texts[0]), so only a worker with --own-ids takes it as an item")
@@ -139,7 +151,7 @@ struct CheckCommand: CheckingCommand {
         func ask(_ endpoints: [String]) async -> [EndpointSurvey.Response<Found>] {
             await survey.ask(endpoints) { client throws(HoldfastError) in
                 let status = try await client.status()
-                // etcd and older releases have no overview, and a member that joins has none yet.
+                // etcd has no overview, and a member that joins has none yet.
                 let overview = status.appliedIndex > 0 ? try? await TopCommand.overview(client) : nil
                 // A learner and a member without a leader may not respond to that call.
                 let isAsked = overview != nil && status.leader != nil && !status.isLearner
@@ -149,9 +161,9 @@ struct CheckCommand: CheckingCommand {
         var visits = members.map { ClusterDiagnosis.Visit(member: $0, result: nil) }
         var given = await ask(endpoints)
         // An overview from before a timeout may still have the report of a member that has just stopped.
-        if given.contains(where: { (try? $0.result.get()) == nil }) {
-            let again = await ask(given.filter { (try? $0.result.get()) != nil }.map(\.endpoint))
-            given = again + given.filter { (try? $0.result.get()) == nil }
+        if given.contains(where: { $0.content == nil }) {
+            let again = await ask(given.filter { $0.content != nil }.map(\.endpoint))
+            given = again + given.filter { $0.content == nil }
         }
         var clusters: [(identity: ClusterIdentity, endpoints: [String])] = []
         for response in given {
@@ -188,7 +200,7 @@ struct CheckCommand: CheckingCommand {
             guard case .failure(let error) = visits[place].result else { continue }
             visits[place].report = known.first { $0.id == members[place].id.number && $0.report != nil }?.report
             guard visits[place].report == nil, context.options.user != nil, error.code != .unavailable else { continue }
-            visits[place].probe = try? await probe([url], context).first?.result.get()
+            visits[place].probe = await probe([url], context).first?.content
         }
         return (visits, clusters)
     }

@@ -32,7 +32,7 @@ struct EndpointHashCommand: CheckingCommand {
             client throws(HoldfastError) -> HashKVResponse in
             try await client.ask(.hashKV, HashKVRequest(revision: revision))
         }
-        let found = responses.compactMap { response in (try? response.result.get()).map { (response.endpoint, $0) } }
+        let found = responses.compactMap { response in response.content.map { (response.endpoint, $0) } }
         let rows = found.map { [$0, "\($1.hash)"] }
         if context.options.format == .fields {
             var fields = ResponseFields()

@@ -30,7 +30,7 @@ struct EndpointStatusCommand: CheckingCommand {
         let responses = await survey.ask(try await survey.endpoints(ofCluster: isWhole)) {
             client throws(HoldfastError) -> StatusResponse in try await client.ask(.status, StatusRequest())
         }
-        let found = responses.compactMap { response in (try? response.result.get()).map { (response.endpoint, $0) } }
+        let found = responses.compactMap { response in response.content.map { (response.endpoint, $0) } }
         let rows = found.map { [$0] + Self.cells($1) }
         if context.options.format == .fields {
             var fields = ResponseFields()

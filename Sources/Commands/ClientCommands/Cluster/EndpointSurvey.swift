@@ -8,6 +8,9 @@ struct EndpointSurvey: Sendable {
         var result: Result<Content, HoldfastError>
         /// The duration of the request.
         var time: Duration
+
+        /// Nil after a failure, which the command reports from ``result``.
+        var content: Content? { try? result.get() }
     }
 
     static let isWhole = Flag("cluster", "query all members of the cluster instead of --endpoints")
@@ -48,7 +51,7 @@ struct EndpointSurvey: Sendable {
         await withTaskGroup(of: Response<Content>.self) { group in
             for endpoint in endpoints { group.addTask { await ask(endpoint, query) } }
             defer { group.cancelAll() }
-            for await response in group where (try? response.result.get()).map(isAccepted) == true { return response }
+            for await response in group where response.content.map(isAccepted) == true { return response }
             return nil
         }
     }

@@ -18,7 +18,7 @@ enum BackupOutput {
         let temporary = "\(stem).\(String(SystemRandom.seed() | 1 << 63, radix: 16)).part"
         let folder = String(decoding: path.utf8[..<start], as: UTF8.self)
         let parent = try Directory.open(folder.isEmpty ? "." : folder)
-        let items = (try? parent.items()) ?? []
+        let items = try parent.items()
         guard !["", ".", ".."].contains(name), !items.contains(where: { $0.name == name && $0.kind != .file }) else {
             throw CommandError(
                 "\(path.printable) is a directory, link, pipe or device. Name a regular file. Nothing was changed.")

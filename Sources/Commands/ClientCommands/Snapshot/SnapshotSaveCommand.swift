@@ -60,11 +60,9 @@ package struct SnapshotSaveCommand: ClientCommand {
         ClientOptions.format, ClientOptions.hex, ClientOptions.printsHex, ClientOptions.base64,
     ]
 
-    /// Sets the defaults of this command. Scripts may rely on its tolerance: times without a unit are seconds, and it ignores flags that do not
-    /// apply, invalid times for connections, and invalid endpoints beside valid ones.
+    /// Sets the defaults of this command. Times without a unit are seconds, and it ignores flags that do not apply.
     @Sendable private static func adjust(_ given: inout GivenArguments) throws(UsageError) {
         for flag in unusedFlags { given.flags[flag.name] = nil }
-        if (try? given.value(of: ClientOptions.isVerbose)) == nil { given.flags[ClientOptions.isVerbose.name] = nil }
         let time = try given.value(of: timeout) ?? .seconds(3_600)
         given.flags[timeout.name] = .init(text: DurationText.go(time), origin: "--\(timeout.name)")
         // A member that pauses has the whole time limit to continue.
@@ -74,16 +72,12 @@ package struct SnapshotSaveCommand: ClientCommand {
         ]
         for (flag, usual) in defaults {
             let value = given.flags[flag.name]
-            let chosen = value.flatMap { FlagValueType.durationOrSeconds.read($0.text) } ?? usual
-            given.flags[flag.name] = chosen.map {
-                .init(text: DurationText.go($0), origin: value?.origin ?? "--\(flag.name)")
-            }
+            // The common flag reports an invalid time.
+            guard let chosen = value.map({ FlagValueType.durationOrSeconds.read($0.text) }) ?? usual else { continue }
+            given.flags[flag.name] = .init(text: DurationText.go(chosen), origin: value?.origin ?? "--\(flag.name)")
         }
         if !given.contains(ClientOptions.user) { given.flags[ClientOptions.password.name] = nil }
         if !given.contains(MemberDiscovery.domain) { given.flags[MemberDiscovery.service.name] = nil }
-        let endpoints = given.flags[ClientOptions.endpoints.name]?.text.filter { $0 != " " }.split(separator: ",") ?? []
-        let valid = endpoints.filter { (try? HoldfastClient.Configuration(endpoints: [String($0)])) != nil }
-        if !valid.isEmpty { given.flags[ClientOptions.endpoints.name]?.text = valid.joined(separator: ",") }
     }
 
     let file: String

@@ -180,7 +180,9 @@ struct ResourcePermissionCommand: ResponseCommand {
                 let current = try await permissions(with: client)
                 let steps = resource.formerItems(in: current) + resource.steps(to: nil, from: current)
                 let response = try await send(steps) { try await revoke($0, with: client) }
-                try? await noteRemaining(client, context)
+                do throws(HoldfastError) { try await noteRemaining(client, context) } catch {
+                    context.note("note: cannot check which permissions role \(role) keeps: \(error.message)")
+                }
                 return response
             }.run(in: context)
         }
@@ -211,7 +213,7 @@ struct ResourcePermissionCommand: ResponseCommand {
     }
 
     /// Another grant may have replaced a part of the resource's permissions.
-    private func noteRemaining(_ client: HoldfastClient, _ context: CommandContext) async throws {
+    private func noteRemaining(_ client: HoldfastClient, _ context: CommandContext) async throws(HoldfastError) {
         let found: AuthRoleGetResponse = try await client.ask(.roleGet, AuthRoleGetRequest(role: role))
         let own = resource.permissions(.read).map { [$0.key, $0.rangeEnd] }
         for left in found.permissions where own.contains([left.key, left.rangeEnd]) {

@@ -157,16 +157,13 @@ import Testing
         #expect(try save(environment: ["ETCDCTL_DIAL_TIMEOUT": "1s"]).configuration.connectTimeout == .seconds(1))
     }
 
-    @Test("save ignores settings that do not apply to it")
+    @Test("save ignores settings that do not apply to it, and rejects invalid ones")
     func tolerance() throws {
         let environment = ["ETCDCTL_API": "2", "HOLDFAST_WRITE_OUT": "fields"]
         #expect(try save("-w", "yaml", "--password=x", "--discovery-srv-name=x", environment: environment) == save())
-        for flag in ["--dial-timeout=", "--dial-timeout=0", "--dial-timeout=-1s", "--keepalive-time=", "--debug=x"] {
-            #expect(try save(flag) == save(), "\(flag)")
+        for flag in ["--dial-timeout=x", "--keepalive-time=x", "--endpoints=nowhere,a:1"] {
+            #expect(throws: (any Error).self, "\(flag)") { try save(flag) }
         }
-        #expect(try save(environment: ["ETCDCTL_DIAL_TIMEOUT": "x", "ETCDCTL_DEBUG": "yes"]) == save())
-        #expect(try save("--endpoints= ,a:1, ").endpoints == ["a:1"])
-        #expect(try save("--endpoints=nowhere,a:1").endpoints == ["a:1"])
         #expect(try save("--endpoints=a:1", "--endpoint=b:2").endpoints == ["b:2"])
     }
 
