@@ -3,19 +3,15 @@ internal import EtcdAPI
 /// Tells clusters apart. The ID alone does not: it follows from the flags, so a first member that has lost its disk starts a cluster with the same one.
 public struct ClusterIdentity: Hashable, Sendable {
     public let cluster: UInt64
-    /// Random. 0 from a member that is still starting, from release 0.2.0, and below feature level 5.
+    /// Random. 0 from a member that is still starting.
     public let history: UInt64
-    /// Whether all members name the history, as from feature level 6.
-    private let isNamedByAll: Bool
 
-    public init(cluster: UInt64, history: UInt64, isNamedByAll: Bool = false) {
-        (self.cluster, self.history, self.isNamedByAll) = (cluster, history, isNamedByAll)
-    }
+    public init(cluster: UInt64, history: UInt64) { (self.cluster, self.history) = (cluster, history) }
 
     /// Nil for a cluster that serves no clients.
     public init?(_ status: MigrationResponse) {
         guard status.state != .copying, let cluster = status.header?.clusterID else { return nil }
-        self.init(cluster: cluster, history: status.history, isNamedByAll: status.featureLevel >= 6)
+        self.init(cluster: cluster, history: status.history)
     }
 
     /// Whether the other one is certainly another cluster.
@@ -27,6 +23,6 @@ public struct ClusterIdentity: Hashable, Sendable {
     /// Whether one of the two members has yet to name its history, if they belong to one cluster.
     public func awaitsComparison(with other: ClusterIdentity?) -> Bool {
         guard let other, !differs(from: other) else { return false }
-        return history != other.history && (isNamedByAll || other.isNamedByAll)
+        return history != other.history
     }
 }

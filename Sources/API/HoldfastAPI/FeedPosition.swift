@@ -18,7 +18,7 @@ public struct FeedPosition: Hashable, Sendable {
     public var end: [UInt8]
     /// The number of events of the next revision that it has processed too, if that needs several commits.
     public var events = 0
-    /// The history to which the revision belongs. 0 in positions of earlier releases, and below feature level 5.
+    /// The history to which the revision belongs. 0 in positions of earlier releases.
     public var history: UInt64 = 0
 
     public init(_ revision: Int64, start: [UInt8], end: [UInt8]) {

@@ -12,16 +12,19 @@ package struct HoldfastTarget: MigrationTarget {
     package init(_ client: HoldfastClient) { self.client = client }
 
     package func status() async throws -> (cluster: UInt64, migration: MigrationStatus) {
-        let response: MigrationResponse = try await ask(.migrationStatus, MigrationStatusRequest())
+        let response: MigrationResponse
+        do throws(HoldfastError) { response = try await client.migrationStatus() } catch {
+            throw ClusterFailure.target(error)
+        }
         // Every command of a migration begins here, before it changes either cluster.
         guard !response.mirror else { throw MigrationError.targetIsMirror }
         return (response.header?.clusterID ?? 0, MigrationStatus(response))
     }
 
-    /// False if a member runs a release that lets others take the locks that are held in etcd.
-    package func knowsInheritedLocks() async throws -> Bool {
-        let status: UpgradeResponse = try await ask(.upgradeStatus, UpgradeRequest())
-        return status.members.allSatisfy { $0.featureLevel == 0 || $0.featureLevel >= Feature.inheritedLocks.level }
+    /// Whether the new cluster has authentication of its own.
+    package func hasOwnAuthentication() async throws -> Bool {
+        let response: MigrationResponse = try await ask(.migrationStatus, MigrationStatusRequest())
+        return response.authenticates && response.state != .finished && !response.mirror
     }
 
     package func apply(_ command: MigrationCommand) async throws -> MigrationStatus {

@@ -23,14 +23,4 @@ package struct VersionBatch {
         bytes += size
         return full
     }
-
-    /// Like ``add(_:)``, but a step ends within a revision only if that does not fit into one.
-    package mutating func addKeepingRevisionsWhole(_ version: StoredVersion) -> [[StoredVersion]] {
-        guard let full = add(version) else { return [] }
-        guard let end = full.lastIndex(where: { $0.keyValue.modified != version.keyValue.modified }) else {
-            return [full]
-        }
-        self = VersionBatch(bytesMax: bytesMax)
-        return [Array(full[...end])] + (full[(end + 1)...] + [version]).compactMap { add($0) }
-    }
 }

@@ -3,10 +3,6 @@ internal import EtcdAPI
 internal import Holdfast
 internal import HoldfastAPI
 
-extension MigrationResponse {
-    func allows(_ feature: Feature) -> Bool { featureLevel >= feature.level }
-}
-
 extension HoldfastClient {
     /// Sends a command of a mirror to the leader. It may be repeated.
     func apply(_ command: MigrationCommand, _ request: MigrationApplyRequest = MigrationApplyRequest())

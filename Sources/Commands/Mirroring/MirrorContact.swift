@@ -23,7 +23,7 @@ package struct MirrorContact {
     /// - Parameter waited: the time since the first site was found not to respond, at which `status` was requested.
     package mutating func verdict(on status: MigrationResponse, after waited: Duration) -> Verdict {
         let lag = Duration.milliseconds(status.lagMilliseconds)
-        let silent = status.silentMilliseconds == 0 ? lag : .milliseconds(status.silentMilliseconds)
+        let silent = Duration.milliseconds(status.silentMilliseconds)
         if let last, status.revision != last.revision || silent < waited - last.at {
             (steps, lastStepAt) = (steps + 1, waited)
         }

@@ -78,16 +78,15 @@ final class MirrorCopy {
     ///
     /// - Parameter lost: where the watch of an earlier attempt has ended as compacted. That also happens to a revision that is too large for the first site's memory.
     func run(after lost: MVCC.Revision?) async throws {
+        try await source.requireCurrentCluster()
         let watched = try await watchedRanges()
         // A denial must leave no claim at the second site.
         for range in watched { _ = try await source.count(range) }
         try await claim()
         if try await mayContinue(isLost: complete <= lost ?? .zero) {
             observer.note("continuing after revision \(complete.number)")
-        } else if claimed.allows(.fullMirrors) {
-            try await beginScan()
         } else {
-            try await copyAll()
+            try await beginScan()
         }
         try await withWatches(watched[...], []) { try await follow($0) }
     }
@@ -107,7 +106,7 @@ final class MirrorCopy {
 
     private func claim() async throws {
         sourceID = try await position().cluster
-        let status: MigrationResponse = try await target.ask(.migrationStatus, MigrationStatusRequest())
+        let status = try await target.migrationStatus()
         guard status.state != .finished else {
             throw MirrorError("the second site serves clients: it has taken over, or was migrated to")
         }
@@ -130,9 +129,7 @@ final class MirrorCopy {
         try await checkHistory()
         rulesReader.begin()
         try await rulesReader.update()
-        if status.mirrorsUsers, rulesReader.rules == nil {
-            throw MirrorError.outdatedUsers(because: MirrorError.lacksRoot)
-        }
+        if status.mirrorsUsers, rulesReader.rules == nil { throw MirrorError.outdatedUsers }
         let claimedAt = clock.now
         // The response may be lost.
         if ownAttempt != nil { ownAttempt = .max }
@@ -156,7 +153,7 @@ final class MirrorCopy {
         if history == 0 { try await checkPosition() }
         let rules = rulesReader.rules
         guard rulesVersion != rules?.version ?? 0 else { return }
-        if let rules, claimed.allows(.fullMirrors) {
+        if let rules {
             try await send(rules)
             claimed.authenticates = claimed.authenticates || rules.auth.isEnabled
             claimed.mirrorsUsers = rules.auth.isEnabled
@@ -165,11 +162,8 @@ final class MirrorCopy {
                     "the second site requires no login until the takeover, so any client that can connect to it can change or drop the copy"
                 )
             }
-        } else if rules?.auth.isEnabled != false {
-            try await goOnWithoutRules(
-                because: rules == nil
-                    ? MirrorError.lacksRoot
-                    : "the second site is below feature level \(Feature.fullMirrors.level)")
+        } else {
+            try await goOnWithoutRules()
         }
         rulesVersion = rules?.version ?? 0
     }
@@ -182,19 +176,16 @@ final class MirrorCopy {
         try await send(.rules)
     }
 
-    private func goOnWithoutRules(because reason: String) async throws {
-        guard !claimed.mirrorsUsers else { throw MirrorError.outdatedUsers(because: reason) }
-        // Earlier releases do not say it in their response.
-        let isProtected = claimed.authenticates ? true : try await target.users.status().mustLogIn
-        guard !options.allowsNoAuthentication, !isProtected || rulesReader.rules == nil else {
-            return observer.note("users, roles and quotas are not mirrored: \(reason)")
+    private func goOnWithoutRules() async throws {
+        guard !claimed.mirrorsUsers else { throw MirrorError.outdatedUsers }
+        guard !options.allowsNoAuthentication else {
+            return observer.note("users, roles and quotas are not mirrored: \(MirrorError.lacksRoot)")
         }
         if complete == .zero { try await send(.abort) }
-        let remedy = rulesReader.rules == nil ? "Run `holdfast user grant-role USER root` there" : "Upgrade it"
         throw MirrorError(
-            "users, roles and quotas cannot be mirrored, because \(reason)."
-                + (isProtected ? "" : " The second site would have no authentication.")
-                + " \(remedy), or use --allow-no-auth to mirror without them")
+            "users, roles and quotas cannot be mirrored, because \(MirrorError.lacksRoot)."
+                + (claimed.authenticates ? "" : " The second site would have no authentication.")
+                + " Run `holdfast user grant-role USER root` there, or use --allow-no-auth to mirror without them")
     }
 
     /// Two clusters with the same peer addresses and token have the same ID. They differ if the claim has not closed the first site.
@@ -273,36 +264,10 @@ final class MirrorCopy {
         self.scan = nil
         try await checkSource()
         try await flush(through: known)
-        try await completed(keys: scan.count, since: scan.began)
-    }
-
-    private func completed(keys: Int, since began: HoldfastClock.Instant) async throws {
-        (caughtUpAt, goal) = (began, (complete, began))
+        (caughtUpAt, goal) = (scan.began, (complete, scan.began))
         try await report()
         observer.showProgress("")
-        observer.note("copied \(keys) keys at revision \(complete.number), and following")
-    }
-
-    /// A second site below feature level 5 takes keys only in the order of their revisions.
-    private func copyAll() async throws {
-        let (began, revision) = (clock.now, try await position().revision)
-        var keys: [MVCC.KeyValue] = []
-        for range in ranges {
-            for try await page in try await source.pages(of: range, at: Holdfast.Revision(revision.number)) {
-                keys += page.map { MVCC.KeyValue(.put($0, previous: nil)) }
-                observer.showProgress("read \(keys.count) keys")
-            }
-        }
-        keys.sort { $0.modified < $1.modified }
-        try await checkSource()
-        try await send(.restart(compacted: revision))
-        complete = .zero
-        for (count, key) in keys.enumerated() {
-            try await add(key, isChange: false)
-            if count % 4_096 == 0 { observer.showProgress("copied \(count) of \(keys.count) keys") }
-        }
-        try await flush(through: revision)
-        try await completed(keys: keys.count, since: began)
+        observer.note("copied \(scan.count) keys at revision \(complete.number), and following")
     }
 
     private func withWatches(
@@ -350,7 +315,7 @@ final class MirrorCopy {
             }
             // The sort is stable, so a later attempt gives the changes of a revision the same order.
             for change in changes.sorted(by: { $0.revision < $1.revision }) {
-                try await add(MVCC.KeyValue(change), isChange: true)
+                try await add(MVCC.KeyValue(change))
             }
             if known > complete, clock.now - sentAt >= Self.sendInterval {
                 try await checkSource()
@@ -383,24 +348,17 @@ final class MirrorCopy {
         observer.showProgress("at revision \(complete.number), \(now.revision.number - complete.number) behind")
     }
 
-    private func add(_ keyValue: MVCC.KeyValue, isChange: Bool) async throws {
-        if let feature = keyValue.neededFeature, !claimed.allows(feature) {
-            throw MirrorError.secondSiteLacks(feature)
-        }
+    private func add(_ keyValue: MVCC.KeyValue) async throws {
         last = (keyValue.modified, keyValue.modified == last.revision ? last.order + 1 : 0)
-        // Below feature level 6, a takeover that undoes a part of a revision gives its keys new revisions and versions.
-        for full in batch.addKeepingRevisionsWhole(StoredVersion(keyValue, order: last.order)) {
-            if isChange {
-                try await checkSource()
-                complete = MVCC.Revision(keyValue.modified.number - 1)
-                #if Mutations
-                    if full.last?.keyValue.modified == keyValue.modified, hasMutation(.mirrorCompletesHalfRevision) {
-                        complete = keyValue.modified
-                    }
-                #endif
+        guard let full = batch.add(StoredVersion(keyValue, order: last.order)) else { return }
+        try await checkSource()
+        complete = MVCC.Revision(keyValue.modified.number - 1)
+        #if Mutations
+            if full.last?.keyValue.modified == keyValue.modified, hasMutation(.mirrorCompletesHalfRevision) {
+                complete = keyValue.modified
             }
-            try await send(.mirror(full, completing: scan == nil ? complete : .zero))
-        }
+        #endif
+        try await send(.mirror(full, completing: scan == nil ? complete : .zero))
     }
 
     private func flush(through revision: MVCC.Revision) async throws {

@@ -1,4 +1,3 @@
-internal import Coordination
 internal import HoldfastAPI
 
 /// Why a mirror cannot go on, for the operator.
@@ -7,26 +6,11 @@ package struct MirrorError: Error, CustomStringConvertible {
 
     init(_ description: String) { self.description = description }
 
+    static let outdatedUsers = MirrorError(
+        "the mirror has the first site's users and cannot keep them up to date, because \(lacksRoot). A takeover would enable outdated permissions"
+    )
+
     static let lacksRoot = "the user of the first site lacks the role root"
-
-    static func outdatedUsers(because reason: String) -> MirrorError {
-        MirrorError(
-            "the mirror has the first site's users and cannot keep them up to date, because \(reason). A takeover would enable outdated permissions"
-        )
-    }
-
-    static func secondSiteLacks(_ feature: Feature) -> MirrorError {
-        let records =
-            switch feature {
-            case .delayPerHolder: "a lock delay or a minimum time of a lock"
-            case .partitionSuccessors: "a member of a partition group that restarts"
-            case .nameRules: "a blocked name, or a namespace that was changed or removed"
-            default: "names with the step unicode, or partitions that follow load"
-            }
-        return MirrorError(
-            "the first site has \(records), and the second site is below feature level \(feature.level). Upgrade the second site"
-        )
-    }
 
     private static let partOfOtherCluster = MirrorError(
         "the second site has an incomplete copy of another cluster, or of the first site before a restore: delete it with `holdfast mirror drop`, and start again"

@@ -16,14 +16,14 @@ final class RulesReader {
     private let source: HoldfastClient
     private let observer: MirrorObserver
     private let clock = HoldfastClock()
-    /// False for etcd and for earlier releases.
+    /// False for etcd.
     private var hasCall = true
     private var checkedAt: HoldfastClock.Instant?
     private var downloadedAt: HoldfastClock.Instant?
 
     init(of source: HoldfastClient, _ observer: MirrorObserver) { (self.source, self.observer) = (source, observer) }
 
-    /// The first site may have been upgraded since the last attempt.
+    /// Makes the next update ask the first site, which may be another one than in the last attempt.
     func begin() { (hasCall, checkedAt) = (true, nil) }
 
     func update() async throws {

@@ -21,19 +21,13 @@ package struct SecondSite: Sendable {
             copy.ownAttempt = ownAttempt
             defer { ownAttempt = copy.ownAttempt }
             do {
-                try await copy.run(after: lostAt)
-            } catch let error as HoldfastError {
-                if error.code == .staleToken {
-                    let status: MigrationResponse? = try? await client.ask(.migrationStatus, MigrationStatusRequest())
-                    if let status, status.state != .finished, status.state != .copying {
-                        throw MirrorError(
-                            "the second site no longer has its copy: it was dropped, or the site was rebuilt")
-                    }
-                    // A new cluster keeps the copy, but not the claim.
-                    if status?.state == .copying, status?.attempt == 0 { continue }
-                    throw MirrorError("the second site has taken over, or another `holdfast mirror` has claimed it")
+                do {
+                    try await copy.run(after: lostAt)
+                } catch let error as HoldfastError where error.code == .staleToken {
+                    try await checkClaimMayBeRenewed()
                 }
-                if error.code == .unsupported { throw MirrorError("--to is etcd, or an older release of Holdfast") }
+            } catch let error as HoldfastError {
+                if error.code == .unsupported { throw MirrorError("--to is not a cluster of Holdfast 0.3.0 or later") }
                 guard error.isPassing || error.code == .compacted else { throw error }
                 if error.code == .compacted, !error.isOfOtherHistory {
                     lostAt = copy.complete
@@ -47,9 +41,20 @@ package struct SecondSite: Sendable {
         }
     }
 
+    /// Throws why the claim has ended. Only a new cluster that has kept the copy, but not the claim, may be claimed again.
+    private func checkClaimMayBeRenewed() async throws {
+        let status = try await client.migrationStatus()
+        guard status.state == .finished || status.state == .copying else {
+            throw MirrorError("the second site no longer has its copy: it was dropped, or the site was rebuilt")
+        }
+        guard status.state == .copying, status.attempt == 0 else {
+            throw MirrorError("the second site has taken over, or another `holdfast mirror` has claimed it")
+        }
+    }
+
     /// Fails unless the cluster is a mirror.
     package func status() async throws -> MigrationResponse {
-        let status: MigrationResponse = try await client.ask(.migrationStatus, MigrationStatusRequest())
+        let status = try await client.migrationStatus()
         guard status.state != .finished else {
             throw MirrorError(
                 "the cluster at --to serves clients: it took over after revision \(status.revision) of the first site")
@@ -81,8 +86,6 @@ package struct SecondSite: Sendable {
         package var lagMilliseconds: UInt64
         package var doesFirstSiteRespond: Bool
         package var authenticates: Bool
-        /// False below feature level 5.
-        package var doSequencesJump: Bool
         /// Whether an alarm makes the second site reject requests.
         package var hasAlarm: Bool
         /// Empty if everything was mirrored.
@@ -115,7 +118,6 @@ package struct SecondSite: Sendable {
             )
         }
         if source != nil, !isForced { try await requireNoProgress(since: began, note) }
-        let hadAuthentication = try await client.users.status().mustLogIn
         let hasAlarm = try await !client.alarms().isEmpty
         let askedAt = client.clock.now
         let before = try await status()
@@ -125,8 +127,8 @@ package struct SecondSite: Sendable {
             revision: done.header?.revision ?? 0, keptThrough: done.revision,
             knownLostRevisions: max(0, known - done.revision),
             lagMilliseconds: before.lagMilliseconds + UInt64((client.clock.now - askedAt) / .milliseconds(1)) + 1,
-            doesFirstSiteRespond: first != nil, authenticates: done.authenticates || hadAuthentication,
-            doSequencesJump: done.allows(.takeoverHistory), hasAlarm: hasAlarm, prefix: before.prefix)
+            doesFirstSiteRespond: first != nil, authenticates: done.authenticates,
+            hasAlarm: hasAlarm, prefix: before.prefix)
     }
 
     /// The first site may run at other addresses than those that were asked. A mirror that still copies proves that.

@@ -23,16 +23,15 @@ import Testing
 
     @Test(
         arguments: [
-            ([7, 8, 8], false, .reject(majority: 1)), ([7, 8, 0], true, .use), ([0, 8, 8], true, .askAgain),
-            ([8, 0, 0], true, .askAgain), ([0, 8, 8], false, .use), ([8, 8, 0], true, .use),
-        ] as [([UInt64], Bool, ClusterMajority.Verdict)])
+            ([7, 8, 8], .reject(majority: 1)), ([7, 8, 0], .use), ([0, 8, 8], .askAgain), ([8, 0, 0], .askAgain),
+            ([8, 8, 0], .use),
+        ] as [([UInt64], ClusterMajority.Verdict)])
     func `the history decides between clusters with one ID`(
-        histories: [UInt64], isNamedByAll: Bool, verdict: ClusterMajority.Verdict
+        histories: [UInt64], verdict: ClusterMajority.Verdict
     ) throws {
         var majority = try #require(ClusterMajority(endpoints: 3))
         for (index, id) in histories.enumerated() {
-            majority.identified(
-                EndpointID(index: index), as: ClusterIdentity(cluster: 1, history: id, isNamedByAll: isNamedByAll))
+            majority.identified(EndpointID(index: index), as: ClusterIdentity(cluster: 1, history: id))
         }
         #expect(majority.verdict(on: EndpointID(index: 0)) == verdict)
     }

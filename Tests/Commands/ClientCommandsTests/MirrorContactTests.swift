@@ -9,16 +9,14 @@ import Testing
     ///   - reports: when the mirror reports, in seconds after the start of the takeover.
     ///   - steps: when its revision rises.
     ///   - lag: the lag at the start.
-    private func decide(reports: [Int], steps: [Int] = [], lag: Int, tellsSilence: Bool = true) -> (
-        MirrorContact.Verdict, seconds: Int
-    ) {
+    private func decide(reports: [Int], steps: [Int] = [], lag: Int) -> (MirrorContact.Verdict, seconds: Int) {
         var contact = MirrorContact()
         for now in stride(from: 2_000, through: 600_000, by: 500) {
             var status = MigrationResponse()
             status.revision = Int64(steps.count { $0 * 1_000 <= now })
             status.lagMilliseconds = UInt64(lag * 1_000 + now)
             let reported = reports.last { $0 * 1_000 <= now } ?? 0
-            if tellsSilence { status.silentMilliseconds = UInt64(max(1, now - reported * 1_000)) }
+            status.silentMilliseconds = UInt64(max(1, now - reported * 1_000))
             let verdict = contact.verdict(on: status, after: .milliseconds(now))
             if verdict == .alive || verdict == .lost { return (verdict, now / 1_000) }
         }
@@ -27,7 +25,6 @@ import Testing
 
     @Test func `a mirror that has been silent for long is taken over at once`() {
         #expect(decide(reports: [-30], lag: 31) == (.lost, 2))
-        #expect(decide(reports: [-30], lag: 31, tellsSilence: false) == (.lost, 2))
     }
 
     @Test func `a takeover waits for ten silent seconds, or for the lag of up to a minute`() {

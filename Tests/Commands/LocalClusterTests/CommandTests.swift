@@ -105,7 +105,7 @@ import Testing
         #expect(try options.layout(stored: stored) == stored)
         options.clientPortBase = 6000
         let moved = try options.layout(stored: stored)
-        #expect(moved.clientPortBase == 6000)
+        #expect(moved.clientPorts == Array(6001...6005))
         #expect(moved.peerPortBase == 4100)
         options.memberCount = 3
         #expect(throws: CommandError.self) { try options.layout(stored: stored) }

@@ -34,9 +34,6 @@ import Testing
         #expect(try ports([], stored: stored) == expected)
         #expect(
             try ports(["--members=\(members)", "--client-port=2378", "--peer-port=2478"], stored: stored) == expected)
-        // The earlier release can still read the file.
-        let text = String(decoding: ClusterState(layout: stored).encoded(), as: UTF8.self)
-        #expect(text.contains("\nclient-port 2378\npeer-port 2478\n"))
     }
 
     @Test("a port flag gives consecutive ports, as it always did")

@@ -33,10 +33,10 @@ import TimeTestKit
         "an invalid state file is rejected",
         arguments: [
             ("members 3", "members 30"), ("members 3", "members 3 3"), ("members 3", "members x"),
-            ("members 3", "members 3\nmembers 3"), ("members 3\n", ""), ("peer-port 4100", "peer-port 4001"),
+            ("members 3", "members 3\nmembers 3"), ("members 3\n", ""), ("peer-ports 4101", "peer-ports 4001"),
             ("m1 101", "m4 101"), ("m1 101", "m1 0"), ("m1 101", "m1 -1"), ("m1 101", "m1 1"),
             ("m3 103 0", "m3 103"), ("supervisor 100", "supervisor"), ("state 1", "state 2"),
-            ("client-port 4000", "client-port -1"), ("supervisor 100", "supervisor 0"), ("end\n", "end\nend\n"),
+            ("client-ports 4001", "client-ports -1"), ("supervisor 100", "supervisor 0"), ("end\n", "end\nend\n"),
             ("end\n", "extra\nend\n"),
         ])
     func rejected(_ part: String, _ replacement: String) throws {

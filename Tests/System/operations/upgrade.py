@@ -1,14 +1,11 @@
 """A cluster of a released commit is upgraded, goes back, and is upgraded again, while clients of that release write.
 
-It is also the second site of a mirror.
+Mirrors, relays and migrations reject older clusters, and continue the positions that were stored with them.
 """
 
 import re
-import shutil
-import signal
-import sys
 
-from second_site import TIMEOUT, at_second, holdfast, mirror, protect, wait_for_revision
+from second_site import TIMEOUT, at_second, holdfast, mirror, wait_for_revision
 
 from harness import Cluster, Lab, Member, Server, attempt, expect, programs, run, wait_until
 from harness.writer import FAILOVER_SECONDS, Baseline, Writer
@@ -94,37 +91,6 @@ def test_from_0b02eb4(lab: Lab) -> None:
 
 def test_from_abf8708(lab: Lab) -> None:
     check_upgrade(lab, "abf8708", level=4, too_old="this release is too old for the cluster")
-
-
-def test_fenced_commands_at_released_members(lab: Lab) -> None:
-    """These members reject a fencing token with a change of users, even a valid one."""
-    for commit in ["0b02eb4", "abf8708", "dcc07189"]:
-        member = lab.member(server=Server(programs.released(commit))).start()
-        variables = {"HOLDFAST_ENDPOINTS": member.endpoint, "HOLDFAST_TIMEOUT": "60s"}
-        under_lock = [lab.holdfast, "lock", "deploy", "--"]
-        stale = run(*under_lock, "printenv", "HOLDFAST_FENCE", environment=variables).strip()
-        late = attempt(lab.holdfast, "role", "add", "app", environment={**variables, "HOLDFAST_FENCE": stale})
-        expect(f"{commit}: a stale token is rejected", (late.returncode, "STALE_TOKEN" in late.stderr), (1, True))
-        put = f"from holdfast_client import Client; Client('{member.url}').put('late', 'x')"
-        late = attempt(sys.executable, "-c", put, environment={"HOLDFAST_FENCE": stale})
-        expect(f"{commit}: also that of Python", (member.get("late"), "LockLost" in late.stderr), (None, True))
-        run(*under_lock, lab.holdfast, "role", "add", "app", environment=variables)
-
-
-def test_no_backup_of_a_corrupt_released_member(lab: Lab) -> None:
-    """Such a member sends any state that it has, so the command has to see the alarm, also without a quorum."""
-    cluster = lab.cluster(server=Server(programs.released("dcc07189"))).start()
-    corrupt, *others = cluster
-    identifier = corrupt.call("maintenance/status")["header"]["member_id"]
-    others[0].call("maintenance/alarm", action="ACTIVATE", memberID=identifier, alarm="CORRUPT")
-    wait_until("it knows its alarm", lambda: "CORRUPT" in str(corrupt.call("maintenance/status")))
-    save = [lab.holdfast, "snapshot", "save", "backup", "--endpoints", corrupt.endpoint, "--timeout", "60s"]
-    for state in ["with a quorum", "without a quorum"]:
-        done = attempt(*save)
-        expect(f"{state} it is rejected", (done.returncode, "CORRUPT" in done.stderr), (1, True))
-        for member in others:
-            member.kill()
-    expect("--ignore-alarm saves it", attempt(*save, "--ignore-alarm").returncode, 0)
 
 
 def test_from_dcc07189(lab: Lab) -> None:
@@ -215,133 +181,52 @@ def test_finish_at_an_older_member(lab: Lab) -> None:
     expect("it fails", attempt(lab.holdfast, "upgrade", "finish", "--endpoints", older.endpoint).returncode, 1)
 
 
-def second_site_of_abf8708(lab: Lab) -> Member:
-    second = lab.member(server=Server(programs.released("abf8708"))).start()
-    wait_until("it has its feature level", lambda: "feature level 4" in holdfast(second, "upgrade status"))
-    return second
+def member_of_0_2_0(lab: Lab) -> Member:
+    member = lab.member(server=Server(programs.released("dcc07189"))).start()
+    wait_until("it names its history", lambda: member.call("/holdfast/v1/operations/time").get("history"))
+    return member
 
 
-def test_mirror_to_abf8708(lab: Lab) -> None:
-    def token(member: Member) -> int:
-        return int(holdfast(member, "lock jobs printenv HOLDFAST_LOCK_TOKEN"))
-
-    first, second = lab.member().start(), second_site_of_abf8708(lab)
-    first.put("early")
-    first.put("deleted")
-    for words in ["topic configure events", "topic publish events early", "unique configure users"]:
-        holdfast(first, words)
-    following = mirror(lab, first, second)
-    wait_for_revision(second, first.revision())
-    for words in ["del deleted", "topic publish events late", "unique claim users ann 1"]:
-        holdfast(first, words)
-    first.put("leased", lease=first.call("lease/grant", TTL=600)["ID"])
-    last_token = token(first)
-    wait_for_revision(second, first.put("late"))
-    copied = first.keys()
-    refused = at_second(second, "takeover", "--from", first.endpoint, *TIMEOUT)
-    expect("no takeover while the first site runs", "first site responds" in refused.stderr)
-    following.stop()
-    first.kill()
-    expect("it takes over", at_second(second, "takeover", "--force", *TIMEOUT).returncode, 0)
-    expect("it has the keys without a lease", second.keys(), [key for key in copied if "lease" not in key])
-    messages = holdfast(second, "topic subscribe events --from oldest --no-follow")
-    expect("and the messages", messages.split(), ["early", "late"])
-    expect("and the names", "ann" in holdfast(second, "unique list users"))
-    expect("tokens rise", token(second) > last_token)
-
-
-def test_mirror_of_new_registries_to_abf8708(lab: Lab) -> None:
-    for words in NEW_SETTINGS[1:]:
-        first, second = lab.member().start(), second_site_of_abf8708(lab)
-        holdfast(first, words)
-        refused = mirror(lab, first, second)
-        expect(f"{words}: refused", (refused.exit_code(), "Upgrade the second site" in refused.output()), (1, True))
-
-
-def test_mirror_of_users_to_abf8708(lab: Lab) -> None:
-    first, second = lab.member().start(), second_site_of_abf8708(lab)
-    protect(first, "secret")
-    revision = first.put("key")
-    refused = mirror(lab, first, second, "--user", "root:secret")
-    expect("it is refused", (refused.exit_code(), "--allow-no-auth" in refused.output()), (1, True))
-    expect("the second site is open and empty", second.keys(), [])
-    mirror(lab, first, second, "--user", "root:secret", "--allow-no-auth")
-    wait_for_revision(second, revision)
-    expect("it takes over", at_second(second, "takeover", "--force", *TIMEOUT).returncode, 0)
-    expect("a client needs no login", second.get("key"), "value")
-
-
-def test_migration_with_a_held_lock_waits_for_the_upgrade(lab: Lab) -> None:
-    etcd, new = lab.member(server=programs.etcd_3_5()).start(), lab.member(server=Server(programs.released("dcc07189")))
-    at = ["--endpoints", new.start().endpoint]
-    wait_until("it has its level", lambda: "feature level 5" in attempt(lab.holdfast, "upgrade", "status", *at).stdout)
-    new.stop()
-    new.server = programs.holdfast()
-    new.start()
-    lab.start("holder", lab.holdfast, "lock", "L", "--ttl", "3600", "--endpoints", etcd.endpoint, "--", "sh", "-c",
-              "echo held; sleep 600").wait_for_output("held")
-    migrate = [lab.holdfast, "migrate", "--from", etcd.endpoint, "--to", new.endpoint]
-    expect("the switch is rejected", "holdfast upgrade finish" in attempt(*migrate).stderr)
+def test_copies_reject_a_cluster_below_level_6(lab: Lab) -> None:
+    old, new, etcd = member_of_0_2_0(lab), lab.member().start(), lab.member(server=programs.etcd_3_5()).start()
+    for member in [old, new]:
+        run(programs.released("dcc07189"), "topic", "configure", "t", "--endpoints", member.endpoint)
+        member.put("key", member.endpoint)
+    lines = [f"migrate --from {etcd.endpoint} --to {old.endpoint}", f"mirror takeover --force --to {old.endpoint}"]
+    for source, to in [(old.endpoint, new.endpoint), (new.endpoint, old.endpoint)]:
+        lines += [f"mirror start --from {source} --to {to} --allow-no-auth", f"make-mirror {to} --endpoints {source}"]
+        lines += [f"relay t --to {to} --endpoints {source} {flags}" for flags in ["", "--reset oldest", "--wait-for 1"]]
+    for line in lines:
+        done = attempt(lab.holdfast, *line.split(), *TIMEOUT)
+        expect(f"{line} names the way", (done.returncode, "holdfast upgrade finish" in done.stderr), (1, True))
+    for member in [old, new]:
+        expect("the keys are unchanged", (len(member.keys()), member.get("key")), (1, member.endpoint))
     etcd.put("still open")
-    wait_until("the upgrade is finished", lambda: attempt(lab.holdfast, "upgrade", "finish", *at).returncode == 0)
-    run(*migrate)
-    expect("the lock is held", attempt(lab.holdfast, "lock", "L", "--wait", "0s", *at, "--", "true").returncode, 75)
 
 
-def test_readers_from_before_the_upgrade_notice_a_set_back(lab: Lab) -> None:
-    member, second = lab.member(server=Server(programs.released("dcc07189"))).start(), lab.member().start()
-    at = ["--endpoints", member.endpoint]
-    wait_until("it names its history", lambda: member.call("/holdfast/v1/operations/time").get("history"))
-    run(lab.holdfast, "topic", "configure", "t", *at)
-    member.stop()
-    shutil.copytree(member.directory, "level-5")
-    member.server = programs.holdfast()
-    watch = lab.start("watch", lab.holdfast, "watch", "key", "--rev", member.start().put("key", "first"), *at)
-    watch.wait_for_output("first")
-    line = [lab.holdfast, "relay", "t", "--to", second.endpoint, *at]
-    relay = lab.start("relay", *line)
-    run(*line, "--wait-for", run(lab.holdfast, "topic", "publish", "t", "lost", *at).strip())
-    run(lab.holdfast, "upgrade", "finish", *at)
-    timeline = member.call("/holdfast/v1/operations/time")["bookmark"].split("-")[1]
-    wait_until("the relay has a bookmark", lambda: f"-{timeline}-" in str(second.get("holdfast/relays/t")))
-    relay.stop()
-    member.process.send_signal(signal.SIGSTOP)
-    shutil.copytree(member.directory, "level-6")
-    member.process.send_signal(signal.SIGCONT)
-    member.put("key", "lost")
-    watch.wait_for_output("lost")
-
-    def set_back(copy: str) -> None:
-        member.kill()
-        shutil.rmtree(member.directory)
-        shutil.copytree(copy, member.directory)
-        member.start()
-        for _ in range(9):
-            run(lab.holdfast, "topic", "publish", "t", "other", *at)
-
-    watch.send_signal(signal.SIGSTOP)
-    set_back("level-6")
-    watch.send_signal(signal.SIGCONT)
-    expect("the watch fails", watch.exit_code(), 1)
-    expect("it names no compaction", "oldest revision" not in watch.output())
-    for server in [programs.holdfast(), Server(programs.released("dcc07189"))]:
-        member.server = server
-        set_back("level-5")
-        expect("the relay fails", "was set back" in attempt(*line).stderr)
-
-
-def test_relay_continues_after_a_move_at_level_5(lab: Lab) -> None:
-    member, second = lab.member(server=Server(programs.released("dcc07189"))).start(), lab.member().start()
-    at = ["--endpoints", member.endpoint]
-    wait_until("it names its history", lambda: member.call("/holdfast/v1/operations/time").get("history"))
-    run(lab.holdfast, "topic", "configure", "t", *at)
-    line = [lab.holdfast, "relay", "t", "--to", second.endpoint, *at]
-    relay = lab.start("relay", *line)
-    run(*line, "--wait-for", run(lab.holdfast, "topic", "publish", "t", "first", *at).strip())
-    backup = member.cluster.save_backup()
-    member.kill()
-    shutil.rmtree(member.directory)
-    member.cluster.restore(backup, "--keep-revisions").start()
-    expect("the relay stops", relay.exit_code(), 1)
-    run(*line, "--reset", "continue")
-    expect("it keeps its position", str(second.get("holdfast/relays/t")).split()[0], "next=2")
+def test_positions_from_level_5_continue(lab: Lab) -> None:
+    older = programs.released("681333c0")
+    first, second, other = (member_of_0_2_0(lab) for _ in range(3))
+    at = ["--endpoints", first.endpoint]
+    run(older, "topic", "configure", "t", *at)
+    line = ["relay", "t", "--to", other.endpoint, *at]
+    copies = [lab.start("relay", older, *line),
+              lab.start("mirror", older, "mirror", "start", "--from", first.url, "--to", second.url)]
+    run(older, *line, "--wait-for", run(older, "topic", "publish", "t", "early", *at).strip())
+    revision = first.put("early")
+    wait_until("it is mirrored", lambda: int(second.call("/holdfast/v1/migration/status").get("revision", 0)) >= revision)
+    for copy in copies:
+        copy.stop()
+    for member in [first, second, other]:
+        member.stop()
+        member.server = programs.holdfast()
+        member.launch()
+    wait_until("the second site has risen", lambda: at_second(second, "status").returncode == 0)
+    offset = holdfast(first, "topic publish t late").strip()
+    lab.start("new relay", lab.holdfast, *line, *TIMEOUT)
+    run(lab.holdfast, *line, "--wait-for", offset, *TIMEOUT)
+    messages = holdfast(other, "topic subscribe t --from oldest --no-follow")
+    expect("each message has arrived once", messages.split(), ["early", "late"])
+    following = mirror(lab, first, second)
+    wait_for_revision(second, first.put("late"))
+    expect("the mirror continues", "continuing after revision" in following.output())

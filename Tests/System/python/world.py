@@ -255,14 +255,14 @@ class Model:
         self.listeners = [listener for listener in self.listeners if listener()]
 
     def once(self, headers: dict[str, str], execute: Callable[[], JSON]) -> JSON:
-        if "Grpc-Metadata-Holdfast-Request-Id" not in headers:
+        if "Holdfast-Request-Id" not in headers:
             return execute()
-        client, sequence, done = map(int, headers["Grpc-Metadata-Holdfast-Request-Id"].split("/")[1:])
+        client, sequence, done = map(int, headers["Holdfast-Request-Id"].split("/")[1:])
         self.acknowledged[client] = max(self.acknowledged[client], done)
         if sequence <= self.acknowledged[client]:
             return failure(9, "holdfast: OPID_FORGOTTEN: the result is no longer kept")
         if (client, sequence) not in self.results:
-            fence = headers.get("Grpc-Metadata-Holdfast-Fence")
+            fence = headers.get("Holdfast-Fence")
             is_stale = fence and int(fence.split("=")[1]) != next(iter(self.queue), 0)
             self.results[client, sequence] = failure(9, "holdfast: STALE_TOKEN: -") if is_stale else execute()
         return self.results[client, sequence]

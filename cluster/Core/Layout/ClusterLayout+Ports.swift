@@ -98,7 +98,6 @@ extension ClusterLayout {
     var peerPorts: [Int] { members.map { Int($0.peerPort) } }
 
     /// The values of `--client-port` and `--peer-port`: member `i` uses the port base + `i`. Nil if the ports are not consecutive.
-    public var clientPortBase: Int? { base(of: clientPorts) }
     public var peerPortBase: Int? { base(of: peerPorts) }
 
     private func base(of ports: [Int]) -> Int? {

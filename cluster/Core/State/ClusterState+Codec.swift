@@ -9,12 +9,7 @@ extension ClusterState {
     public func encoded() -> [UInt8] {
         var lines = [Self.title, "members \(layout.memberCount)"]
         if layout.hasChanged { lines.append(Self.line("numbers", layout.members.map(\.number))) }
-        if !layout.hasChanged, let clientPort = layout.clientPortBase, let peerPort = layout.peerPortBase {
-            // The format of earlier releases.
-            lines += ["client-port \(clientPort)", "peer-port \(peerPort)"]
-        } else {
-            lines += [Self.line("client-ports", layout.clientPorts), Self.line("peer-ports", layout.peerPorts)]
-        }
+        lines += [Self.line("client-ports", layout.clientPorts), Self.line("peer-ports", layout.peerPorts)]
         if let supervisor { lines.append("supervisor \(supervisor.pid) \(supervisor.startedAt)") }
         for member in layout.members {
             guard let process = process(of: member) else { continue }

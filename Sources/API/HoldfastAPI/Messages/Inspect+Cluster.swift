@@ -136,7 +136,7 @@ public struct MemberReport: DescribedMessage {
     public var storeMemoryPercent: UInt64 = 0
     /// Whether the member's NOSPACE alarm must stay for lack of memory.
     public var outOfMemory = false
-    /// The members from which it receives nothing. Older releases set neither this nor `lists_unheard`.
+    /// The members from which it receives nothing. It counts only with `lists_unheard`.
     public var unheard: [UInt64] = []
     public var listsUnheard = false
     /// What is slow at this member; empty if nothing is.

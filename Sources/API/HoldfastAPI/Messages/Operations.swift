@@ -116,7 +116,7 @@ public struct TimeRequest: DescribedMessage {
     package static let otherHistoryMessage =
         "the cluster was rebuilt or set back, and its data does not continue what this stream has delivered: read it again from the start"
 
-    /// The stored bookmark. A position from below feature level 6 has none, and gets that of the start of its history.
+    /// The stored bookmark. A position without one gets that of the start of its history.
     package static func bookmark(_ stored: String, of history: UInt64) -> String {
         stored.isEmpty && history != 0 ? "\(String(history & 0xFFFF_FFFF, radix: 16))-0-0" : stored
     }
@@ -131,14 +131,14 @@ public struct TimeResponse: DescribedMessage {
     public var header: ResponseHeader?
     /// Advances only while the cluster has a leader, and never goes back.
     public var milliseconds: UInt64 = 0
-    /// A random number that a new cluster gets, also by a restore. 0 until then, and below feature level 5.
+    /// A random number that a new cluster gets, also by a restore. 0 until then.
     public var history: UInt64 = 0
     /// The first history of this data, which restores keep. 0 for a cluster that began below feature level 6, or as a copy of another one.
     public var dataID: UInt64 = 0
     /// After a restore with `--keep-revisions`: the history of the backup, and the revision up to which this one is the same. Otherwise 0.
     public var previousHistory: UInt64 = 0
     public var previousRevision: Int64 = 0
-    /// Names the member's state, for a later request. Empty below feature level 6.
+    /// Names the member's state, for a later request. Empty until the cluster has its history.
     public var bookmark = ""
     /// Whether this history has lost what the request names, because all disks went back to an earlier copy.
     public var setBack = false

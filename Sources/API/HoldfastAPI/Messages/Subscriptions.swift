@@ -115,7 +115,7 @@ public struct TopicDescription: DescribedMessage {
     public var retention: ConfigureTopicRequest?
     /// Only if a single topic was requested by name.
     public var consumers: [ConsumerPosition] = []
-    /// No message of this topic has had a lower offset. 0 from 0.2.0 and earlier.
+    /// No message of this topic has had a lower offset.
     public var initial: Int64 = 0
 
     public init() {}

@@ -126,7 +126,7 @@ public struct ClaimsResponse: DescribedMessage {
     public var next = ""
     /// The offset of the published outcome.
     public var outcomeOffset: Int64 = 0
-    /// Confirms `blocks` of the request, which 0.2.0 and earlier ignore.
+    /// Whether the request had `blocks`. Clients of 0.3.0 require it.
     public var listsBlocks = false
     /// An encoded ``TxnResponse``, if there was a transaction.
     public var transaction: [UInt8] = []

@@ -71,7 +71,7 @@ extension CallRouter {
     ///
     /// It doubles with each slow attempt, so that overloaded members do not get every call again and again.
     private func timeLimit(for call: RoutedCall, at endpoint: EndpointID) -> Duration {
-        // Nothing moves a call away from an older member that hides its health before the login. The others may recover meanwhile.
+        // Nothing moves a call away from a member of etcd, which hides its health before the login. The others may recover meanwhile.
         let mayBeSick = members[endpoint.index].confirmedAt == nil && members.count(where: \.isReady) > 1
         guard call.plan.isRepeatable, !call.plan.isStream, mayBeSick || hasAlternative(to: endpoint) else {
             return .seconds(1 << 32)

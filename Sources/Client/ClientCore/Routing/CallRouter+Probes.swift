@@ -48,7 +48,7 @@ extension CallRouter {
         sendWaiting(now, &effects)
     }
 
-    /// An older member rejects a probe without a login whatever its health is. So it stays unconfirmed, and calls let it decline.
+    /// etcd rejects a probe without a login whatever its health is. So it stays unconfirmed, and calls let it decline.
     mutating func heard(_ endpoint: EndpointID, askedAt: Instant, _ now: Instant, _ effects: inout [Effect]) {
         let member = members[endpoint.index]
         guard member.isReady else { return }

@@ -2,7 +2,7 @@ internal import EtcdAPI
 package import HoldfastAPI
 
 extension HoldfastClient {
-    /// The random ID of the cluster's history. 0 below feature level 5; nil for etcd.
+    /// The random ID of the cluster's history. 0 in the first moments of a cluster; nil for etcd.
     ///
     /// - Parameter revision: one that the member must have applied. Before that it may not know the ID.
     package func history(at revision: Revision? = nil) async throws(HoldfastError) -> UInt64? {
@@ -24,16 +24,35 @@ extension HoldfastClient {
     }
 
     func time(for request: TimeRequest, at revision: Revision? = nil) async throws(HoldfastError) -> TimeResponse {
-        var time: TimeResponse = try await read(.operationsTime, request, minRevision: revision)
-        // A feature level is never lowered, and members of an older release do not compare bookmarks.
-        let start = TimeRequest.bookmark("", of: time.history)
-        if time.bookmark.isEmpty, request.bookmark != start,
-            request.bookmark.split(separator: "-").first == start.split(separator: "-").first
-        {
-            time.setBack = true
-        }
-        return time
+        try await read(.operationsTime, request, minRevision: revision)
     }
+
+    /// Fails for a Holdfast cluster below feature level 6, which cannot tell whether it was restored or set back. etcd passes.
+    package func requireCurrentCluster() async throws(HoldfastError) {
+        guard try await timeAndHistory()?.bookmark.isEmpty == true else { return }
+        // A new cluster has no bookmark yet either.
+        do throws(HoldfastError) { _ = try await migrationStatus() } catch {
+            throw error.code == .unsupported ? Self.clusterIsTooOld : error
+        }
+    }
+
+    /// The state of the cluster as the target of a migration or a mirror. Fails below feature level 6.
+    package func migrationStatus() async throws(HoldfastError) -> MigrationResponse {
+        var status: MigrationResponse = try await ask(.migrationStatus, MigrationStatusRequest())
+        if status.featureLevel < Self.levelMin, status.state != .copying {
+            // A new cluster raises its level itself, and responds to this call only afterwards.
+            _ = try await timeAndHistory()
+            status = try await ask(.migrationStatus, MigrationStatusRequest())
+        }
+        guard status.featureLevel >= Self.levelMin else { throw Self.clusterIsTooOld }
+        return status
+    }
+
+    private static let levelMin: UInt64 = 6
+    private static let clusterIsTooOld = HoldfastError(
+        .failedPrecondition, .notApplied,
+        "the cluster is below feature level \(levelMin): run release 0.3.0 or later on all its members, and then `holdfast upgrade finish`"
+    )
 }
 
 extension TimeResponse {

@@ -139,12 +139,8 @@ extension HoldfastClient {
         request.isRepeatable = isIdempotent
         request.fields = fields
         request.grants = grants
-        var response =
-            if guarded == nil, let fenced = addingItemTokens(to: request) {
-                try await send(fenced, orWithoutItemTokens: request, id: id, isFinal: isFinal)
-            } else {
-                try await send(request, id: id, isFinal: isFinal)
-            }
+        if guarded == nil { request.grants = grants.addingItemTokens() }
+        var response = try await send(request, id: id, isFinal: isFinal)
         if response.isShortened { response.message = try await withoutPrefix.completing(response, of: request) }
         guard guarded != nil else { return removingPrefix(from: try decode(response)) }
         return removingPrefix(from: try (decode(response) as TxnResponse).guardedResponse())
@@ -205,14 +201,8 @@ extension HoldfastClient {
     func send(_ request: CallRequest, id: RequestID? = nil, isFinal: Bool = false) async throws(HoldfastError)
         -> CallResponse
     {
-        let isFinal = isFinal || Self.finishesRequests
-        do throws(HoldfastError) {
-            if let id { return try await perform(request, named: id) }
-            return try await performAtRate(request, isFinal: isFinal)
-        } catch {
-            guard request.isFenced, !request.takesID, error.rejectsTokensForMethod else { throw error }
-            return try await sendAfterCheckingTokens(request)
-        }
+        if let id { return try await perform(request, named: id) }
+        return try await performAtRate(request, isFinal: isFinal || Self.finishesRequests)
     }
 
     /// Repeats a write that a quota's rate has rejected, if this task waits for that.

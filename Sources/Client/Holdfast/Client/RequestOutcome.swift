@@ -83,10 +83,7 @@ extension HoldfastClient {
         return try await withEachExpiry(of: request, orElse: RequestReport(outcome: .forgotten)) {
             id throws(HoldfastError) in
             let response = try await outcome(ofText: id.textWithExpiry)
-            // Below feature level 6, a removed ID would count as new with another expiry.
-            let isFinal =
-                response.state != .unknown || response.message.contains("\(HoldfastError.Code.requestForgotten)")
-            return isFinal ? RequestReport(response) : nil
+            return response.state == .unknown ? nil : RequestReport(response)
         }
     }
 

@@ -90,13 +90,7 @@ struct ElectionCandidate {
         request.maxCreateRevision = entered.number - 1
         // Read the values too: etcd 3.7 omits the lease from results without values.
         let before = try await Self.read(request, limit: isLock ? 0 : 1, of: election, session.client)
-        var last = before.content.own.first { place in
-            !isLock || Self.isNamedAfterLease(place, in: election)
-        }
-        // Below feature level 5 the token is valid only for the oldest of all keys.
-        if last == nil, !isLock, let other = before.content.nested, try await session.client.history(at: entered) == 0 {
-            last = other
-        }
+        let last = before.content.first { place in !isLock || Self.isNamedAfterLease(place, in: election) }
         guard let last else { return nil }
         guard last.lease != nil else {
             throw HoldfastError(
@@ -113,7 +107,7 @@ struct ElectionCandidate {
     {
         var request = range(of: election)
         request.sortOrder = .ascend
-        return try await read(request, limit: limit, of: election, client).content.own
+        return try await read(request, limit: limit, of: election, client).content
     }
 
     private static func range(of election: Key) -> RangeRequest {
@@ -123,10 +117,10 @@ struct ElectionCandidate {
         return request
     }
 
-    /// Returns the candidates, and the first key of another election among them.
+    /// Returns the candidates, without the keys of elections with nested names.
     private static func read(
         _ request: RangeRequest, limit: Int64, of election: Key, _ client: HoldfastClient
-    ) async throws(HoldfastError) -> Read<(own: [KeyValue], nested: KeyValue?)> {
+    ) async throws(HoldfastError) -> Read<[KeyValue]> {
         func isNested(_ found: KeyValue) -> Bool {
             guard found.key.bytes.dropFirst(election.bytes.count + 1).contains(UInt8(ascii: "/")) else { return false }
             #if Mutations
@@ -138,10 +132,9 @@ struct ElectionCandidate {
         request.limit = limit
         while true {
             let response: RangeResponse = try await client.read(.kvRange, request)
-            let found = response.kvs.map(KeyValue.init)
-            let own = found.filter { !isNested($0) }.prefix(limit == 0 ? .max : Int(limit))
+            let own = response.kvs.map(KeyValue.init).filter { !isNested($0) }.prefix(limit == 0 ? .max : Int(limit))
             guard response.more, own.count < limit else {
-                return Read((Array(own), found.first(where: isNested)), at: client.revision(response.header))
+                return Read(Array(own), at: client.revision(response.header))
             }
             request.limit *= 32
         }

@@ -78,7 +78,7 @@ final class PendingCall {
 extension Metadata {
     mutating func append(_ patience: CallRouter.Patience) {
         guard patience != .waits else { return }
-        // etcd and older members know only this one.
+        // etcd knows only this one.
         if first("hasleader") == nil { append("hasleader", "true") }
         if patience == .failsOver { append(Failover.field, "1") }
     }

@@ -157,7 +157,7 @@ extension UniqueNames {
         package var forms: [String]
         /// Whether its claim ends by itself.
         package var isTemporary: Bool
-        /// If it is blocked: a sentence without its subject, such as `is blocked permanently`; empty from an older member.
+        /// If it is blocked: a sentence without its subject, such as `is blocked permanently`.
         package var reason: String
         /// If it is blocked: the name that was blocked or released, and the owner that can still claim it.
         package var blocked: (name: String, formerOwner: String)
@@ -227,9 +227,6 @@ extension UniqueNames {
     package func page(_ request: inout ListClaimsRequest) async throws(HoldfastError) -> [ClaimMessage] {
         request.namespace = namespace
         let response: ClaimsResponse = try await client.read(.uniqueList, request)
-        guard !request.blocks || response.listsBlocks else {
-            throw HoldfastError(.unsupported, .notApplied, "the member is too old to list blocks: upgrade it")
-        }
         request.after = response.next
         return response.claims
     }

@@ -36,16 +36,15 @@ struct PartitionWorker {
     private var released: [Int: Int64] = [:]
     private var table: PartitionTable?
     private var reports = LoadReports {}
-    private var hasDeclaredRanges = false
-    private let joining: JoinPartitionsRequest
+    private let name: String
 
     init(
-        group: PartitionGroup, member: Int64, joining: JoinPartitionsRequest, client: HoldfastClient,
+        group: PartitionGroup, member: Int64, name: String, client: HoldfastClient,
         work: @escaping @Sendable (Partition) async throws -> Void
     ) {
         self.group = group
         self.member = member
-        self.joining = joining
+        self.name = name
         self.client = client
         self.work = work
     }
@@ -81,7 +80,6 @@ struct PartitionWorker {
                 case .table(let table):
                     self.table = table
                     reports.follow(table.routes.settings)
-                    declareRanges(table, &children, reported)
                     for partition in 0..<table.count { settle(partition, &children, reported) }
                     guard table.routes.member(member) != nil || isSuccessor(in: table) else {
                         throw HoldfastError(
@@ -102,7 +100,7 @@ struct PartitionWorker {
     /// Whether it still waits for an earlier member with its name.
     private func isSuccessor(in table: PartitionTable) -> Bool {
         table.routes.memberNumbers.contains {
-            $0 < member && table.routes.member($0)?.memberName == joining.member?.memberName
+            $0 < member && table.routes.member($0)?.memberName == name
         }
     }
 
@@ -111,27 +109,6 @@ struct PartitionWorker {
         guard tasks.isEmpty else { return true }
         let table = try? await HoldfastClient.finishingRequests { () throws(HoldfastError) in try await group.table() }
         return table.map { table in (0..<table.count).contains { table.routes[$0].next == member } } == true
-    }
-
-    /// Tells a group that splits partitions that this member supports that. Other groups are not told, because an older cluster rejects it.
-    private mutating func declareRanges(
-        _ table: PartitionTable, _ children: inout ThrowingTaskGroup<Void, any Error>,
-        _ reported: AsyncStream<Event>.Continuation
-    ) {
-        guard table.routes.settings.splits, !hasDeclaredRanges, table.routes.member(member)?.knowsRanges == false
-        else { return }
-        hasDeclaredRanges = true
-        var request = joining.ifPresent(member)
-        request.member?.knowsRanges = true
-        children.addTask { [client, request] in
-            do {
-                try await Self.send(.partitionsJoin, request, by: client)
-            } catch let error as HoldfastError where error.code == .expired {
-                // The session has ended, which ends the work too.
-            } catch {
-                reported.yield(.failed(error))
-            }
-        }
     }
 
     /// Starts or cancels the work on a partition, or releases the partition, as the table requires.

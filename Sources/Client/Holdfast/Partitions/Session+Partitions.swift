@@ -29,25 +29,23 @@ extension Session {
         }
     }
 
-    /// Returns the number of the member, which may be that of a successor. Below feature level 6 it asks until the name is free.
+    /// Returns the number of the member, which may be that of a successor.
     fileprivate func joinOrSucceed(_ group: PartitionGroup, as owner: PartitionMember) async throws -> Int64 {
-        var (request, hasWarned) = (joining(group, owner), false)
+        var request = joining(group, owner)
         var backoff = Backoff()
         while true {
             do {
                 return try await join(request, group, waitsForName: false)
             } catch let error as HoldfastError {
-                guard error.code == .taken || (request.wait && error.lacksFeatureLevel) else { throw error }
+                guard error.code == .taken else { throw error }
             }
-            if !hasWarned {
+            if request.wait {
+                try await backoff.pause()
+            } else {
                 client.configuration.log(
                     .warning, "waiting until the other member with the name \(owner.name) has left")
             }
-            hasWarned = true
-            if request.wait { try await backoff.pause() }
-            request.wait.toggle()
-            let knowsRanges = request.wait
-            request.member?.knowsRanges = knowsRanges
+            request.wait = true
         }
     }
 
@@ -57,7 +55,7 @@ extension Session {
         _ work: @escaping @Sendable (Partition) async throws -> Void
     ) async throws {
         var shift = PartitionWorker(
-            group: group, member: member, joining: joining(group, owner), client: client, work: work)
+            group: group, member: member, name: owner.name, client: client, work: work)
         do {
             try await shift.run()
         } catch {
@@ -70,14 +68,13 @@ extension Session {
         await leave(group, member)
     }
 
-    /// Adds a successor that is away. If that fails, as it does below feature level 6, the partitions go to the other members at once.
+    /// Adds a successor that is away. If that fails, the partitions go to the other members at once.
     private func keepPartitions(of member: Int64, _ joining: JoinPartitionsRequest, for time: Duration) async {
         try? await HoldfastClient.finishingRequests { () throws(HoldfastError) in
             var request = joining.ifPresent(member)
             request.lease = try await client.grantLease(timeToLive: time).id.number
             request.wait = true
             request.member?.isAway = true
-            request.member?.knowsRanges = true
             _ = try await client.write(.partitionsJoin, request)
         }
     }
@@ -88,6 +85,7 @@ extension Session {
         member.weight = UInt32(clamping: owner.weight)
         member.zone = owner.zone
         member.metadata = owner.metadata.bytes
+        member.knowsRanges = true
         var request = JoinPartitionsRequest()
         request.group = group.name
         request.member = member
@@ -99,7 +97,7 @@ extension Session {
         -> Int64
     {
         let timeLimit = HoldfastClock().now + timeToLive
-        var (request, backoff) = (request, Backoff())
+        var backoff = Backoff()
         while true {
             try await awaitCleanups(of: "group \(group.name)")
             do throws(HoldfastError) {
@@ -109,10 +107,6 @@ extension Session {
                 await settle("group \(group.name)", after: error, of: .partitionsJoin, request) {
                     joined throws(HoldfastError) in
                     try await writeInCleanup(.partitionsRelease, leaving(group, joined.member))
-                }
-                if error.code == .policyRejected, request.member?.knowsRanges == false {
-                    request.member?.knowsRanges = true
-                    continue
                 }
                 // A member that lost its session and joins again may still be in the group until the old session has ended.
                 guard error.code == .taken, waitsForName, HoldfastClock().now < timeLimit else { throw error }
@@ -156,7 +150,7 @@ extension PartitionGroup {
     /// See ``Session/withPartitions(of:as:_:)`` for when `work` runs.
     ///
     /// - Parameter rejoinTime: after a cancellation the partitions wait this long for a member with the same name, before they go to the others.
-    ///   It is rounded up to the TTL of a lease. Like the successor after a crash, it needs feature level 6.
+    ///   It is rounded up to the TTL of a lease.
     public func join(
         as member: PartitionMember, timeToLive: Duration = .seconds(10), rejoinWithin rejoinTime: Duration = .zero,
         _ work: @escaping @Sendable (Partition) async throws -> Void

@@ -13,7 +13,7 @@ public final class QueueItem: Sendable {
     /// 1 for the first attempt.
     public let attempt: Int
     /// Higher than the token of every earlier attempt. Pass it to what the item changes outside this cluster,
-    /// or to ``withFencingTokens(_:isolation:_:)``, which needs feature level 5.
+    /// or to ``withFencingTokens(_:isolation:_:)``.
     public let token: FencingToken
 
     private let keys: ItemKeys

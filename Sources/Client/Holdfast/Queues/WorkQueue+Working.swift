@@ -37,7 +37,7 @@ extension WorkQueue {
     ///
     /// An item is complete when `process` returns. If `process` throws, or this program fails, the item is tried again.
     /// The cluster rejects the writes of `process` once another worker may have the item.
-    /// On etcd and below feature level 5 that covers only changes of keys without a ``RequestID`` of the application.
+    /// On etcd that covers only changes of keys without a ``RequestID`` of the application.
     ///
     /// If the task is cancelled and `process` then throws, the item comes back at once, and the attempt does not count.
     ///

@@ -15,7 +15,7 @@ extension Session {
                     if try await client.timeAndHistory() == nil { return }
                     continue
                 }
-                // Below feature level 6 members cannot tell.
+                // A new cluster has none yet.
                 guard !now.time.bookmark.isEmpty else { continue }
                 if let known, !now.continues(known) {
                     return clock.stop(HoldfastError(.sessionExpired, .notApplied, "the cluster was set back"))

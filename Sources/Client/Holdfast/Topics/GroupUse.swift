@@ -11,7 +11,6 @@ struct GroupUse {
     var division: String
     var hasKey: Bool
 
-    /// Consumers of 0.2.0 reject each note that begins with the phrase and is not their own.
     var text: String {
         division.isEmpty
             ? "Swift \(Self.phrase)\(topic), by \(hasKey ? "key" : "offset")"

@@ -21,7 +21,7 @@ struct RelayPosition: Equatable, Sendable {
     private var history: UInt64 = 0
     /// The source's data ID, which its restores keep; 0 if it has none.
     var dataID: UInt64 = 0
-    /// A state of the source that has all messages before ``next``. Below feature level 6 it names only the history.
+    /// A state of the source that has all messages before ``next``.
     var bookmark = ""
     /// The offset of the first message that has not taken effect.
     private(set) var next: Int64
@@ -96,7 +96,7 @@ struct RelayPosition: Equatable, Sendable {
         )
     }
 
-    /// Whether the bookmark is from below feature level 6.
+    /// Whether the position was stored without a bookmark.
     var hasOnlyHistory: Bool { bookmark == TimeRequest.bookmark("", of: history) }
 
     private var sourceWords: String {

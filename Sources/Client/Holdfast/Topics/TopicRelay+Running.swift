@@ -325,7 +325,9 @@ extension TopicRelay {
                 return Self.restart("the position has gone back: the destination was restored, or the relay was reset")
             }
             guard let source = try? await sourceTime(since: position.bookmark) else { continue }
-            if position.hasOnlyHistory, !source.bookmark.isEmpty { return Self.restart("the source was upgraded") }
+            if position.hasOnlyHistory, !source.bookmark.isEmpty {
+                return Self.restart("the source has a bookmark now")
+            }
             if source.setBack || position.differs(from: source.history) {
                 return Self.restart("the source has another history")
             }

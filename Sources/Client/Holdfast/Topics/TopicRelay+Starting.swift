@@ -19,7 +19,9 @@ extension TopicRelay {
         var first: SourceState?
         do {
             try await retrying {
+                try await atSource { try await topic.client.requireCurrentCluster() }
                 if first == nil { first = try await recordStart() }
+                try await destination.requireCurrentCluster()
                 if let first { try await body(first) }
             }
         } catch let error as HoldfastError where Self.rejectsNames(error) && !Task.isCancelled {

@@ -35,6 +35,7 @@ public struct TopicRelay: Sendable {
         // The history in which the offset has its meaning.
         var history: StreamHistory?
         try await retrying {
+            try await requireCurrentClusters()
             // Otherwise it would wait for ever for a topic that does not exist.
             _ = try await atSource { try await topic.status() }
             if history == nil { history = try await atSource { try await StreamHistory(of: topic.client) } }
@@ -103,6 +104,7 @@ public struct TopicRelay: Sendable {
         // The caller's tokens are of one of the two clusters.
         if await destination.staleTokenError() != nil, let error = await topic.client.staleTokenError() { throw error }
         return try await namingCluster {
+            try await requireCurrentClusters()
             try await checkPermissionToReport()
             let mayRepeat = start == nil ? try await checkContinuesWithoutPosition(into: target) : false
             if let target, try await lacksPosition() {
@@ -226,7 +228,7 @@ public struct TopicRelay: Sendable {
         {
             throw doubtError(from: max(gap, status.firstOffset), old)
         }
-        // Below feature level 6 members cannot tell where a history comes from.
+        // Without a bookmark the members cannot tell where their history comes from.
         return hasLast || !old.hasOnlyHistory
     }
 
@@ -301,6 +303,11 @@ public struct TopicRelay: Sendable {
         isolation: isolated (any Actor)? = #isolation, _ body: () async throws -> Success
     ) async throws -> Success {
         do { return try await body() } catch let error as HoldfastError { throw SourceError(error: error) }
+    }
+
+    func requireCurrentClusters() async throws {
+        try await atSource { try await topic.client.requireCurrentCluster() }
+        try await destination.requireCurrentCluster()
     }
 
     func sourceHistory() async throws -> UInt64 { try await sourceTime().history }

@@ -13,33 +13,9 @@ extension FencingContext {
         request.success = [operation]
         return request
     }
-}
 
-/// A transaction can guard only changes of keys without a request ID, so all other writes carry the tokens of the items instead.
-extension HoldfastClient {
-    /// Nil if the request needs none.
-    func addingItemTokens(to request: CallRequest) -> CallRequest? {
-        guard !request.grants.isEmpty else { return nil }
-        let items = request.grants.openItems
-        var request = request
-        for item in items { request.grants = request.grants.adding(item.token) }
-        return items.isEmpty ? nil : request
-    }
-
-    /// Clusters below feature level 5 do not know these tokens.
-    func send(_ fenced: CallRequest, orWithoutItemTokens plain: CallRequest, id: RequestID?, isFinal: Bool)
-        async throws(HoldfastError)
-        -> CallResponse
-    {
-        do throws(HoldfastError) {
-            return try await send(fenced, id: id, isFinal: isFinal)
-        } catch {
-            guard error.outcome == .notApplied, error.lacksFeatureLevel || error.code == .invalidArgument else {
-                throw error
-            }
-            return try await send(plain, id: id, isFinal: isFinal)
-        }
-    }
+    /// A transaction can guard only changes of keys without a request ID, so all other writes carry the tokens of the items instead.
+    func addingItemTokens() -> FencingContext { isEmpty ? self : openItems.reduce(self) { $0.adding($1.token) } }
 }
 
 extension TxnResponse {

@@ -275,9 +275,7 @@ class Cluster:
         if status.get("state") == "COPYING" or not _wire.cluster_id(status):
             return ""
         # A first member that has lost its disk starts a cluster with the same ID, but not with the same history.
-        # Below feature level 6 some members may not name that.
-        history = _wire.number(status, "history") if _wire.number(status, "feature_level") >= 6 else 0
-        return f"{_wire.cluster_id(status)}/{history}"
+        return f"{_wire.cluster_id(status)}/{_wire.number(status, 'history')}"
 
     async def _vote_of(self, member: int, until: float, check: Check) -> str:
         until = min(until, self.runtime.now() + _VOTE_SECONDS)
@@ -312,9 +310,7 @@ class Cluster:
     async def _transmit(
         self, exchange: Exchange, path: str, headers: list[str], message: JSON, deadline: float
     ) -> None:
-        # Members of 0.2.0 ignore metadata without this prefix.
-        headers = [f"Grpc-Metadata-{line}" if line.startswith("Holdfast-") else line for line in headers]
-        headers.append("Grpc-Metadata-Hasleader: true")
+        headers = [*headers, "Grpc-Metadata-Hasleader: true"]
         request = _wire.request(str(self.configuration.endpoints[exchange.member]), path, headers, message)
         try:
             seconds = min(deadline - self.runtime.now(), self.configuration.timeout / min(self.size, 3))

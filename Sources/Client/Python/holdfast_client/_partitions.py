@@ -409,8 +409,7 @@ class Partitions(Keys):
             log.warning("waiting until the other member with the name %s has left", request["member"]["name"])
             return int((await self._write(f"{_PARTITIONS}/join", {**request, "wait": True}))["member"])
         except (Conflict, NotFound) as error:
-            # An older cluster cannot queue a successor. A lease may have expired meanwhile.
-            is_of_lease = error.code != "NOT_FOUND" and "lease" in error.message
-            if "needs feature level 6" not in error.message and not is_of_lease:
+            # The lease may have expired meanwhile.
+            if error.code == "NOT_FOUND" or "lease" not in error.message:
                 raise
             raise Unavailable(error.message) from None

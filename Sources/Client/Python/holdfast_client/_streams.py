@@ -22,20 +22,11 @@ def _continues(now: JSON, earlier: JSON) -> bool:
     """Compares two responses of Time. A cluster that was rebuilt uses the same revisions and offsets for other data."""
     if now.get("set_back") or now.get("unrelated"):
         return False
-    # A feature level is never lowered, and members of an older release do not compare bookmarks.
-    if earlier.get("bookmark") and not now.get("bookmark"):
-        return False
     if now.get("data_id") and earlier.get("data_id") and now["data_id"] != earlier["data_id"]:
         return False
     if now.get("previous_history") == earlier["history"]:
         return _wire.revision(earlier) <= _wire.number(now, "previous_revision")
-    # Below feature level 6 a move with --keep-revisions shows only in another cluster ID with the same cluster time.
-    is_move = (
-        not earlier.get("bookmark")
-        and _wire.cluster_id(now) != _wire.cluster_id(earlier)
-        and _wire.number(now, "milliseconds") + 60_000 >= _wire.number(earlier, "milliseconds")
-    )
-    revision_min = max(_wire.revision(earlier), 0 if is_move else _RAISED_REVISIONS_MIN)
+    revision_min = max(_wire.revision(earlier), _RAISED_REVISIONS_MIN)
     return now.get("history") == earlier["history"] or _wire.revision(now) >= revision_min
 
 
@@ -158,7 +149,7 @@ class Stream:
             # The stream has its own error, if there is one for it.
             return
         if self._history.get("history"):
-            # A cluster names its history in its first moments, or never.
+            # A cluster names its history in its first moments.
             if not now.get("history") and self._checks_without_history < _CHECKS_WITHOUT_HISTORY_MAX:
                 self._checks_without_history += 1
                 raise Unavailable("the member does not name its history yet")

@@ -12,8 +12,7 @@ extension HoldfastClient {
             return try await ask(method, request)
         } catch {
             guard error.code == .unsupported else { throw error }
-            throw CommandError(
-                "a member at these endpoints runs an older release, or etcd: upgrade it, or ask another member")
+            throw CommandError("this command needs Holdfast, and a member at these endpoints is etcd")
         }
     }
 

@@ -8,9 +8,8 @@ internal import LinuxSystem
 struct LockHoldersCommand: ClientCommand {
     let name: String
 
-    /// Older members do not mark such keys.
     private func isOtherKey(_ isEtcd: Bool, _ entry: ListedLockEntry) -> Bool {
-        isEtcd && (entry.lease == 0 || entry.mode == ListedLockEntry.otherKey)
+        isEtcd && entry.mode == ListedLockEntry.otherKey
     }
 
     private func hasQueue(_ listing: LockListing) -> Bool {

@@ -71,14 +71,9 @@ struct MigrateCommand: TwoClusterCommand {
                     // The clients outlive the cancellation, so that the source can be opened again.
                     try await context.interruption.cancelling {
                         try await etcd.checkIsEtcd()
-                        if (try? await target.users.status().mustLogIn) == true {
+                        if try await HoldfastTarget(target).hasOwnAuthentication() {
                             context.note(
                                 "the new cluster keeps its authentication; it takes the users of etcd only if etcd has it enabled too"
-                            )
-                        }
-                        if grace != nil, (try? await HoldfastTarget(target).knowsInheritedLocks()) == false {
-                            throw CommandError(
-                                "the new cluster runs an older release, whose locks would not wait for holders from etcd: upgrade its members, and run `holdfast upgrade finish`"
                             )
                         }
                         try await run(migrator, context)
@@ -115,7 +110,7 @@ extension ClusterFailure {
         case .unusable(let text): return text
         case .source(let error): return "etcd: \(ErrorText(error, changesData: false))"
         case .target(let error):
-            if error.code == .unsupported { return "--to is etcd, or an older release of Holdfast" }
+            if error.code == .unsupported { return "--to is not a cluster of Holdfast 0.3.0 or later" }
             let remedy = error.isTooLarge ? "\nGive it the --max-request-bytes that etcd has." : ""
             return "the new cluster: \(ErrorText(error, changesData: false))\(remedy)"
         }

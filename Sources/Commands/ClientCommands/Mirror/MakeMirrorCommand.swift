@@ -84,6 +84,7 @@ struct MakeMirrorCommand: TwoClusterCommand {
     }
 
     private func check(_ source: HoldfastClient, _ target: HoldfastClient) async throws {
+        for client in [source, target] { try await client.requireCurrentCluster() }
         let overlaps = newPrefix.bytes.starts(with: prefix.bytes) || prefix.bytes.starts(with: newPrefix.bytes)
         if overlaps, try await isOneCluster(source, target) {
             throw CommandError(

@@ -6,7 +6,7 @@ internal import HoldfastAPI
 struct MakeMirrorRoute: Sendable {
     /// What tells a cluster from others.
     struct Cluster: Sendable {
-        /// 0 for etcd, and below feature level 5.
+        /// 0 for etcd.
         let history: UInt64
         let id: UInt64
         let endpoints: [String]

@@ -151,10 +151,7 @@ struct MirrorCommand: TwoClusterCommand {
             "Kept: every write up to revision \(done.keptThrough) of the first site, which includes all that are older than \(lag).",
             "Lost: every write after that revision. The first site was last seen \(lost) revisions ahead, and may have gone on."
         )
-        lines.add(
-            done.doSequencesJump
-                ? "Sequences and the offsets of topics jump to higher numbers, so that none is used twice."
-                : "Sequences may repeat the numbers that the first site gave out after that revision.")
+        lines.add("Sequences and the offsets of topics jump to higher numbers, so that none is used twice.")
         lines.add(
             done.authenticates ? "Authentication is enabled: clients log in again." : "Authentication is not enabled.")
         lines.add(

@@ -69,15 +69,10 @@ struct PartitionTableCommand: ClientCommand {
         return .done
     }
 
-    /// Nil if none are reported, or the cluster is of an earlier release.
+    /// Nil if none are reported.
     private static func loads(of group: PartitionGroup) async throws(HoldfastError) -> PartitionLoads? {
-        do throws(HoldfastError) {
-            let loads = try await group.loads()
-            return loads.byPartition.isEmpty ? nil : loads
-        } catch {
-            guard error.code == .unsupported else { throw error }
-            return nil
-        }
+        let loads = try await group.loads()
+        return loads.byPartition.isEmpty ? nil : loads
     }
 
     private static func json(_ table: PartitionTable, _ places: [PartitionAssignment], _ loads: PartitionLoads?)

@@ -209,10 +209,8 @@ private struct QueueWorkCommand: SupervisingCommand {
                     "HOLDFAST_ITEM_TOKEN": "\(item.token.number)",
                 ]
                 do {
-                    // Below feature level 5 members reject every write with such a token.
-                    if !knowsTokens {
-                        knowsTokens = try await client.history(at: Revision(item.token.number)) ?? 0 != 0
-                    }
+                    // etcd has no such tokens.
+                    if !knowsTokens { knowsTokens = try await client.history() != nil }
                     try Supervisor(session, grace: nil).checkStart()
                 } catch {
                     throw WorkQueue.UnfitWorker(error)

@@ -72,7 +72,7 @@ struct BackupSource {
 
     /// Throws if the member's data must not be saved, or if it does not respond.
     ///
-    /// Members of older releases and of etcd send any state that they have, so the command checks for itself.
+    /// Members of etcd send any state that they have, so the command checks for itself.
     ///
     /// - Parameter time: how long the member has for its proof.
     func probe(

@@ -1,4 +1,4 @@
-public import MVCC
+internal import MVCC
 
 /// Registries and the table of client requests store encoded records, and a member stops if it cannot decode one.
 /// So all records are checked before a state from a backup is used.
@@ -44,34 +44,5 @@ extension ClientRequestRecord {
         case .inline(let bytes): CachedResult.decode(bytes.array) != nil
         case .abandoned: true
         }
-    }
-}
-
-extension KeyValue {
-    /// The feature without which a release cannot read this record of a registry; nil if all can.
-    public var neededFeature: Feature? {
-        if key.starts(with: ClaimName.namespaceKey([])) {
-            let namespace = UniqueNamespace.read(value)
-            if namespace?.isConverting == true { return .nameRules }
-            return namespace?.policy.steps.contains(.unicode) == true ? .unicodeNames : nil
-        }
-        if key.starts(with: ClaimName.conversionKey([])) || key == ClaimName.removedVersionKey { return .nameRules }
-        if key.starts(with: ClaimName.root + "b/".utf8) {
-            return ClaimBlock.read(value)?.isPlain == false ? .nameRules : nil
-        }
-        if ClaimName(claimKey: key) != nil {
-            return ClaimRecord.read(value, under: [], lease: .none)?.lookalikes.isEmpty == false ? .unicodeNames : nil
-        }
-        if key.starts(with: FencedLockQueue.delays) { return LockDelays(value).isPerHolder ? .delayPerHolder : nil }
-        guard key.starts(with: PartitionKeys.all) else { return nil }
-        if PartitionKeys.successor(in: key) != nil { return .partitionSuccessors }
-        if PartitionKeys.member(in: key) != nil, PartitionMember(value)?.isAway == true { return .partitionSuccessors }
-        return isOfLoad ? .partitionLoad : nil
-    }
-
-    private var isOfLoad: Bool {
-        if PartitionKeys.member(in: key) != nil { return PartitionMember(value)?.knowsRanges == true }
-        if key.suffix(9).elementsEqual("/settings".utf8) { return PartitionSettings(value)?.assignor == .load }
-        return PartitionBlock(value)?.partitions.contains { !$0.hasInitialShape || $0.cause != .none } == true
     }
 }
