@@ -387,8 +387,7 @@ final class MirrorCopy {
         do throws(HoldfastError) {
             _ = try await target.apply(.step(attempt: attempt, number: steps, step), request)
         } catch {
-            guard error.message.contains("larger than") || error.message.contains(EtcdError.requestTooLarge.message)
-            else { throw error }
+            guard error.isTooLarge else { throw error }
             throw MirrorError(
                 "the first site has a value that the second does not accept: restart the second site with the first one's --max-request-bytes"
             )

@@ -27,7 +27,7 @@ final class Channel: ConnectionHandler {
     private var owners: [CallID: Owner] = [:]
     /// The calls that are sent at the end of this turn.
     private var batches: [CallBatch] = []
-    /// False once the server has turned out not to know batches: etcd, or an earlier release.
+    /// False once the server has turned out not to know batches, as etcd does not.
     private var takesBatches = true
     /// Whether the term of a response was reported since the last bytes arrived.
     private var hasReportedTerm = false
@@ -143,12 +143,10 @@ final class Channel: ConnectionHandler {
 
     /// The only call that needs neither a login nor a leader, and names the cluster.
     func askForCluster() {
-        var (request, metadata) = (MigrationStatusRequest(), Metadata())
+        var request = MigrationStatusRequest()
         request.serializable = true
-        // Older members ignore that field.
-        metadata.append("hasleader", "true")
         let id = grpc.call(
-            method(.migrationStatus), request.encoded(), metadata: metadata,
+            method(.migrationStatus), request.encoded(), metadata: Metadata(),
             timeoutNanoseconds: engine.configuration.requestTimeout.nanoseconds, now: engine.now.nanoseconds)
         guard let id else { return }
         owners[id] = .cluster(found: nil)

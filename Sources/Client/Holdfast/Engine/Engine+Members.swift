@@ -56,7 +56,7 @@ extension Engine {
         }
     }
 
-    /// Takes the response to a probe, and returns what it says about the member. Older members and etcd decline no probe.
+    /// Takes the response to a probe, and returns what it says about the member. etcd declines no probe.
     func learn(from message: UnsafeRawBufferPointer, _ endpoint: EndpointID) -> MemberHealth {
         guard let status = try? StatusResponse(decoding: message, limits: .response),
             let member = status.header?.memberID

@@ -54,7 +54,7 @@ struct StreamHistory: Sendable {
         return request
     }
 
-    /// False below feature level 5, and in the first moments of a cluster.
+    /// False in the first moments of a cluster.
     var hasID: Bool { time.history != 0 }
 
     var revision: Revision { Revision(time.header?.revision ?? 0) }
@@ -88,13 +88,6 @@ struct StreamHistory: Sendable {
         if time.previousHistory == earlier.time.history {
             return time.continues(earlier.time.history, through: earlier.revision.number)
         }
-        // Below feature level 6 a move shows only in another cluster ID with the same cluster time.
-        let isMove =
-            earlier.time.bookmark.isEmpty && time.header?.clusterID != earlier.time.header?.clusterID
-            && time.milliseconds + Self.unloggedMillisecondsMax >= earlier.time.milliseconds
-        return revision >= earlier.revision && (isMove || revision.number >= Self.raisedRevisionsMin)
+        return revision >= earlier.revision && revision.number >= Self.raisedRevisionsMin
     }
-
-    /// By how much a member's cluster time may be ahead of that in a backup from the same moment.
-    private static let unloggedMillisecondsMax: UInt64 = 60_000
 }

@@ -139,10 +139,17 @@ extension TopicRelay {
         return try await reportedPosition()?.token ?? 0 == 0
     }
 
-    private static var forgotten: HoldfastError { restart("the source no longer has the relay's consumer") }
+    private static var forgotten: HoldfastError { sourceChanged("no longer has the relay's consumer") }
 
     /// Makes the relay start again. Only ``begin(into:since:)`` decides whether it can go on.
     private static func restart(_ reason: String) -> HoldfastError { HoldfastError(.conflict, .notApplied, reason) }
+
+    /// A restart because the source is not as this run knows it.
+    private static func sourceChanged(_ how: String) -> HoldfastError {
+        var error = restart("the source \(how)")
+        error.errorClass = .otherHistory
+        return error
+    }
 
     /// Whether only the gap that a restore leaves lies between an offset and the oldest message.
     func isInGap(_ offset: Int64, _ status: TopicStatus) async throws -> Bool {
@@ -256,7 +263,7 @@ extension TopicRelay {
         // A subscription may have resumed at a cluster that was rebuilt, and has the same offsets.
         guard let last = rest.last else { return }
         let source = try await sourceTime(at: last.revision, since: progress.bookmark.withLock { $0 })
-        guard !source.setBack else { throw Self.restart("the source was set back") }
+        guard !source.setBack else { throw Self.sourceChanged("was set back") }
         do throws(HoldfastError) { try await reader.stream.checkDelivered(before: source) } catch {
             throw SourceError(error: error.code == .offsetGone ? Self.restart(error.message) : error)
         }
@@ -273,7 +280,9 @@ extension TopicRelay {
                 if part.count == 1, var rejection = error as? HoldfastError, !rejection.isLoginFailure,
                     rejection.code == .invalidArgument || rejection.isTooLarge
                 {
-                    rejection.message = "the message at offset \(part[part.startIndex].offset): \(rejection.message)"
+                    let offset = part[part.startIndex].offset
+                    rejection.message = "the message at offset \(offset): \(rejection.message)"
+                    rejection.current = offset
                     throw rejection
                 }
                 guard part.count > 1, !Task.isCancelled, (error as? HoldfastError)?.isPassing != true else {
@@ -292,7 +301,7 @@ extension TopicRelay {
         try await destination.transaction { scope in
             guard var position = try parse(try await scope.get(key)), position.next >= known
             else { throw Self.restart("the destination was restored, or the relay was reset") }
-            guard !position.differs(from: source.history) else { throw Self.restart("the source has another history") }
+            guard !position.differs(from: source.history) else { throw Self.sourceChanged("has another history") }
             let before = position
             try await acceptTarget(of: &position, from: source.history)
             for message in messages {
@@ -326,10 +335,10 @@ extension TopicRelay {
             }
             guard let source = try? await sourceTime(since: position.bookmark) else { continue }
             if position.hasOnlyHistory, !source.bookmark.isEmpty {
-                return Self.restart("the source has a bookmark now")
+                return Self.sourceChanged("has a bookmark now")
             }
             if source.setBack || position.differs(from: source.history) {
-                return Self.restart("the source has another history")
+                return Self.sourceChanged("has another history")
             }
             if let error = try? await loopError(into: target, from: source.history) { return error }
             // The report's tag depends on the destination's history.
@@ -342,7 +351,7 @@ extension TopicRelay {
                 (reported, hasWarned) = ((position.next, history), false)
                 continue
             }
-            if error.kind == .permissionDenied { return Self.restart("the source has denied the relay's report") }
+            if error.kind == .permissionDenied { return Self.sourceChanged("has denied the relay's report") }
             guard !hasWarned, error.kind == .limit else { continue }
             hasWarned = true
             warnOfMissingConsumer(after: error)

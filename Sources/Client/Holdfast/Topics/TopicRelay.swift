@@ -210,9 +210,8 @@ public struct TopicRelay: Sendable {
         let hasLast = last.map(old.endsWith) == true
         // Offsets jump after a restore, unless it keeps the revisions.
         guard status.nextOffset >= 1 << 40 || hasLast, source.mayHaveData(of: old.dataID) else {
-            throw HoldfastError(
-                .failedPrecondition, .notApplied,
-                "the source of relay \(name) was rebuilt, was moved with an outdated backup, or is another cluster, so there is nothing to continue at offset \(old.next): reset it to an offset, or to the oldest message, which applies all stored messages"
+            throw historyError(
+                "was rebuilt, was moved with an outdated backup, or is another cluster, so there is nothing to continue at offset \(old.next): reset it to an offset, or to the oldest message, which applies all stored messages"
             )
         }
         if let last,
@@ -233,9 +232,8 @@ public struct TopicRelay: Sendable {
     }
 
     private func doubtError(from offset: Int64, _ old: RelayPosition) -> HoldfastError {
-        HoldfastError(
-            .failedPrecondition, .notApplied,
-            "the source of relay \(name) may have messages from offset \(offset) on that it lacked earlier: compare the two sides, and reset it to the first offset that the destination lacks. Its position is \(old.next)"
+        historyError(
+            "may have messages from offset \(offset) on that it lacked earlier: compare the two sides, and reset it to the first offset that the destination lacks. Its position is \(old.next)"
         )
     }
 
@@ -278,23 +276,30 @@ public struct TopicRelay: Sendable {
         )
     }
 
-    /// Whether the position does not fit the history of the source. Members use the same code for other causes, such as the feature level.
+    /// Whether the position does not fit the history of the source.
     package static func needsReset(after error: HoldfastError) -> Bool {
-        error.code == .failedPrecondition && error.message.hasPrefix("the source of relay ")
+        error.code == .failedPrecondition && error.isOfOtherHistory
     }
 
-    package var setBackError: HoldfastError {
-        HoldfastError(
-            .failedPrecondition, .notApplied,
-            "the source of relay \(name) was set back to an earlier copy, and uses offsets again: compare the two sides, and reset it to the first offset that the destination lacks"
+    private func historyError(_ problem: String) -> HoldfastError {
+        var error = HoldfastError(.failedPrecondition, .notApplied, "the source of relay \(name) \(problem)")
+        error.errorClass = .otherHistory
+        return error
+    }
+
+    var setBackError: HoldfastError {
+        historyError(
+            "was set back to an earlier copy, and uses offsets again: compare the two sides, and reset it to the first offset that the destination lacks"
         )
     }
 
+    /// Its ``HoldfastError/current`` is the offset at which a reset can continue.
     func restoredError(_ position: RelayPosition) -> HoldfastError {
-        HoldfastError(
-            .failedPrecondition, .notApplied,
-            "the source of relay \(name) was restored, or is another cluster. The relay has come to offset \(position.next), "
+        var error = historyError(
+            "was restored, or is another cluster. The relay has come to offset \(position.next), "
                 + "and the source may have lost messages before that which have taken effect in the destination")
+        error.current = position.next
+        return error
     }
 
     // MARK: The two clusters
@@ -353,9 +358,7 @@ public struct TopicRelay: Sendable {
                     guard let cause = (error as? SourceError)?.error ?? error as? HoldfastError,
                         cause.isPassing || cause.code == .conflict
                     else { throw error }
-                    // The supervisor of a run can return only a `HoldfastError`.
-                    let cluster =
-                        error is SourceError || cause.message.hasPrefix("the source ") ? "source" : "destination"
+                    let cluster = error is SourceError || cause.isOfOtherHistory ? "source" : "destination"
                     destination.configuration.log(
                         .warning, "a relay starts again", ["relay": name, "cluster": cluster, "reason": cause.message])
                     try await backoff.pause(after: cause)

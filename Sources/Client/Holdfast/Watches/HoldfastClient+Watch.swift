@@ -53,13 +53,7 @@ extension HoldfastClient {
         var request = RangeRequest(key: range.start.isEmpty ? [0] : range.start)
         request.countOnly = true
         return try await unlessRejected { () throws(HoldfastError) -> Int64 in
-            do throws(HoldfastError) {
-                return try await read(.kvRange, request, fields: [(LearnerRead.field, "1")]).header?.revision ?? 0
-            } catch {
-                // A learner of 0.2.0.
-                guard error.etcdError == .notSupportedForLearner else { throw error }
-                return 0
-            }
+            try await read(.kvRange, request, fields: [(LearnerRead.field, "1")]).header?.revision ?? 0
         } ?? 0
     }
 

@@ -85,7 +85,7 @@ struct ClusterDiagnosis: Sendable {
 
     /// For a cluster whose members cannot be listed, because none responds or the login fails.
     init(withoutMembers error: HoldfastError, probes: [EndpointSurvey.Response<HealthPage>]) {
-        let pages = probes.compactMap { try? $0.result.get() }
+        let pages = probes.compactMap(\.content)
         guard !pages.isEmpty else {
             findings = [Finding(severity: .critical, text: "no member responds: \(error.message)")]
             return

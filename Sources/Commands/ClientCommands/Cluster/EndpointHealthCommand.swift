@@ -30,7 +30,7 @@ struct EndpointHealthCommand: CheckingCommand {
         let rows = responses.map { response in
             Row(
                 endpoint: response.endpoint, time: DurationText.go(response.time),
-                error: response.failure?.message ?? (try? response.result.get()) ?? nil)
+                error: response.failure?.message ?? response.content ?? nil)
         }
         try show(rows, context)
         return rows.allSatisfy { $0.error == nil } ? .done : .failed

@@ -32,8 +32,7 @@ extension HoldfastClient {
         do throws(HoldfastError) {
             return try await change(method, request)
         } catch {
-            let causes = [EtcdError.unhealthy.message, EtcdError.memberNotEnoughStarted.message]
-            guard causes.contains(where: { error.message.contains($0) }) else { throw error }
+            guard error.etcdError == .unhealthy || error.etcdError == .memberNotEnoughStarted else { throw error }
             let overview = try? await TopCommand.overview(self)
             let absent = (overview?.members ?? []).compactMap(\.absence)
             if method == .memberRemove, absent.isEmpty, overview?.members.count(where: { !$0.nonVoter }) == 1 {

@@ -25,7 +25,7 @@ struct MoveLeaderCommand: ResponseCommand {
             try await client.requireMember(of: cluster)
             return try await client.status()
         }
-        guard let leader, let id = try? leader.result.get().id else {
+        guard let leader, let id = leader.content?.id else {
             throw CommandError(
                 "no leader found at \(context.options.endpoints.joined(separator: ", ")). Nothing was changed.")
         }

@@ -8,7 +8,7 @@ final class MakeMirrorCopy: Sendable {
     /// The value of `--rev`: a revision, and after colons the ends of the history IDs of source and destination, and their bookmarks.
     struct Start: Sendable, CustomStringConvertible {
         var revision: Int64
-        /// 0 for a cluster that names no history: etcd, and Holdfast below feature level 5.
+        /// 0 for etcd, which names no history.
         var histories: [UInt32] = []
         var bookmark = ""
         var destinationBookmark = ""

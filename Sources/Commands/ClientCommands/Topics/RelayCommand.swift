@@ -121,13 +121,13 @@ struct RelayCommand: TwoClusterCommand {
                 switch error.code {
                 case .offsetGone:
                     "To skip them, run this command once with --reset continue. A relay to another destination needs another --name."
-                case .failedPrecondition where error.message == relay.setBackError.message:
+                case _ where TopicRelay.needsReset(after: error) && error.current == nil:
                     "For that, run this command once with --reset and the offset."
                 case _ where TopicRelay.needsReset(after: error):
                     "After a restore, run this command once with --reset continue; for a source that was rebuilt empty, with --reset oldest. "
                         + "A relay from another cluster needs another --name."
                 case .exists: "See --name, --into and --reset, and `holdfast topic reset --forget`."
-                case _ where error.message.contains("the message at offset"):
+                case _ where (error.code == .invalidArgument || error.isTooLarge) && error.current != nil:
                     "Raise --max-request-bytes in the destination, or skip the message: run this command once with --reset and the next offset."
                 case .permissionDenied: grants
                 case .invalidArgument where error.isLoginFailure:
