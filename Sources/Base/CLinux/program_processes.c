@@ -230,7 +230,7 @@ static void close_all_but_input(void) {
 }
 
 // Also its command line, or `pkill -f` for the command would kill the guard too. The arguments are adjacent in memory (execve(2)).
-static void rename_this_process(const char *name) {
+static void rename_this_process(const char *name, const char *command_line) {
     prctl(PR_SET_NAME, name);
     char bytes[4096];
     size_t length = 0;
@@ -239,7 +239,7 @@ static void rename_this_process(const char *name) {
     close(file);
     if (length > 0) {
         memset(program_invocation_name, 0, length);
-        strncpy(program_invocation_name, name, length - 1);
+        strncpy(program_invocation_name, command_line, length - 1);
     }
 }
 
@@ -264,26 +264,40 @@ static _Noreturn void guard(int32_t session, int32_t group, const char *mark) {
     _exit(0);
 }
 
-int32_t clinux_start_guard(const char *mark, int *socket) {
+// Returns like fork. The child has no descriptor but its input, which is the other end of `socket`.
+static int32_t fork_bystander(const char *name, const char *command_line, int *socket) {
     int ends[2];
     if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) return -1;
-    pid_t session = getsid(0), group = getpgrp(), pid = fork();
+    pid_t pid = fork();
     if (pid != 0) {
         close(ends[0]);
-        // The guard is in its own session before the first program starts.
+        // The child is in its own session before the first program starts.
         if (pid > 0) recv(ends[1], &(char){0}, 1, 0);
         if (pid < 0) close(ends[1]);
         *socket = ends[1];
         return pid;
     }
-    // Nothing that ends the command, or its group, may end the guard too.
+    // Nothing that ends the command, or its group, may end the child too.
     sigset_t all;
     sigfillset(&all);
     sigprocmask(SIG_SETMASK, &all, NULL);
     setsid();
-    rename_this_process(guard_name);
+    rename_this_process(name, command_line);
     dup2(ends[0], 0);
     close_all_but_input();
     send(0, "", 1, MSG_NOSIGNAL);
-    guard(session, group, mark);
+    return 0;
+}
+
+int32_t clinux_start_guard(const char *mark, int *socket) {
+    pid_t session = getsid(0), group = getpgrp(), pid = fork_bystander(guard_name, guard_name, socket);
+    if (pid == 0) guard(session, group, mark);
+    return pid;
+}
+
+int32_t clinux_start_witness(const char *command_line, int *socket) {
+    pid_t pid = fork_bystander("signal-witness", command_line, socket);
+    if (pid != 0) return pid;
+    recv(0, &(char){0}, 1, 0);
+    _exit(0);
 }

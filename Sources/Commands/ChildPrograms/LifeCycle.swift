@@ -81,8 +81,8 @@ package struct LifeCycle: Sendable {
 
     /// Whether the stop signal of a worker may have reached its program too. Most programs then exit with 0, done or not.
     ///
-    /// The kernel keeps no record of that. A signal for all processes shows in `broadcast`. One for just the command and the program, as
-    /// from `pkill -f`, kills the program, or runs its handler.
+    /// The kernel keeps no record of that. A signal for a service or a command line shows in `broadcast`. One for the IDs of just the
+    /// command and the program kills the program, or runs its handler.
     package func mayHaveReached(programThatEndedAt end: Duration, handlesSignal: Bool, _ broadcast: Broadcast) -> Bool {
         guard let stop else { return false }
         #if Mutations

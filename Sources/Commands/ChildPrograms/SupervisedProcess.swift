@@ -17,7 +17,7 @@ package protocol SupervisedProcess: Sendable {
     func handles(_ signal: Signal) -> Bool
 }
 
-/// Whether a signal was sent to all processes of the command, as systemd does at a stop.
+/// Whether a signal was sent to all processes of the command, as by systemd, or to all with the words of the program, as by `pkill -f`.
 package enum Broadcast: Hashable, Sendable {
     case absent
     case seen(Signal)

@@ -159,7 +159,7 @@ def test_pipe(lab: Lab) -> None:
 
 
 def test_stop(lab: Lab) -> None:
-    """The program exits with 0 at SIGTERM. systemd signals all processes of a unit, and `pkill -f` two of them."""
+    """The program exits with 0 at SIGTERM. systemd signals all processes of a unit, and `pkill -f` those with a text."""
     member = lab.member().start()
     holdfast = [str(lab.holdfast), "--endpoints", member.endpoint, "--timeout", "60s"]
     run(*holdfast, "topic", "configure", "t")
@@ -183,11 +183,12 @@ def test_stop(lab: Lab) -> None:
         for receivers, flags, handler, is_done in [
             ("command", "--finish 1h", "-", True),
             ("command", "--finish 0s", "exit 0", False),
-            ("command guard program", "--finish 1h", "exit 0", False),
-            ("command guard program", "--finish 1h", slowly, False),
-            ("guard program", "--finish 1h", "exit 0", False),
-            ("program guard command", "--finish 1h", "exit 0", False),
+            ("command witness program", "--finish 1h", "exit 0", False),
+            ("command witness program", "--finish 1h", slowly, False),
+            ("witness program", "--finish 1h", "exit 0", False),
+            ("program witness command", "--finish 1h", "exit 0", False),
             ("program command", "--finish 1h", "exit 0", False),
+            ("text", "--finish 1h", slowly, False),
         ]:
             run("rm", "-f", "began", "done", "go", "signalled")
             run(*holdfast, *add.split(), "work")
@@ -195,9 +196,12 @@ def test_stop(lab: Lab) -> None:
             worker = lab.start("worker", *line)
             program = int(wait_until("the program runs", lambda: lines("began"))[0].split()[0])
             pids = {"command": worker.pid, "program": program,
-                    "guard": int(run("pgrep", "-P", str(worker.pid), "program-guard"))}
+                    "witness": int(run("pgrep", "-P", str(worker.pid), "signal-witness"))}
             # The command waits longer for its own signal after a longer program.
             time.sleep(0.8)
+            if receivers == "text":
+                children = run("pgrep", "-P", str(worker.pid), "-f", "echo >>done").split()
+                receivers = " ".join(["command", *(name for name, pid in pids.items() if str(pid) in children)])
             for name in receivers.split():
                 os.kill(pids[name], signal.SIGTERM)
             if handler == slowly:

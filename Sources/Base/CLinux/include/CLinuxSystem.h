@@ -195,6 +195,8 @@ int clinux_keeps_other_session(const char *parent_name, const char *child_name, 
 // Forks a process that waits until `socket` is closed. It then kills the processes of this session that have the mark, the owners of the
 // descriptors that it has got, and what those have started.
 int32_t clinux_start_guard(const char *mark, int *socket);
+// Forks a process that blocks all signals, and only waits until `socket` is closed.
+int32_t clinux_start_witness(const char *command_line, int *socket);
 // For descriptors that have had clinux_kill_on_event. The guard closes them some time after they have lost their owner.
 int clinux_send_to_guard(int socket, int first, int second);
 // A file in memory, without a name. Child processes do not inherit it.

@@ -15,19 +15,14 @@ final class ProcessLauncher: ProgramLauncher {
     private let innerLoss = DescendantNotice()
     private let started = Atomic(0)
     private let processGuard = Mutex<ProcessGuard?>(nil)
+    private let witness = Mutex<SignalWitness?>(nil)
 
     init(_ context: CommandContext) { self.context = context }
 
     var isNested: Bool { !ProcessGuard.supervisors(in: context.environment).isEmpty }
 
     var broadcast: Broadcast {
-        let signals: ProcessSignals? = processGuard.withLock { processGuard in
-            switch processGuard {
-            case .some(let running): running.signals
-            case .none: nil
-            }
-        }
-        guard let signals else { return .unknown }
+        guard let signals = witness.withLock({ $0?.signals }) else { return .unknown }
         let seen = LifeCycle.stopSignals.first { signals.isPending($0) && ($0 != .hangup || !Signal.ignoresHangup) }
         return seen.map(Broadcast.seen) ?? .absent
     }
@@ -38,8 +33,9 @@ final class ProcessLauncher: ProgramLauncher {
 
     func start(_ program: ProgramStart) throws -> any SupervisedProcess {
         let number = started.add(1, ordering: .relaxed).newValue
-        // The fork may fail at the limit on tasks, and is then tried again with the next program.
+        // A fork may fail at the limit on tasks, and is then tried again with the next program.
         processGuard.withLock { if $0 == nil { $0 = try? ProcessGuard(of: mark) } }
+        if program.input != nil { witness.withLock { if $0 == nil { $0 = try? SignalWitness(of: program.command) } } }
         let own = mark.numbered(number)
         let child = try RunningChild(
             program.command, adding: program.variables.merging([own.name: own.value]) { $1 }, input: program.input,
@@ -56,5 +52,8 @@ final class ProcessLauncher: ProgramLauncher {
     func suspendThisProcess() { Signal.suspendThisProcess() }
 
     /// Call it when all programs have ended.
-    func close() { processGuard.withLock { $0 = nil } }
+    func close() {
+        processGuard.withLock { $0 = nil }
+        witness.withLock { $0 = nil }
+    }
 }

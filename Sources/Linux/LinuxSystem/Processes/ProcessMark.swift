@@ -60,9 +60,6 @@ public struct ProcessGuard: ~Copyable, Sendable {
         ProcessTable.children(of: pid).contains { (try? ProcessStatistics(pid: $0).name) == "program-guard" }
     }
 
-    /// The guard blocks all signals, so those that it has been sent stay pending.
-    public var signals: ProcessSignals? { ProcessSignals(pid: pid) }
-
     /// The kernel then kills the program only when the guard has ended too. So the guard still finds the program's children by their parent.
     public borrowing func share(_ killOnExit: borrowing KillOnExit) {
         let ends = killOnExit.ends
