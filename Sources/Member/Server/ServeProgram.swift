@@ -85,7 +85,8 @@ public enum ServeProgram {
         }
         var failure: StartError?
         do throws(StartError) {
-            try settings.backups?.check(isFirstStart: MemberFolder.isFirstStart(in: settings.dataDirectory))
+            try settings.backups?.check()
+            if MemberFolder.isFirstStart(in: settings.dataDirectory) { try settings.checkPeerPorts(knownAt: []) }
             failure = serve(settings, log: log, limits: limits)
         } catch {
             failure = error

@@ -11,7 +11,7 @@ import stat
 import subprocess
 import time
 
-from harness import Lab, expect, run, skip, wait_until
+from harness import Lab, attempt, expect, run, skip, wait_until
 
 
 def listed(lab, directory):
@@ -119,7 +119,15 @@ def test_full_disk(lab):
         member.start()
         wait_until("the backup fails", lambda: member.metrics()["holdfast_backup_failures_total"])
         expect("backups leave the last space of the data directory's disk alone", listed(lab, "shared/backups"), [])
+        expect("`check` names it at once", "last backup has failed" in attempt(lab.holdfast, "check", "--endpoints", member.endpoint).stdout)
         member.kill()
+
+
+def test_unusable_directory(lab: Lab) -> None:
+    member = lab.member().start()
+    member.stop()
+    process = member.launch("--backup-directory", "/dev/null/backups").process
+    expect("it stops a later start too", (process.exit_code(), "--backup-directory" in process.output()), (1, True))
 
 
 def test_rebuilt_cluster(lab: Lab) -> None:

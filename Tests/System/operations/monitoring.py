@@ -133,12 +133,13 @@ def of_cluster(lab, prometheus, dashboard, cluster):
 
 
 def of_single_members(lab, prometheus, overdue, slow):
-    with open("not a directory", "w", encoding="utf-8"):
-        pass
-    # A first start would fail for that directory.
-    overdue.start().stop()
-    member = overdue.start("--backup-directory", "not a directory", "--backup-interval", "1s", "--log-verify-interval", "2s",
+    os.mkdir("mounted")
+    os.symlink("mounted", "disk")
+    member = overdue.start("--backup-directory", "disk/backups", "--backup-interval", "1s", "--log-verify-interval", "2s",
                            "--quota-backend-bytes", "1000000")
+    os.remove("disk")
+    os.symlink("/dev/null", "disk")
+    shutil.rmtree("mounted")
     prometheus.sees(member)
     for value in ["a damaged entry", "after", "it"]:
         member.put("key", value)

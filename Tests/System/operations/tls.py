@@ -8,8 +8,9 @@ from functools import partial
 from pathlib import Path
 from subprocess import CompletedProcess
 
-from harness import Cluster, Lab, Member, attempt, expect, programs, run, wait_until
+from harness import Cluster, Lab, Member, attempt, expect, free_port, programs, run, skip, wait_until
 from harness.certificates import Authority
+from harness.namespaces import private_network
 from harness.writer import Baseline
 
 # Other parts use TLS without connection threads, which is the default on two cores.
@@ -220,3 +221,26 @@ def test_unix_socket(lab: Lab) -> None:
         for program in [lab.holdfast, reference]:
             wait_until(f"{program} prints {reason!r}",
                        partial(is_rejected_for, reason, program, "--endpoints", endpoint, *flags))
+
+
+def test_open_peer_port(lab: Lab) -> None:
+    """The peers' CA allows an http URL only during a change to TLS."""
+    if not private_network():
+        return skip("tls: an open peer port: no network namespace can be made")
+    Authority(lab.folder, "peers").issue("peer")
+    member = lab.member()
+    secure = f"https://{member.host}:{free_port()}"
+    flags = ["--peer-cert-file", "peer.crt", "--peer-key-file", "peer.key", "--peer-trusted-ca-file", "peers.crt",
+             "--listen-peer-urls", f"{secure},http://0.0.0.0:{member.peer_port}"]
+
+    def is_rejected() -> bool:
+        process = member.launch(*flags).process
+        return process.exit_code() == 2 and "--peer-trusted-ca-file: would have no effect" in process.output()
+
+    expect("a new member is rejected, and writes nothing", (is_rejected(), member.directory.exists()), (True, False))
+    member.start().stop()
+    member.start(*flags)
+    holdfast = [lab.holdfast, "--endpoints", member.endpoint, "--timeout", "60s", "member"]
+    run(*holdfast, "update", run(*holdfast, "list").split(",")[0], "--peer-urls", secure)
+    member.stop()
+    expect("so is one that has changed", is_rejected())

@@ -127,9 +127,11 @@ extension MemberStartup {
             log.error("another member already has this --name", ["other": .identifier(other.id)])
             throw Self.otherDirectory(settings.dataDirectory, of: id, named: own.name, settings.name)
         }
-        guard let known = node.raft.configuration.addresses.first(where: { $0.member == id })?.peerURLs,
-            let stated = settings.statedPeerURLs?.map(\.description).sorted(), known.sorted() != stated
-        else { return }
+        guard let known = node.raft.configuration.addresses.first(where: { $0.member == id })?.peerURLs else { return }
+        try settings.checkPeerPorts(knownAt: known)
+        guard let stated = settings.statedPeerURLs?.map(\.description).sorted(), known.sorted() != stated else {
+            return
+        }
         let urls = stated.joined(separator: ",")
         log.warn(
             "the cluster has recorded other peer URLs for this member than its flags give: if its address has changed, run the command on another member",

@@ -3,16 +3,13 @@ internal import ServerConfiguration
 
 extension BackupSettings {
     /// Throws if the member could not make its backups, or not hand them over.
-    ///
-    /// - Parameter isFirstStart: only then is the directory tried. Later, the failure of a disk that the members share must not keep them all from starting.
     @_optimize(none)
-    func check(isFirstStart: Bool) throws(StartError) {
+    func check() throws(StartError) {
         if let command, ProgramPath.find(command, in: [:]) == nil {
             throw StartError(
                 "--backup-command: \(command) is not a file that this user can execute; correct the path or its permissions",
                 code: 1)
         }
-        guard isFirstStart else { return }
         do throws(SystemError) {
             let opened = try Directory.create(directory)
             let name = "trial-\(SystemRandom.seed()).tmp"
@@ -20,7 +17,9 @@ extension BackupSettings {
             try opened.remove(name)
         } catch {
             guard !error.isOutOfSpace else { return }
-            throw StartError("--backup-directory: \(error); name a directory to which this user can write", code: 1)
+            throw StartError(
+                "--backup-directory: \(error); name a directory to which this user can write, or remove the flag to start without backups",
+                code: 1)
         }
     }
 }

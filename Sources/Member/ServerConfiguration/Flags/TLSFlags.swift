@@ -79,7 +79,7 @@ struct TLSFlags {
                 "would have no effect: no URL of --\(listen.rawValue) is https; change them to https, or remove the settings of TLS"
             )
         }
-        // Members that change to TLS one by one listen on both, and need the CA to verify those that they connect to.
+        // For peers the CA alone is checked at the start, against the URLs that the cluster has recorded.
         let requiring =
             dialling == nil
             ? [requirement, authorities] : [requirement, revocations, allowedHosts] + (allowedNames.map { [$0] } ?? [])

@@ -122,6 +122,12 @@ private let foreignComment =
         }
     }
 
+    @Test("an unknown section stops the start, because all its keys would be lost")
+    func unknownSection() throws {
+        let line = try #require(rejection(ofFile: "tuning:\n  snapshot-count: 5\n"))
+        #expect(line.contains("line 1: tuning: is not known"), "\(line)")
+    }
+
     @Test("sections stand for the flags of their keys, and our own flags are keys as well")
     func sections() throws {
         let (settings, _) = try accepted(
