@@ -59,7 +59,7 @@ PARTS = [
     Part("etcd-flags", tests("etcd/flags.py"), after=RELEASE, needs=[*ETCD, "openssl", "python"]),
     Part("ctl", script("etcd/ctl.py"), after=RELEASE, needs=["etcd-3.5"]),
     Part("etcd-files", tests("etcd/files/suite.py"), GATE, after=RELEASE, needs=ETCD,
-         short=["snapshot_files_3_5", "migrate_interrupted_3_5"]),
+         short=["snapshot_files_3_5", "corrupt_alarm", "migrate_interrupted_3_5"]),
 
     Part("chaos", tests("faults/chaos.py"), after=RELEASE),
     Part("chaos-programs", tests("faults/chaos_programs.py"), after=RELEASE, needs=["python", *ETCD]),

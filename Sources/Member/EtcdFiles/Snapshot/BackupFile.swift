@@ -51,6 +51,8 @@ public struct BackupFile: Sendable {
     public let consistentIndex: UInt64
     /// The members that etcd has recorded, each in JSON.
     public internal(set) var etcdMembers: [[UInt8]] = []
+    /// Whether etcd has recorded a CORRUPT alarm for any member. etcd 3.4 does not always name the one whose data is wrong.
+    public internal(set) var hasCorruptAlarm = false
 
     /// Further ones are not read.
     static let etcdMembersMax = 128

@@ -14,6 +14,7 @@ struct EtcdSnapshotReader {
     private var keys = KeyspaceImport(compacted: .nothingCompacted)
     private var leases: [(id: LeaseID, timeToLive: TimeToLive)] = []
     private var isAuthEnabled = false
+    private var hasCorruptAlarm = false
     private var authRevision = AuthRevision.initial
     private var users: [AuthUser] = []
     private var roles: [AuthRole] = []
@@ -51,7 +52,7 @@ struct EtcdSnapshotReader {
         return BackupFile(
             state: state, source: source, revision: revision, clusterID: backup?.header.clusterID, digest: digest,
             statusHash: checksum.value, statusBytes: database.databaseBytes, detachedKeys: detachedKeys,
-            consistentIndex: consistentIndex, etcdMembers: members)
+            consistentIndex: consistentIndex, etcdMembers: members, hasCorruptAlarm: hasCorruptAlarm)
     }
 
     private func ownBackup(through revision: Revision) throws(BackupFileError) -> Backup? {
@@ -141,7 +142,10 @@ struct EtcdSnapshotReader {
             if own == nil { own = BackupReader() }
             own?.add(Array(value))
         case .members: if members.count < BackupFile.etcdMembersMax { members.append(Array(value)) }
-        case .alarm, .auth, .cluster, .membersRemoved, .meta: break
+        case .alarm:
+            guard let record = try? AlarmMember(decoding: key) else { throw malformed }
+            if record.alarm == .corrupt { hasCorruptAlarm = true }
+        case .auth, .cluster, .membersRemoved, .meta: break
         }
     }
 

@@ -74,6 +74,11 @@ enum EtcdImport {
                 "it has topics, unique names or partitions of an earlier Holdfast cluster, and etcd has written since. Use `holdfast snapshot restore` with --keep-registries or --drop-registries"
             )
         }
+        guard !settings.forcesNewCluster || !stored.contents.hasCorruptAlarm || settings.ignoresAlarm else {
+            throw SnapshotError(
+                "its cluster has a CORRUPT alarm, so its data may be wrong. Restore a backup with `holdfast snapshot restore`; if there is none, add --ignore-alarm"
+            )
+        }
         let isFresh = tail.isFromRestore && stored.contents.consistentIndex == tail.lastIndex
         var members = try (isFresh ? tail.firstMembers : stored.contents.etcdMembers).map(address)
         if settings.forcesNewCluster { members.removeAll { $0.member.rawValue != tail.memberID } }

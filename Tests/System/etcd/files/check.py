@@ -203,6 +203,19 @@ def data_directories(lab, etcd):
     expect("--skip-hash-check names the loss", "are lost" in new_member(lab, "behind").restore("stopped", "--skip-hash-check"))
 
 
+def corrupt_alarm(lab, etcd):
+    """After an alarm the database of etcd 3.4 seems to be behind its log, and is rejected for that."""
+    member = new_member(lab, "alarmed", etcd).start()
+    member.put("key")
+    member.call("maintenance/alarm", action="ACTIVATE", alarm="CORRUPT")
+    member.stop()
+    member = new_member(lab, "alarmed")
+    process = member.launch("--force-new-cluster").process
+    expect("a CORRUPT alarm stops --force-new-cluster", (process.exit_code(), "--ignore-alarm" in process.output()), (1, True))
+    expect("the way out works", len(member.start("--force-new-cluster", "--ignore-alarm").keys()), 1)
+    member.stop()
+
+
 def invalid_files(lab):
     whole = pathlib.Path("etcd.db").read_bytes()
     files = [

@@ -11,6 +11,10 @@ def test_snapshot_files_3_5(lab: Lab) -> None:
     check.snapshot_files(lab, etcd_3_5())
 
 
+def test_corrupt_alarm_3_5(lab: Lab) -> None:
+    check.corrupt_alarm(lab, etcd_3_5())
+
+
 def test_migrate_under_load_3_5(lab: Lab) -> None:
     migrate.under_load(lab, etcd_3_5())
 
