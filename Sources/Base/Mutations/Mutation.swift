@@ -331,6 +331,9 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case retriesWithoutPause = 495
     case lostRenewalsWait = 496
     case showsHiddenOwners = 497
+    case topicCoversNestedTopics = 498
+    case clearsCorruptAlarm = 499
+    case disarmsCorruptUnasked = 530
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

@@ -433,6 +433,12 @@
                     seeds: 200)
             case .showsHiddenOwners:
                 Row("a user reads the owners in a namespace that hides them", whole: "permission", seeds: 40)
+            case .topicCoversNestedTopics:
+                Row("a user of `orders` reads the consumers' locks of `orders/eu`", whole: "permission", seeds: 40)
+            case .clearsCorruptAlarm:
+                Row("an operator clears the alarm of a member whose data differs", whole: "register", seeds: 40)
+            case .disarmsCorruptUnasked:
+                Row("`alarm disarm` clears a CORRUPT alarm without --force", whole: "commands", seeds: 100)
             default: nil
             }
         }

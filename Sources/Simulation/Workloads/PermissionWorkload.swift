@@ -10,6 +10,9 @@ package final class PermissionWorkload: Workload {
     private static let secret = "hunter2"
     /// The user may read these claims, but not their owner, which is the secret.
     private static let hiddenClaims = KeyRange.prefix("\0holdfast/unique/c/hidden/")
+    /// The user may use the consumers of the topic `open`. The range also has those of `open/nested`.
+    private static let consumerLocks = KeyRange.prefix("\0holdfast/lock/holdfast/consumers/open/")
+    private static let nestedLock = "holdfast/consumers/open/nested/reader"
     package static let needsNewestLevel = true
     private let host: WorkloadHost
 
@@ -28,6 +31,9 @@ package final class PermissionWorkload: Workload {
         try await retryPreparation { _ = try await hidden.createIfMissing(policy) }
         try await retryPreparation { _ = try await hidden.claim("key", for: Self.secret) }
         try await retryPreparation { try await client.users.grantPermission(.read, on: Self.hiddenClaims, to: "open") }
+        try await retryPreparation {
+            try await client.users.grantPermission(.readAndWrite, on: Self.consumerLocks, to: "open")
+        }
         try await retryPreparation { try await client.users.add("ann", password: "ann") }
         try await retryPreparation { try await client.users.grant("open", to: "ann") }
     }
@@ -55,6 +61,7 @@ package final class PermissionWorkload: Workload {
         try await HoldfastClient.connected(with: configuration) { ann in
             try await worker.takeTurns(every: .milliseconds(300)) {
                 if worker.draw(below: 5) == 0 { return try await useSecret(worker.draw(below: 4), worker.client) }
+                if worker.draw(below: 10) == 0 { return try await readNestedLock(worker, as: ann) }
                 do {
                     let (what, response) = try await attempt(worker, as: ann)
                     if response.firstRange(of: Self.secret.utf8) != nil {
@@ -67,6 +74,25 @@ package final class PermissionWorkload: Workload {
                     // Another process of the same user may have asked for the outcome of this write.
                     host.log("denied: \(error)")
                 }
+            }
+        }
+    }
+
+    private func readNestedLock(_ worker: Worker, as ann: HoldfastClient) async throws {
+        let range = worker.pick([Self.consumerLocks, .prefix(Key("\0holdfast/lock/\(Self.nestedLock)\0"))])
+        let isListed = worker.happens(oneIn: 3)
+        try await worker.client.withLock(Self.nestedLock) { [host] _ in
+            do throws(HoldfastError) {
+                let response =
+                    isListed
+                    ? (try await ann.ask(.inspectLocks, InspectRequest()) as LockListing).encoded()
+                    : (try await ann.ask(.kvRange, RangeRequest(key: range.bounds.key, rangeEnd: range.bounds.end))
+                        as RangeResponse).encoded()
+                if response.firstRange(of: Self.nestedLock.utf8) != nil {
+                    host.violate(.permission, "ann has read the lock of a consumer of another topic")
+                }
+            } catch {
+                guard error.kind == .permissionDenied else { throw error }
             }
         }
     }

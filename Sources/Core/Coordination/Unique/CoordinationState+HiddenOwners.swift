@@ -34,11 +34,11 @@ extension CoordinationState {
 
 extension KeyRange {
     /// - Parameter prefix: a range with an end.
-    fileprivate func hasKeys(in prefix: KeyRange) -> Bool {
+    func hasKeys(in prefix: KeyRange) -> Bool {
         prefix.contains(key) || Self.precedes(key, prefix.key) && contains(prefix.key)
     }
 
-    fileprivate func lies(in prefix: KeyRange) -> Bool {
+    func lies(in prefix: KeyRange) -> Bool {
         prefix.contains(key) && !isOpenEnded && !Self.precedes(prefix.end, end)
     }
 }

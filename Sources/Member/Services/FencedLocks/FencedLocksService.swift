@@ -76,7 +76,7 @@ final class FencedLocksService: Service {
                 "holdfast: a lock name must have 1 to \(FencedLockLimits.nameBytesMax) bytes, none of them zero"
             )
         }
-        try member.requireNestedTopic(of: queue, call)
+        try member.requirePermission(call) { $0.nestedTopicError(queue.range, $1) }
         return queue
     }
 

@@ -91,12 +91,12 @@ extension ServiceHost {
     /// Rejects a read of these keys if the caller has no permission in the state that is about to be read.
     func requireReadable(_ range: KeyRange, _ call: Call) throws(RequestError) {
         try requirePermission(call) { $0.readError(range, $1) }
-        try requireVisibleOwners(range, call)
+        try requireVisibleKeys(range, call)
     }
 
     func requireReadable(_ transaction: Transaction, _ call: Call) throws(RequestError) {
         try requirePermission(call) { $0.readError(transaction, $1) }
-        try requireVisibleOwners(transaction, call)
+        try requireVisibleKeys(transaction, call)
     }
 
     /// The parts of a range of the registries that the caller may read, in ascending order. Lists show only these.

@@ -41,7 +41,7 @@ extension ServiceHost {
         case .auth(.changePassword) where isMigrating: break
         case .transaction, .registry:
             try checkReliable()
-            try requireVisibleOwners(in: command, call)
+            try requireVisibleKeys(in: command, call)
         default: try checkReliable()
         }
         if flags.hasQuotas, try !services.quotas.admits(command, call) { return }

@@ -34,7 +34,9 @@ struct Listings {
         do throws(AuthError) { readable = try state.auth.readableRanges(principal) } catch { throw RequestError(error) }
     }
 
-    func mayRead(_ range: KeyRange) -> Bool { state.auth.readError(range, principal) == nil }
+    func mayRead(_ range: KeyRange) -> Bool {
+        state.auth.readError(range, principal) == nil && state.auth.nestedTopicError(range, principal) == nil
+    }
 
     func first(in range: KeyRange) -> MVCC.KeyValue? { try? view.range(RangeQuery(range, limit: 1)).keyValues.first }
 

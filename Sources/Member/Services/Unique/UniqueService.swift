@@ -91,7 +91,7 @@ final class UniqueService: Service {
         guard member.isAuthEnabled else { return nil }
         let (range, principal) = (ClaimReader.claims(in: namespace), try member.principal(of: call))
         try member.requirePermission(call) { $0.readError(range, $1) }
-        return member.hiddenOwnersError(range, principal).map { (principal?.user.utf8 ?? [], $0) }
+        return member.hiddenKeysError(range, principal).map { (principal?.user.utf8 ?? [], $0) }
     }
 
     private var reader: ClaimReader {

@@ -191,7 +191,7 @@ extension WatchService {
             let principal = try member.principal(of: stream.call)
             stream.user = principal?.user
             if let rejection = member.node.state.auth.readError(range, principal) { return RequestError(rejection) }
-            return member.hiddenOwnersError(range, principal)
+            return member.hiddenKeysError(range, principal)
         } catch {
             return error
         }
@@ -216,7 +216,7 @@ extension WatchService {
                 guard let range = watchers.interest(of: number, of: stream.id)?.range,
                     let reason =
                         (auth.openCallError(range, of: stream.user)
-                        ?? member.hiddenOwnersError(range, stream.user.map { Principal($0, at: auth.revision) }))?
+                        ?? member.hiddenKeysError(range, stream.user.map { Principal($0, at: auth.revision) }))?
                         .rpcText
                 else { continue }
                 watchers.remove(number, of: stream.id)
