@@ -91,6 +91,9 @@ package final class WholeRun: WorkloadSite {
         if let left = world.history(at: try world.configuration().endpoints)?.remainderAfterDeletion() {
             violate(.withinLimits, "after everything was deleted and compacted, the store has \(left)")
         }
+        if world.history(at: try world.configuration().endpoints)?.canClearCorruptAlarm() == true {
+            violate(.sameState, "an operator can clear the CORRUPT alarm of a member whose data differs")
+        }
         checker.checkNotApplied()
         if isMinorityRun { try await checkLeaders() }
     }

@@ -4,6 +4,8 @@ internal import HoldfastAPI
 
 /// Does what an operator and the monitoring do beside the other workloads: reads metrics and listings, and empties shared tables.
 package final class InspectionWorkload: Workload {
+    /// Operators raise alarms for the IDs from 1 to this, which no member has.
+    package static let operatorAlarmsMax = 1 << 30
     package static let needsNewestLevel = true
     package static let needsRoot = true
     private let host: WorkloadHost
@@ -45,7 +47,8 @@ package final class InspectionWorkload: Workload {
             if revision < before { host.violate(.linearizable, "the auth revision is \(revision) after \(before)") }
             authRevision.change { $0 = max($0, revision) }
         case 3:
-            for alarm in try await client.alarms() where alarm.kind != .noSpace {
+            for alarm in try await client.alarms()
+            where alarm.kind != .noSpace && !(1...UInt64(Self.operatorAlarmsMax)).contains(alarm.member.number) {
                 host.violate(.sameState, "the cluster has raised \(alarm)")
             }
         case 4:

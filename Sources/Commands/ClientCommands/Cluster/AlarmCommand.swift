@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import EtcdAPI
 internal import Holdfast
 internal import JSON
@@ -43,7 +47,11 @@ struct AlarmCommand: ResponseCommand {
             guard mustDisarm else { return found }
             let corrupt = found.alarms.filter { $0.alarm == .corrupt }
             // etcdctl has no --force.
-            guard corrupt.isEmpty || isForced || context.dialect == .etcdctl else { throw Self.corruptAlarm }
+            var mayClear = corrupt.isEmpty || isForced || context.dialect == .etcdctl
+            #if Mutations
+                if !mayClear, hasMutation(.disarmsCorruptUnasked) { mayClear = true }
+            #endif
+            guard mayClear else { throw Self.corruptAlarm }
             var all = found
             // A member may reject these, and the others then stay too.
             for (place, alarm) in (corrupt + found.alarms.filter { $0.alarm != .corrupt }).enumerated() {

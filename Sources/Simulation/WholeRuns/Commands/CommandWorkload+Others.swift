@@ -25,7 +25,7 @@ extension CommandWorkload {
 
     func runScript(_ worker: Worker) async throws {
         let script = CommandScript(self, worker)
-        switch worker.draw(below: isRoot(worker) ? 13 : 10) {
+        switch worker.draw(below: isRoot(worker) ? 14 : 10) {
         case 0: try await script.configureTopic()
         case 1: try await script.configureGroup()
         case 2: try await script.configureNamespace()
@@ -38,6 +38,7 @@ extension CommandWorkload {
         case 9: try await script.claimAddress()
         case 10: try await script.setQuota()
         case 11: if !host.hasTinyStore { try await script.audit() }
+        case 12: try await script.disarm()
         default: try await script.manageUser()
         }
     }
