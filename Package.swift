@@ -298,7 +298,7 @@ let tools: [Target] = [
     .unoptimised,
     program(
         "cluster",
-        ["EtcdAPI", "Holdfast", "LinuxSystem", "LocalCluster", "Server", "ServerConfiguration", "PeerTransport"],
+        ["LinuxSystem", "LocalCluster", "Server", "ServerConfiguration", "PeerTransport"],
         path: "cluster/Program"
     )
     .unoptimised.selfContained,

@@ -32,7 +32,8 @@ enum ClusterProgram {
         case .add(let data): emit(try MembershipCommand.add(data: data, credentials, progress: emit))
         case .remove(let member, let data):
             emit(try MembershipCommand.remove(member, data: data, credentials, progress: emit))
-        case .demo(let data): return try Demo.run(on: try ControlCommand.layout(data: data), as: credentials)
+        case .demo(let data):
+            try Demo.run(on: try ControlCommand.layout(data: data), environment: ProgramEnvironment.read())
         case .stop(let data): emit(try ControlCommand.stop(data: data))
         case .help: emit(ClusterCommand.helpText)
         case .serve(let arguments): return ChildEntry.run(arguments, serve)

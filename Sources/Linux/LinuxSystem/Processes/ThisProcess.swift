@@ -28,6 +28,13 @@ public enum ThisProcess {
     /// The number of processors that this process may use.
     public static var processorCount: Int { Int(clinux_processor_count()) }
 
+    /// The absolute path of its program; nil without `/proc`.
+    public static var programPath: String? {
+        guard let resolved = realpath("/proc/self/exe", nil) else { return nil }
+        defer { free(resolved) }
+        return String(cString: resolved)
+    }
+
     /// The size of a memory page.
     public static var pageBytes: Int { Int(clinux_page_size()) }
 
