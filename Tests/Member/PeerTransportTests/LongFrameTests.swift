@@ -66,30 +66,6 @@ import TimeTestKit
         #expect(two.frames.first?.bytes == payload(2, 3_000_000))
     }
 
-    @Test("a peer of an older version gets a long frame whole")
-    func olderPeer() throws {
-        let loop = try EventLoop()
-        let one = try TestMember(1, on: loop)
-        let script = Script()
-        script.onItem = { item, connection in
-            guard case .frame(1, _, let payload) = item, let hello = payload.withUnsafeBytes({ Hello(parsing: $0) })
-            else { return }
-            let response = Hello(
-                sender: PeerIdentity(cluster: 77, member: MemberID(2), store: 1, incarnation: 1, nonce: 5),
-                to: MemberID(1), nonce: 1, inReplyTo: hello.nonce)
-            connection.withOutput { output in
-                Preface(lowestVersion: 2, highestVersion: 2).append(to: &output)
-                FrameHeader.appendFrame(.welcome, group: 0, to: &output) { response.append(to: &$0) }
-            }
-        }
-        let listener = try loop.listen(on: .loopback(port: 0)) { $0.handler = script }
-        one.links.setPeer(MemberID(2), at: listener.address)
-        #expect(try loop.turn { one.events == ["linked 2"] })
-        #expect(one.links.send(payload(3, 3_000_000), kind: .test, group: 5, to: MemberID(2)))
-        #expect(try loop.turn { script.items.count == 3 })
-        #expect(script.items.last == .frame(kind: 16, group: 5, payload: payload(3, 3_000_000)))
-    }
-
     @Test("parts that do not belong together, or claim too much, are a failure and never more than that")
     func assembling() throws {
         func part(_ kind: UInt8, _ total: UInt32, _ bytes: [UInt8]) -> [UInt8] {

@@ -11,9 +11,9 @@ public struct FrameKind: RawRepresentable, Hashable, Sendable {
     static let infoRequest = FrameKind(rawValue: 4)
     /// The response to an inquiry, instead of a welcome.
     static let account = FrameKind(rawValue: 5)
-    /// A part of a long frame. Since version 3.
+    /// A part of a long frame.
     static let part = FrameKind(rawValue: 6)
-    /// Confirms the number of payload bytes of parts that were received since the last confirmation. Sent in the opposite direction, since version 3.
+    /// Confirms the number of payload bytes of parts that were received since the last confirmation. Sent in the opposite direction.
     static let partsTaken = FrameKind(rawValue: 7)
 
     /// Whether users of the transport may send this kind.

@@ -9,11 +9,7 @@ public struct Preface: Hashable, Sendable {
     /// The encoded length: the magic and two big-endian numbers of two bytes.
     public static let byteCount = 12
 
-    public static let current = Preface(lowestVersion: 2, highestVersion: 4)
-    /// The first version that sends long frames in parts.
-    static let versionWithParts: UInt16 = 3
-    /// The first version whose members know the health reports of replicas.
-    public static let versionWithHealthReports: UInt16 = 4
+    public static let current = Preface(lowestVersion: 4, highestVersion: 4)
 
     public var lowestVersion: UInt16
     public var highestVersion: UInt16

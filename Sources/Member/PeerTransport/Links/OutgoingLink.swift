@@ -30,8 +30,6 @@ final class OutgoingLink: ConnectionHandler {
     private var decoder = FrameDecoder()
     /// Frames that wait while a long frame is sent in parts.
     private var queue = FrameQueue()
-    /// The version that both sides use; 0 until it is known.
-    private(set) var version: UInt16 = 0
     /// Payload bytes of parts that the peer has not confirmed.
     private var partsUnderWay = 0
     private var backoff: Backoff
@@ -75,7 +73,7 @@ final class OutgoingLink: ConnectionHandler {
             return false
         }
         var count = 0
-        if version >= Preface.versionWithParts, precedence.waits(behind: queue) {
+        if precedence.waits(behind: queue) {
             var payload: [UInt8] = []
             if case .inOrder(let bytes) = precedence { payload.reserveCapacity(bytes) }
             encode(&payload)
@@ -198,7 +196,6 @@ extension OutgoingLink {
         links.watchForSilence(connection)
         decoder = FrameDecoder()
         queue = FrameQueue()
-        version = 0
         partsUnderWay = 0
         let nonce = links.random.next()
         let hello = Hello(sender: links.identity, to: member, nonce: nonce, inReplyTo: 0)
@@ -258,10 +255,9 @@ extension OutgoingLink {
     private func take(_ item: FrameDecoder.Item) {
         switch item {
         case .preface(let preface):
-            guard let version = preface.commonVersion(with: .current) else {
+            guard preface.commonVersion(with: .current) != nil else {
                 return greetingFailed("\(HandshakeError.noCommonVersion)", rejection: .noCommonVersion)
             }
-            self.version = version
         case .frame(let header, let payload):
             if case .linked(let connection, _) = phase, header.kind == .partsTaken {
                 return partsTaken(payload, on: connection)

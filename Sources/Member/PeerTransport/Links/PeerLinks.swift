@@ -108,9 +108,6 @@ extension PeerLinks {
     /// The address of the latest attempt. When the link is established, that is where the peer was reached.
     public func place(of member: MemberID) -> PeerEndpoint? { outgoing[member]?.place }
 
-    /// The protocol version of the link to the peer; 0 without one.
-    public func version(of member: MemberID) -> UInt16 { outgoing[member]?.version ?? 0 }
-
     /// Bytes that are waiting to be sent to the peer.
     public func pendingBytes(to member: MemberID) -> Int { outgoing[member]?.pendingBytes ?? 0 }
 

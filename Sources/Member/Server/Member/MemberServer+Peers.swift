@@ -141,7 +141,6 @@ extension MemberServer {
     }
 
     func send(_ envelope: PeerEnvelope) {
-        if case .health = envelope.message, links.version(of: envelope.to) < Preface.versionWithHealthReports { return }
         links.send(kind: Self.replicaFrame, group: Self.group, to: envelope.to, envelope.message.precedence) {
             envelope.message.encode(into: &$0)
         }
