@@ -194,6 +194,8 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case endedWaitStaysCounted = 336
     case eachWriteOpensClientID = 337
     case judgesLevelByOldState = 338
+    case followerLeavesFloorToLeader = 500
+    case servesBelowFloor = 501
     case loginTimeoutEndsStream = 339
     case staleTokenDecidesAllAttempts = 340
     case failedCommitWaitsForMessage = 341

@@ -107,6 +107,9 @@
                 Row(
                     "the feature level rises without a request, so that no member can go back", whole: "upgrade",
                     seeds: 40)
+            case .followerLeavesFloorToLeader:
+                Row("a follower below feature level 6 does not request the rise", whole: "upgrade", seeds: 40)
+            case .servesBelowFloor: Row("a member below feature level 6 serves clients", whole: "upgrade", seeds: 40)
             case .endedWaitStaysCounted:
                 Row(
                     "a wait for a lock that its client has ended still counts against the user's share",

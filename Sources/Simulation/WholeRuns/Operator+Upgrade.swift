@@ -9,6 +9,29 @@ internal import Workloads
 
 /// A rolling upgrade during the faults. A member that gets an entry which its release does not know stops, and that fails the run.
 extension Operator {
+    /// The previous release may have left its cluster below the floor. One member of this release must raise it, whichever member leads.
+    func riseToFloor() async throws {
+        let level = world.options.levelBeforeUpgrade
+        guard level < CommandSet.floor else { return }
+        try await waitForLevel(level, "all members have the previous release")
+        // It waits, and E3 fails if it is applied too early.
+        async let write = world.withClient { try await $0.grantLease(timeToLive: .seconds(10)) }
+        try await sleep(for: .milliseconds(500))
+        world.restart(world.memberNames[0]) { $0.olderLevel = nil }
+        try await waitForLevel(CommandSet.floor, "a member has this release")
+        _ = try? await write
+    }
+
+    private func waitForLevel(_ wanted: UInt32, _ situation: String) async throws {
+        let end = world.elapsed + .seconds(60)
+        while case let level = world.history?.moments.last?.featureLevel ?? 0, level != wanted {
+            if level > wanted || world.elapsed > end {
+                return world.violate(.e2, "the feature level is \(level), although \(situation)")
+            }
+            try await sleep(for: .milliseconds(100))
+        }
+    }
+
     func upgrade(within time: Duration) async throws {
         let (names, level) = (world.memberNames, world.options.levelBeforeUpgrade)
         // The first member goes back once.
@@ -19,25 +42,25 @@ extension Operator {
             world.restart(name) { $0.olderLevel = isPrevious ? level : nil }
         }
         try await faults
-        try await expectLevel(of: .before(level: level + 1), after: .upgradeFinish, "a member has the previous release")
+        try await expectLevel(Command.featureLevel - 1, after: .upgradeFinish, "a member has the previous release")
         world.restart(names[names.count - 1]) { $0.olderLevel = nil }
         try await world.injectFaults(for: time / 4)
-        try await expectLevel(of: .before(level: level + 1), after: .upgradeStatus, "the upgrade was not finished")
-        try await expectLevel(of: .current, after: .upgradeFinish, "the upgrade was finished")
+        try await expectLevel(Command.featureLevel - 1, after: .upgradeStatus, "the upgrade was not finished")
+        try await expectLevel(Command.featureLevel, after: .upgradeFinish, "the upgrade was finished")
         try await world.injectFaults(for: time / 4)
     }
 
     private func expectLevel(
-        of release: CommandSet, after method: Method<UpgradeRequest, UpgradeResponse>, _ situation: String
+        _ wanted: UInt32, after method: Method<UpgradeRequest, UpgradeResponse>, _ situation: String
     ) async throws {
         let end = world.elapsed + .seconds(60)
         try await world.withRecoveredCluster { client in
             while true {
                 _ = try? await client.ask(method, UpgradeRequest()) as UpgradeResponse
                 let level = (try? await client.ask(.upgradeStatus, UpgradeRequest()) as UpgradeResponse)?.featureLevel
-                if level == UInt64(release.level) { return }
-                if level ?? 0 > release.level || world.elapsed > end {
-                    let invariant: Invariant = release == .current ? .e2 : .e1
+                if level == UInt64(wanted) { return }
+                if level ?? 0 > wanted || world.elapsed > end {
+                    let invariant: Invariant = wanted == Command.featureLevel ? .e2 : .e1
                     return world.violate(invariant, "the feature level is \(level ?? 0), although \(situation)")
                 }
                 try await sleep(for: .milliseconds(500))
@@ -47,9 +70,9 @@ extension Operator {
 }
 
 extension RunOptions {
-    /// That of the second 0.1.0, or of a later release.
+    /// The level of a cluster that runs the previous release. An earlier upgrade may not have been finished.
     var levelBeforeUpgrade: UInt32 {
         var random = stream(named: "release")
-        return random.pick(Array(4..<Command.featureLevel))
+        return random.pick([CommandSet.floor - 1, Command.featureLevel - 1])
     }
 }

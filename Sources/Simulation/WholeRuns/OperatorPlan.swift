@@ -52,8 +52,8 @@ enum OperatorPlan: String, CaseIterable, Sendable {
         }
         if self == .fullStore { features.quotaBytes = random.pick([4 << 10, 16 << 10, 64 << 10]) }
         features.olderLevel = self == .upgrade ? options.levelBeforeUpgrade : nil
-        // The previous release rejects further clients. A restore to a moment applies the log with the real limit.
-        if self != .upgrade, self != .archive, options.has(.fewClientIDs) {
+        // A restore to a moment applies the log with the real limit.
+        if self != .archive, options.has(.fewClientIDs) {
             features.clientIDsMax = random.pick([4, 8])
         }
     }

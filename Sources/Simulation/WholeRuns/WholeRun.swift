@@ -70,6 +70,7 @@ package final class WholeRun: WorkloadSite {
         for (place, name) in world.memberNames.enumerated() where composition.hasUnequalLimits && place % 2 == 1 {
             world.restart(name) { $0.flags.append("--max-request-bytes=\(UnequalLimitsWorkload.lowerLimit)") }
         }
+        if plan == .upgrade { try await Operator(run: self, workloads: workloads).riseToFloor() }
         try await world.withRecoveredCluster { client in
             try await workloads.prepare(client)
             if composition.authenticates { try await enableAuthentication(client) }
@@ -147,7 +148,6 @@ package final class WholeRun: WorkloadSite {
     package var restrictedUser: HoldfastClient.Configuration.User? { composition.isRestricted ? Self.application : nil }
 
     package func keepsPromises(of type: any Workload.Type) -> Bool {
-        if type.needsNewestLevel, plan == .upgrade { return false }
         guard recovery.value.hasBegun else { return true }
         // Tokens and names begin again in a cluster that was rebuilt.
         return plan == .mirrorOfRebuiltSite

@@ -4,7 +4,6 @@ internal import HoldfastAPI
 
 /// Changes roles, users, quotas and namespaces under a lock, and again with its token after the release, beside valid ones.
 package final class FencedChangeWorkload: Workload {
-    package static let needsNewestLevel = true
     package static let needsRoot = true
     private let host: WorkloadHost
     private let lastName = Guarded(0)

@@ -6,7 +6,6 @@ internal import HoldfastAPI
 package final class InspectionWorkload: Workload {
     /// Operators raise alarms for the IDs from 1 to this, which no member has.
     package static let operatorAlarmsMax = 1 << 30
-    package static let needsNewestLevel = true
     package static let needsRoot = true
     private let host: WorkloadHost
     private let authRevision = Guarded<UInt64>(0)

@@ -6,7 +6,6 @@ internal import Protobuf
 /// Adds items and messages and holds locks. Then it lists them at any one member, as root and as a user who may read few of them.
 package final class ListingWorkload: Workload {
     package static let needsAuthentication = true
-    package static let needsNewestLevel = true
     /// The guest may read only the first two.
     private static let queues = ["listed/open/a", "listed/open/a/b", "listed/closed"]
     private static let topic = "listed"

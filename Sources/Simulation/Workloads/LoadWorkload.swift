@@ -59,11 +59,8 @@ package final class LoadWorkload: Workload {
         roundsMax = lags ? 20 : 10
     }
 
-    /// The group begins by number, because a cluster of the previous release cannot follow load.
     package func prepare(_ client: HoldfastClient) async throws {
-        var settings = usual
-        (settings.balance, settings.splits, settings.round) = (.count, false, nil)
-        try await client.partitions(of: "shop").configure(settings)
+        try await client.partitions(of: "shop").configure(usual)
     }
 
     package func work(_ worker: Worker) async throws {

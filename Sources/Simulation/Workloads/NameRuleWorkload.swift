@@ -4,7 +4,6 @@ package import HoldfastAPI
 /// Lets all rules of a namespace meet, on a few short names. The simulator compares each entry with its model of names.
 package final class NameRuleWorkload: Workload {
     package static let survivesRecovery = true
-    package static let needsNewestLevel = true
     package static let needsRoot = true
 
     private let host: WorkloadHost

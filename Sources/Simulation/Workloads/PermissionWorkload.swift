@@ -13,7 +13,6 @@ package final class PermissionWorkload: Workload {
     /// The user may use the consumers of the topic `open`. The range also has those of `open/nested`.
     private static let consumerLocks = KeyRange.prefix("\0holdfast/lock/holdfast/consumers/open/")
     private static let nestedLock = "holdfast/consumers/open/nested/reader"
-    package static let needsNewestLevel = true
     private let host: WorkloadHost
 
     package init(_ host: WorkloadHost) { self.host = host }

@@ -10,7 +10,6 @@ package final class QueueWorkload: Workload {
     /// The first never gives up on an item.
     private static let queues: [(name: Key, attempts: Int)] = [("q/mail", 1_000), ("q/mail/urgent", 3)]
 
-    package static let needsNewestLevel = true
     private let host: WorkloadHost
     private let hasOperator: Bool
     /// Whether the first queue has them.

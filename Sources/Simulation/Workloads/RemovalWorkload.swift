@@ -4,7 +4,6 @@ internal import HoldfastAPI
 
 /// Creates topics, groups, feeds, namespaces and queues with new names, uses each once, and removes what can be removed.
 package final class RemovalWorkload: Workload {
-    package static let needsNewestLevel = true
     private let host: WorkloadHost
     private let lastName = Guarded(0)
 

@@ -13,7 +13,6 @@ package final class RequestIDWorkload: Workload {
         var (added, tried) = (0, 0)
     }
 
-    package static let needsNewestLevel = true
     /// Too long for a stored result.
     private static let holder = Value(String(repeating: "x", count: 4_200))
     private let host: WorkloadHost

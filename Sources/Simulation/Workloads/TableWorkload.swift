@@ -75,17 +75,12 @@ package final class TableWorkload: Workload {
 
     /// Requests go to the members in turn.
     private func compareHashes(_ client: HoldfastClient) async throws {
-        // The feature level decides what a hash covers.
-        func level() async throws -> UInt64 { try await client.ask(.upgradeStatus, UpgradeRequest()).featureLevel }
-        let (first, revision) = (try await level(), try await client.status().revision.number)
+        let revision = try await client.status().revision.number
         for _ in 0..<3 {
             guard let found: HashKVResponse = try? await client.ask(.hashKV, HashKVRequest(revision: revision)) else {
                 continue
             }
-            guard try await level() == first else { return }
-            let other = hashes.change {
-                $0.updateValue(found.hash, forKey: [revision, found.compactRevision, Int64(first)])
-            }
+            let other = hashes.change { $0.updateValue(found.hash, forKey: [revision, found.compactRevision]) }
             if other ?? found.hash != found.hash { host.violate(.sameState, "revision \(revision) has two hashes") }
         }
     }

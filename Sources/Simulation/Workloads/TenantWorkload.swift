@@ -7,7 +7,6 @@ package final class TenantWorkload: Workload {
     /// An item and its marks.
     private static let keysPerItem = 3
     package static let needsRoot = true
-    package static let needsNewestLevel = true
     private let host: WorkloadHost
     private let lastItem = Guarded(0)
 

@@ -204,9 +204,6 @@ import Testing
                 LogEntry(index: UInt64(index), term: 1, stamp: 0, kind: .command(.publish(attributes))), to: &state)
         }
         #expect(state.members.members.map(\.name) == ["y", "z"])
-        #expect(state.members.featureLevel(of: [3, 7]) == 3)
-        #expect(state.members.featureLevel(of: [3, 7, 9]) == nil)
-        #expect(state.members.featureLevel(of: []) == nil)
         state.configure(index: 4, term: 1, stamp: 0, memberIDs: [9, 3])
         #expect(state.members.members.map(\.id) == [3])
         #expect(state.revision == .initial)

@@ -8,27 +8,23 @@ import Testing
 @Suite("Writes of one turn share an entry") struct WriteEntriesTests {
     private let keys = (0..<12).map { "k\($0)" }
 
-    private func cluster(_ commandSet: CommandSet = .current) throws
+    private func cluster() throws
         -> (cluster: SimulatedCluster, leader: MemberID, followers: [MemberID])
     {
-        var options = SimulatedCluster.smallOptions
-        options.commandSet = commandSet
-        var led = try SimulatedCluster.led(options: options)
+        var led = try SimulatedCluster.led()
         led.cluster.run(milliseconds: 500)
-        try #require(led.cluster[led.leader]?.state.featureLevel == commandSet.level)
+        try #require(led.cluster[led.leader]?.state.featureLevel == Command.featureLevel)
         return led
     }
 
-    @Test(arguments: [CommandSet.current, .before(level: Feature.batches.level)], [false, true])
-    func `each has its own revision, and below the feature level its own entry`(set: CommandSet, isForwarded: Bool)
-        throws
-    {
-        var (cluster, leader, followers) = try cluster(set)
+    @Test(arguments: [false, true])
+    func `each has its own revision`(isForwarded: Bool) throws {
+        var (cluster, leader, followers) = try cluster()
         let before = try #require(cluster[leader]).state.appliedIndex
         let writes = cluster.putAll(keys, at: isForwarded ? followers[0] : leader)
         #expect(cluster.run(milliseconds: 1_000) { $0.history.pending.isEmpty && $0.isLevel })
         #expect(writes.map(cluster.revision) == Array(2...13))
-        #expect(cluster[leader]?.state.appliedIndex == before + (set == .current ? 1 : 12))
+        #expect(cluster[leader]?.state.appliedIndex == before + 1)
         try cluster.checkHistory(at: leader)
     }
 

@@ -135,6 +135,7 @@ import Testing
         try prepare(earlier)
         let member = try MemberInMemory(after: earlier, settles: false)
         let read = try member.request(.kvRange, RangeRequest(key: key, serializable: true))
+        member.host.enqueue(notice: .stepDown(for: .seconds(3_600)))
         member.settle()
         #expect(read.status == .ok && member.host.node.raft.leader == nil)
     }

@@ -18,7 +18,7 @@ import Testing
         case none, storeQuota, memoryLimit, tenantQuota, rate, noPermission, expiredToken, noSpace, corruptMember
         case corruptCluster, migrationTarget, mirrorTarget, learner, lowFeatureLevel, staleFencingToken
         case repeatedRequestID, reusedRequestID, forgottenRequestID, noLeader, fullQueue, stopping
-        case joining, catchingUp, cutOff, estimatedMemory
+        case belowFloor, joining, catchingUp, cutOff, estimatedMemory
 
         // A new error of the store, a registry, the users or the replica does not compile until it has a condition here, or is named as one
         // that only its request can cause.
@@ -63,7 +63,7 @@ import Testing
             switch reason {
             case .noLeader, .timedOutBeforeHandOver: [.noLeader, .cutOff, .joining]
             case .tooManyRequests, .diskFull: [.fullQueue]
-            case .featureLevel: [.lowFeatureLevel]
+            case .featureLevel: [.lowFeatureLevel, .belowFloor]
             case .stopping, .timedOut, .leaderLost: [.stopping]
             case .tooLarge, .membership: []
             }
@@ -85,7 +85,7 @@ import Testing
             case .staleFencingToken: "STALE_TOKEN"
             case .reusedRequestID: "OPID_MISMATCH"
             case .forgottenRequestID: "OPID_FORGOTTEN"
-            case .noLeader, .cutOff: "timed out"
+            case .noLeader, .cutOff, .belowFloor: "timed out"
             case .joining: "is joining"
             case .catchingUp: "user name is empty"
             case .fullQueue, .estimatedMemory: "too many requests"
@@ -99,6 +99,11 @@ import Testing
             let local: Set<AnyMethod> = [.inspectCluster, .operationsTime, .defragment, .hash, .hashKV]
             return switch self {
             case .joining: probes
+            case .belowFloor:
+                probes.union([
+                    .inspectCluster, .memberList, .memberAdd, .memberUpdate, .moveLeader, .alarm, .authStatus,
+                    .leaseKeepAlive, .snapshot, .upgradeStatus, .migrationStatus,
+                ])
             case .catchingUp: probes.union([.authStatus, .migrationStatus, .authenticate, .inspectCluster])
             case .corruptMember:
                 probes.union(local).union([
@@ -142,7 +147,10 @@ import Testing
 
     /// A member in the condition, and a token for the calls.
     private func member(in condition: Condition) throws -> (MemberInMemory, token: [UInt8]?) {
-        let older = CommandSet.withoutLongCommands(shortCommandBytesMax: 1 << 20)
+        if condition == .belowFloor {
+            return (try MemberInMemory(commandSet: .earlier(level: CommandSet.floor, clusterLevel: 5)), nil)
+        }
+        let older = CommandSet.earlier(level: CommandSet.floor, clusterLevel: CommandSet.floor)
         var member = try MemberInMemory(
             voters: condition == .noLeader ? 3 : 1, commandSet: condition == .lowFeatureLevel ? older : .current,
             joins: condition == .joining)
@@ -185,7 +193,7 @@ import Testing
             member.settle()
         case .lowFeatureLevel: member = try MemberInMemory(after: member)
         case .none, .learner, .staleFencingToken, .repeatedRequestID, .reusedRequestID,
-            .forgottenRequestID, .noLeader, .joining, .fullQueue, .stopping:
+            .forgottenRequestID, .noLeader, .joining, .fullQueue, .stopping, .belowFloor:
             break
         }
         return (member, token)

@@ -1,9 +1,9 @@
 /// What a method needs of the member that serves it.
 public struct MemberRequirements: OptionSet, Hashable, Sendable {
-    public let rawValue: UInt8
+    public let rawValue: UInt16
 
     @inlinable @inline(__always)
-    public init(rawValue: UInt8) { self.rawValue = rawValue }
+    public init(rawValue: UInt16) { self.rawValue = rawValue }
 
     /// The member is not joining: it is an initial member, or it has received the state of its cluster. Calls wait for this.
     @inlinable public static var joined: Self { Self(rawValue: 1) }
@@ -21,11 +21,13 @@ public struct MemberRequirements: OptionSet, Hashable, Sendable {
     @inlinable public static var intactData: Self { Self(rawValue: 64) }
     /// A linearizable read precedes each call. For changes whose permission is not checked when they are applied.
     @inlinable public static var currentState: Self { Self(rawValue: 128) }
+    /// The cluster has at least feature level 6. Calls wait for this, unless members of older releases hold the level back.
+    @inlinable public static var floor: Self { Self(rawValue: 256) }
 
     /// For the methods with which operators inspect and repair a cluster.
     public static let administration: Self = [.joined, .permissions, .voter]
     /// For changes that go through the log.
-    public static let write: Self = administration.union([.noMigration, .noCorruptAlarm])
+    public static let write: Self = administration.union([.noMigration, .noCorruptAlarm, .floor])
     /// For responses from the member's state.
     public static let read: Self = write.union(.localData)
 }

@@ -45,7 +45,7 @@ extension AnyMethod {
     /// Its service rejects a corrupt member, unless the call ignores the alarm.
     public static let snapshot = Method<SnapshotRequest, SnapshotResponse>(
         "/etcdserverpb.Maintenance/Snapshot", .serverStreaming, json: .etcd(["/v3/maintenance/snapshot"]), page: .none,
-        access: .root, effect: .read, needs: .read.subtracting([.noCorruptAlarm, .voter]))
+        access: .root, effect: .read, needs: .read.subtracting([.noCorruptAlarm, .voter, .floor]))
     public static let moveLeader = Method<MoveLeaderRequest, MoveLeaderResponse>(
         "/etcdserverpb.Maintenance/MoveLeader", .unary, json: .etcd(["/v3/maintenance/transfer-leadership"]),
         page: .none,

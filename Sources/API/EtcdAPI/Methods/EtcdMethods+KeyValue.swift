@@ -30,7 +30,8 @@ extension AnyMethod {
 
     public static let watch = Method<WatchRequest, WatchResponse>(
         "/etcdserverpb.Watch/Watch", .bidirectional, json: .etcd(["/v3/watch"]), page: .none,
-        access: .byContents, effect: .read, needs: [.joined, .localData, .permissions, .noMigration, .intactData])
+        access: .byContents, effect: .read,
+        needs: [.joined, .localData, .permissions, .noMigration, .intactData, .floor])
 }
 
 /// etcdserverpb.Lease.
@@ -49,7 +50,7 @@ extension AnyMethod {
         access: .byContents, effect: .conditionalWrite, needs: .write)
     public static let leaseKeepAlive = Method<LeaseKeepAliveRequest, LeaseKeepAliveResponse>(
         "/etcdserverpb.Lease/LeaseKeepAlive", .bidirectional, json: .etcd(["/v3/lease/keepalive"]), page: .none,
-        access: .anyUser, effect: .plainWrite, needs: .read.subtracting(.noCorruptAlarm))
+        access: .anyUser, effect: .plainWrite, needs: .read.subtracting([.noCorruptAlarm, .floor]))
     public static let leaseTimeToLive = Method<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse>(
         "/etcdserverpb.Lease/LeaseTimeToLive", .unary,
         json: .etcd(["/v3/lease/timetolive", "/v3/kv/lease/timetolive"]), page: .none,

@@ -158,10 +158,10 @@ extension AnyMethod {
         access: .everybody, effect: .read, needs: [.joined, .voter])
     public static let migrationApply = Method<MigrationApplyRequest, MigrationResponse>(
         "/holdfast.v1.Migration/Apply", .unary, json: .standard, page: .none,
-        access: .root, effect: .plainWrite, needs: .administration)
+        access: .root, effect: .plainWrite, needs: .administration.union(.floor))
     public static let migrationDigest = Method<MigrationDigestRequest, MigrationDigestResponse>(
         "/holdfast.v1.Migration/Digest", .unary, json: .standard, page: .none,
-        access: .root, effect: .read, needs: .administration)
+        access: .root, effect: .read, needs: .administration.union(.floor))
     public static let migrationRules = Method<MigrationRulesRequest, MigrationRulesResponse>(
         "/holdfast.v1.Migration/Rules", .unary, json: .standard, page: .none,
         access: .root, effect: .read, needs: .read)

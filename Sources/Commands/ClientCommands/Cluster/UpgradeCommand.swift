@@ -38,10 +38,10 @@ struct UpgradeCommand: ClientCommand {
         }
         let response: UpgradeResponse
         do {
-            response = try await askAnyMember(context)
+            response = try await ask(context)
         } catch let error as HoldfastError where error.code == .unsupported {
             throw CommandError(
-                "a member at these endpoints runs an older release, or etcd: upgrade it, or ask another member. Nothing was changed."
+                "the server at these endpoints has no feature levels: it is etcd, or older than 0.3.0. Nothing was changed."
             )
         } catch let error as HoldfastError where finishes {
             let isCertain = [.failedPrecondition, .permissionDenied, .staleToken].contains(error.code)
@@ -68,20 +68,6 @@ struct UpgradeCommand: ClientCommand {
         "no member runs the release of this command, which has feature level \(Command.featureLevel). Upgrade the members first, or finish with the `holdfast` of their release.\nNothing was changed."
     )
 
-    /// The first release knows neither call.
-    private func askAnyMember(_ context: CommandContext) async throws -> UpgradeResponse {
-        do {
-            return try await ask(context)
-        } catch let error as HoldfastError where error.code == .unsupported && !finishes {
-            for endpoint in context.options.endpoints {
-                var single = context
-                single.options.endpoints = [endpoint]
-                if let response = try? await ask(single) { return response }
-            }
-            throw error
-        }
-    }
-
     /// Both calls can be repeated.
     private func ask(_ context: CommandContext) async throws -> UpgradeResponse {
         try await context.withClient {
@@ -95,8 +81,12 @@ struct UpgradeCommand: ClientCommand {
         let older = response.members.filter { $0.featureLevel < newest }.map {
             $0.memberName.isEmpty ? String($0.id, radix: 16) : $0.memberName
         }
+        let belowFloor = response.members.filter { (1..<UInt64(CommandSet.floor)).contains($0.featureLevel) }.map(
+            \.memberName)
         let advice =
-            if response.featureLevel >= newest, !older.isEmpty {
+            if response.featureLevel < CommandSet.floor, !belowFloor.isEmpty {
+                "members of this release serve no clients below level \(CommandSet.floor); upgrade or remove: \(belowFloor.joined(separator: ", "))"
+            } else if response.featureLevel >= newest, !older.isEmpty {
                 "not started with a release that has it: \(older.joined(separator: ", "))"
             } else if response.featureLevel >= newest {
                 "no upgrade is in progress"

@@ -126,12 +126,6 @@ enum CommandFormat {
     /// The highest level that introduced a kind.
     static let newestKindLevel = Kind.allCases.map(featureLevel).max() ?? Command.firstFeatureLevel
 
-    /// The level of the first release.
-    static let firstReleaseLevel: UInt32 = 2
-
-    /// The maximum length that every release can log, if it is configured for it: 8 MiB, less what a replica puts before a command.
-    static let shortCommandBytesMax = 8 << 20 - 1 << 10
-
     enum PutFlags {
         static let returnsPrevious: UInt8 = 1
         static let ignoresValue: UInt8 = 2

@@ -2,70 +2,51 @@ internal import Bytes
 
 /// The commands that a release knows, and the feature level that each of them needs.
 public struct CommandSet: Hashable, Sendable {
+    /// The lowest feature level at which a member serves clients.
+    public static let floor: UInt32 = 6
+
     /// The highest feature level that the release supports.
     public let level: UInt32
     /// The highest level that any command in this set needs.
     public let newestLevel: UInt32
-    /// The leader raises every cluster to this level as soon as every member supports it. After an upgrade, higher levels wait for the operator:
-    /// until then, members can go back to an older release.
+    /// Every cluster rises to this level as soon as every member supports it. After an upgrade, higher levels wait for the operator:
+    /// until then, members can go back to the previous release.
     public let levelRaisedAtOnce: UInt32
-    /// An encoded command longer than this needs ``Feature/longCommands``.
-    public let shortCommandBytesMax: Int
+    /// The level that a new cluster gets.
+    public let levelOfNewCluster: UInt32
     /// Whether commands about leases count as introduced with `newestLevel`, for upgrade tests.
     private let countsLeasesAsNewest: Bool
 
     /// The commands of this release.
-    public static let current = CommandSet(shortCommandBytesMax: CommandFormat.shortCommandBytesMax)
+    public static let current = CommandSet(
+        level: Command.featureLevel, newestLevel: Command.featureLevel, levelRaisedAtOnce: floor,
+        levelOfNewCluster: Command.featureLevel, countsLeasesAsNewest: false)
 
     /// Two consecutive releases for upgrade tests with commands that clients already send: as if the newer one had introduced those about leases.
     /// The older one stops at them.
-    public static let olderInRehearsal = CommandSet(
-        level: Command.featureLevel, newestLevel: Command.featureLevel + 1, countsLeasesAsNewest: true)
-    public static let newerInRehearsal = CommandSet(
-        level: Command.featureLevel + 1, newestLevel: Command.featureLevel + 1, countsLeasesAsNewest: true)
+    public static let olderInRehearsal = inRehearsal(level: Command.featureLevel)
+    public static let newerInRehearsal = inRehearsal(level: Command.featureLevel + 1)
 
-    /// The release before a feature level, for upgrade tests. It stops at newer commands.
-    public static func before(level: UInt32) -> CommandSet {
-        CommandSet(level: level - 1, newestLevel: Command.featureLevel, countsLeasesAsNewest: false)
+    private static func inRehearsal(level: UInt32) -> CommandSet {
+        CommandSet(
+            level: level, newestLevel: Command.featureLevel + 1, levelRaisedAtOnce: level, levelOfNewCluster: level,
+            countsLeasesAsNewest: true)
     }
 
-    /// The commands of this release with another limit for short commands, to test long commands with short ones.
-    public static func current(shortCommandBytesMax: Int) -> CommandSet {
-        CommandSet(shortCommandBytesMax: shortCommandBytesMax)
-    }
-
-    /// The release before long commands, for tests with ``current(shortCommandBytesMax:)``.
-    public static func withoutLongCommands(shortCommandBytesMax: Int) -> CommandSet {
-        CommandSet(shortCommandBytesMax: shortCommandBytesMax, level: CommandFormat.firstReleaseLevel)
-    }
-
-    private init(shortCommandBytesMax: Int, level: UInt32 = Command.featureLevel) {
-        self.level = level
-        newestLevel = level
-        levelRaisedAtOnce = CommandFormat.firstReleaseLevel
-        self.shortCommandBytesMax = shortCommandBytesMax
-        countsLeasesAsNewest = false
-    }
-
-    private init(level: UInt32, newestLevel: UInt32, countsLeasesAsNewest: Bool) {
-        self.level = level
-        self.newestLevel = newestLevel
-        levelRaisedAtOnce = level
-        shortCommandBytesMax = CommandFormat.shortCommandBytesMax
-        self.countsLeasesAsNewest = countsLeasesAsNewest
-    }
-
-    /// Whether a cluster with this feature level may log every command of at most this length, whatever its kind.
-    @inlinable
-    public func allowsEverything(at featureLevel: UInt32, bytesMax: Int) -> Bool {
-        featureLevel >= newestLevel && (bytesMax <= shortCommandBytesMax || featureLevel >= Feature.longCommands.level)
+    /// An earlier release, for upgrade tests. It stops at newer commands.
+    ///
+    /// - Parameter clusterLevel: the level at which it keeps its cluster, as if an upgrade to it had not been finished.
+    public static func earlier(level: UInt32, clusterLevel: UInt32) -> CommandSet {
+        CommandSet(
+            level: level, newestLevel: Command.featureLevel, levelRaisedAtOnce: clusterLevel,
+            levelOfNewCluster: clusterLevel, countsLeasesAsNewest: false)
     }
 
     /// The feature level that a cluster needs before the encoded command may be logged; 0 for bytes that are not a command.
     public func levelNeeded(by command: ArraySlice<UInt8>) -> UInt32 {
         command.withUnsafeBytes { bytes in
             var reader = CommandReader(cursor: ByteCursor(bytes))
-            var needed: UInt32 = bytes.count > shortCommandBytesMax ? Feature.longCommands.level : 0
+            var needed: UInt32 = 0
             while let kind = (try? reader.byte()).flatMap(CommandFormat.Kind.init(rawValue:)) {
                 needed = max(needed, levelNeeded(by: kind))
                 guard (try? reader.byte()) != nil, reader.skipsToCommand(behind: kind) else { break }

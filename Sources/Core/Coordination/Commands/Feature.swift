@@ -2,11 +2,6 @@
 ///
 /// The behaviour below each level stays in the code: logs that were written at that level are applied again at every start.
 public enum Feature: CaseIterable, Sendable {
-    /// Commands longer than ``CommandSet/shortCommandBytesMax``. Older releases store no entries of that length.
-    case longCommands
-    /// Leaders regularly report where their log ends. Older members would log a warning for each message.
-    case logEndReports
-
     /// An approved plan stores the previous owners of the partitions, for a rollback.
     case partitionRollback
     /// Members report their state to each other for the overview. Older members would log a warning for each report.
@@ -70,8 +65,6 @@ public enum Feature: CaseIterable, Sendable {
     case shortQueueIDs
     /// The entry that configures an audited range merges its settings and checks the size of all ranges. A clearing has its own action.
     case auditRules
-    /// Members of this level send reports of their health.
-    case healthReports
     /// A new cluster gets an ID that its restored copies keep.
     case dataID
     /// A cluster that is restored with its revisions names the history that it continues.
@@ -112,7 +105,6 @@ public enum Feature: CaseIterable, Sendable {
     @inlinable
     public var level: UInt32 {
         switch self {
-        case .longCommands, .logEndReports: 3
         case .partitionRollback, .memberReports: 4
         case .batches, .snapshotChunks, .timeOfDay, .reclaim, .unicodeNames, .partitionLoad, .reusableRequestIDs,
             .lastingConfirmations, .nestedLockNames, .queueDraining, .queueItemTokens, .fullMirrors, .takeoverHistory,
@@ -121,7 +113,7 @@ public enum Feature: CaseIterable, Sendable {
         case .delayPerHolder, .partitionSuccessors, .nameRules, .replacementByLoad, .exactQuotas,
             .revisionForCompaction, .raisedAuthRevision, .reclaimKeys, .checkpointsOfCopies, .dataBelowLocks,
             .leasesOfOwners, .promptRetention, .hashWithoutRegistries, .transactionsOfCommitsRunOnce, .semaphoresWait,
-            .dataID, .predecessors, .healthReports, .auditRules, .shortQueueIDs, .outcomesAfterTakeover,
+            .dataID, .predecessors, .auditRules, .shortQueueIDs, .outcomesAfterTakeover,
             .offsetsAfterEtcd, .randomClientIDs, .timelines, .inheritedLocks, .removedNamesOfAnyExpiry,
             .consumersInFullStore, .commitsOfDeletedTopics, .takeoverKeepsRevisions:
             6

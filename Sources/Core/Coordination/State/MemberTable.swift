@@ -95,14 +95,4 @@ public struct MemberTable: Hashable, Sendable {
         let place = place(ids, id)
         return place < ids.count && ids[place] == id
     }
-
-    /// The highest feature level that all of `ids` support; nil if one of them has not published its own.
-    public func featureLevel(of ids: [UInt64]) -> UInt32? {
-        var lowest: UInt32?
-        for id in ids {
-            guard let level = self[id]?.featureLevel else { return nil }
-            lowest = min(lowest ?? level, level)
-        }
-        return lowest
-    }
 }

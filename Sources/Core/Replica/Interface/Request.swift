@@ -42,6 +42,9 @@ public struct Request: Sendable {
     public var requiresLeader: Bool
     /// Whether it is admitted when the requests of clients have reached their limits. Otherwise a flood of puts could end leases.
     public var usesReserve = false
+    /// Whether a read or write waits until the cluster's feature level has reached the floor. It is rejected with
+    /// ``RequestFailureReason/featureLevel(needed:heldBackBy:)`` if members hold the level back.
+    public var needsFloor = false
     /// For a write that its member has checked against the state at this index; otherwise 0. It is rejected with
     /// ``RequestFailureReason/noLeader`` unless the member leads with this commit index, and can append it at once.
     /// If it is then committed, no other leader had changed that state, so the check needs no linearizable read.

@@ -3,7 +3,7 @@
 #endif
 
 internal import Coordination
-internal import Raft
+public import Raft
 
 /// Limits the commands in the log to those that every member supports.
 ///
@@ -14,7 +14,26 @@ internal import Raft
 ///
 /// After an upgrade the level stays, so that members can go back to the older release, until an operator requests the raise at any member.
 /// That request is a write of ``Coordination/Command/raiseFeatureLevel(_:)``. It is held until the member's own raise has been applied.
+///
+/// Below ``Coordination/CommandSet/floor`` every member requests the raise by itself, because a leader of 0.3.0 does not.
 extension ReplicaNode {
+    /// Whether the cluster's feature level, as far as this member has applied the log, is too low to serve clients.
+    @inline(__always)
+    public var isBelowFloor: Bool { state.featureLevel < CommandSet.floor }
+
+    /// The other members that last ran a release without the floor's level.
+    public var membersBelowFloor: [MemberID] {
+        raft.configuration.members.filter {
+            $0 != id && state.members[$0.rawValue]?.featureLevel ?? .max < CommandSet.floor
+        }
+    }
+
+    /// A member whose state lacks its own start has not caught up, and knows neither the level nor the other members.
+    private var isCatchingUp: Bool { state.members[id.rawValue] != attributes }
+
+    /// Members are recorded soon after a leader is elected.
+    private var isLeaderNew: Bool { levelRequests.isLeaderNew(at: ticks, electionTicks: options.electionTicks) }
+
     /// The level that the cluster gets without a request. A new cluster has no older release to go back to.
     private var automaticFeatureLevel: UInt32 {
         #if Mutations
@@ -22,16 +41,27 @@ extension ReplicaNode {
                 return options.commandSet.level
             }
         #endif
-        return options.finishesUpgrades || state.featureLevel == Command.firstFeatureLevel
-            ? options.commandSet.level : options.commandSet.levelRaisedAtOnce
+        if options.finishesUpgrades { return options.commandSet.level }
+        return state.featureLevel == Command.firstFeatureLevel
+            ? options.commandSet.levelOfNewCluster : options.commandSet.levelRaisedAtOnce
     }
 
-    /// Raises the cluster's feature level as far as requested, if all members, learners included, are recorded as supporting it.
+    /// The highest level that all members, learners included, are recorded as supporting.
+    ///
+    /// A member that was never recorded does not keep a cluster below the floor, where it would serve nobody.
+    private var commonFeatureLevel: UInt32? {
+        let members = raft.configuration.members
+        let levels = members.compactMap { state.members[$0.rawValue]?.featureLevel }
+        return levels.count == members.count || (isBelowFloor && !isLeaderNew) ? levels.min() : nil
+    }
+
+    /// Raises the cluster's feature level as far as requested, if the members support it.
     mutating func keepFeatureLevel(_ effects: inout Effects) {
         if levelRequests.wanted > 0 { levelRequests.keepWanted(by: pending.held.requests) }
         let wanted = max(automaticFeatureLevel, levelRequests.wanted)
-        guard state.featureLevel < wanted, mode == .serving, !isDiskFull,
-            let common = state.members.featureLevel(of: raft.configuration.members.map(\.rawValue))
+        guard state.featureLevel < wanted, mode == .serving, !isDiskFull, !isCatchingUp,
+            let common = commonFeatureLevel,
+            common >= min(wanted, CommandSet.floor)
         else { return }
         // A request that was forwarded to the leader may be lost, so it is repeated once per election timeout.
         if !raft.facts.isLeader, ticks % UInt64(options.electionTicks) < Self.housekeepingTicks {
@@ -42,7 +72,10 @@ extension ReplicaNode {
         if raft.facts.isLeader {
             guard raft.mayServeReads, raft.transferTarget == nil else { return }
             if proposeOwn(.raiseFeatureLevel(level), &effects) != nil { levelRequests.recordSent(level) }
-        } else if level <= levelRequests.wanted, let leader = reachableLeader {
+        } else if level <= levelRequests.wanted || isBelowFloor, let leader = reachableLeader {
+            #if Mutations
+                if isBelowFloor, hasMutation(.followerLeavesFloorToLeader) { return }
+            #endif
             forwardOwn(.raiseFeatureLevel(level), to: leader, &effects)
             levelRequests.recordSent(level)
         }
@@ -60,7 +93,7 @@ extension ReplicaNode {
     /// Whether every member supports the command.
     @inline(__always)
     func mayLog(_ command: ArraySlice<UInt8>) -> Bool {
-        if options.commandSet.allowsEverything(at: state.featureLevel, bytesMax: command.count) { return true }
+        if state.featureLevel >= options.commandSet.newestLevel { return true }
         let isKnown = options.commandSet.levelNeeded(by: command) <= state.featureLevel
         #if Mutations
             if !isKnown, hasMutation(.ignoresFeatureLevel) { return true }
@@ -71,12 +104,14 @@ extension ReplicaNode {
     /// Returns the writes that every member supports. Rejects the others, or holds them if the level will be raised soon.
     @inline(__always)
     mutating func withholdNewKinds(from writes: [Request], _ effects: inout Effects) -> [Request] {
-        let longest = writes.reduce(0) { max($0, $1.commandBytes) }
-        if options.commandSet.allowsEverything(at: state.featureLevel, bytesMax: longest) { return writes }
+        if state.featureLevel >= options.commandSet.newestLevel { return writes }
         var allowed: [Request] = []
         for request in writes {
             guard case .write(let command) = request.operation else { continue }
-            if let level = Command.featureLevelRaised(by: command), level > state.featureLevel {
+            let raised = Command.featureLevelRaised(by: command)
+            if isBelowFloor, request.needsFloor || raised != nil || !mayLog(command) {
+                withholdBelowFloor(request, &effects)
+            } else if let level = raised, level > state.featureLevel {
                 withhold(request, level, raises: true, &effects)
             } else if !mayLog(command) {
                 withhold(request, options.commandSet.levelNeeded(by: command), raises: false, &effects)
@@ -87,13 +122,17 @@ extension ReplicaNode {
         return allowed
     }
 
+    /// Holds the request while the rise to the floor is expected, and otherwise rejects it.
+    mutating func withholdBelowFloor(_ request: Request, _ effects: inout Effects) {
+        let behind = membersBelowFloor
+        guard !isCatchingUp, !isLeaderNew, !behind.isEmpty else { return hold([request], &effects) }
+        effects.reject(request.id, .featureLevel(needed: CommandSet.floor, heldBackBy: behind))
+    }
+
     private mutating func withhold(_ request: Request, _ level: UInt32, raises: Bool, _ effects: inout Effects) {
         let behind = raft.configuration.members.filter { (state.members[$0.rawValue]?.featureLevel ?? 0) < level }
-        // Members are recorded soon after a leader is elected. So a new cluster holds requests that it will support in a moment.
-        let isNew = levelRequests.isLeaderNew(at: ticks, electionTicks: options.electionTicks)
-        let isExpected = behind.allSatisfy { isNew && state.members[$0.rawValue] == nil }
-        // A member whose state lacks its own release has not caught up, and knows neither the level nor the other members.
-        var isCatchingUp = level <= options.commandSet.level && (state.members[id.rawValue]?.featureLevel ?? 0) < level
+        let isExpected = behind.allSatisfy { isLeaderNew && state.members[$0.rawValue] == nil }
+        var isCatchingUp = level <= options.commandSet.level && self.isCatchingUp
         #if Mutations
             if isCatchingUp, hasMutation(.judgesLevelByOldState) { isCatchingUp = false }
         #endif

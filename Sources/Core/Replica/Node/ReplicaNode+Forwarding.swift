@@ -31,6 +31,8 @@ extension ReplicaNode {
             isTaken = wanted.dropped.isEmpty
             invariant(isTaken || wanted.accepted.isEmpty, "no part of a rejected forward was appended")
             carryOut(wanted, &effects)
+            // The forward may be the rise to the floor, and the time of day precedes the first request of a client.
+            if isBelowFloor { keepTimeOfDay(&effects) }
         }
         if !isTaken {
             let rejection = ForwardError(term: forward.term, incarnationID: last.incarnationID, sequences: sequences)

@@ -64,7 +64,6 @@ extension ReplicaNode {
         guard raft.mayServeReads, raft.transferTarget == nil, mode == .serving, !raft.configuration.isJoint,
             !isCommitStalled,
             let move = health.placement.move(from: id, in: raft.term, ranking, statuses: raft.memberStatuses, at: now)
-                ?? moveToEarlierRelease(ranking)
         else { return }
         transferLeadership(to: move.to, because: move.reason, &effects)
     }
@@ -129,42 +128,12 @@ extension ReplicaNode {
 
     // MARK: Transfers
 
-    private func hasSlowDisk(_ report: HealthReport) -> Bool {
-        .microseconds(report.flushMicroseconds) >= health.monitor.election / 4
-    }
-
-    /// It sends no reports, but is probably better than a member that is known to be slow. They take turns after a failed offer.
-    private var voterOfEarlierRelease: MemberID? {
-        let voters = raft.memberStatuses.filter { status in
-            let member = status.member
-            return member != id && status.isCaughtUp && raft.configuration.isVoter(member)
-                && peers.isConnected(to: member)
-                && state.members[member.rawValue]?.featureLevel ?? .max < Feature.healthReports.level
-                && !state.alarms.isCorrupt(member.rawValue)
-        }
-        return voters.isEmpty ? nil : voters[(health.offers?.count ?? 0) % voters.count].member
-    }
-
-    /// A transfer that fails stops writes, so the time between offers doubles.
-    private mutating func moveToEarlierRelease(_ ranking: VoterRanking) -> LeaderMove? {
-        if health.offers?.term != raft.term { health.offers = nil }
-        let able = ranking.reports.filter { $0.key == id || $0.value.isEligible }
-        guard health.offers?.nextAt ?? now <= now, able.values.allSatisfy(hasSlowDisk),
-            let target = voterOfEarlierRelease
-        else { return nil }
-        let count = health.offers?.count ?? 0
-        health.offers = (raft.term, count + 1, now + health.monitor.election * (4 << min(count, 7)))
-        return LeaderMove(from: id, to: target, term: raft.term, reason: .slowDisk)
-    }
-
     /// Tells the core where its own transfers go.
     private mutating func chooseSuccessor() {
         raft.succession = Succession()
         guard options.reportsHealth, raft.facts.isLeader else { return }
         let statuses = raft.memberStatuses
-        let best = ranking.candidates(for: id, among: statuses).first
-        raft.succession.successor =
-            best.flatMap { health.monitor[$0] }.map(hasSlowDisk) == true ? voterOfEarlierRelease ?? best : best
+        raft.succession.successor = ranking.candidates(for: id, among: statuses).first
         let others = statuses.filter { $0.member != id && $0.isRecentlyActive && raft.configuration.isVoter($0.member) }
         // The core acts when a flush has taken an election timeout.
         let own = max(health.monitor.election, .microseconds(ownHealth.flushMicroseconds))

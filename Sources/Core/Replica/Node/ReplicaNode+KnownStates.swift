@@ -32,14 +32,9 @@ extension ReplicaNode {
     }
 
     /// A leader sends no acknowledgements from which others could learn where its log ends, so it reports that itself.
-    ///
-    /// Members below this feature level do not support the message and would log a warning each time.
     mutating func reportOwnState(_ effects: inout Effects) {
         guard raft.facts.isLeader, setBackGuard.recordOwnEnd(durableEnd) else { return }
-        for member in peers.connected
-        where state.members[member.rawValue]?.featureLevel ?? 0 >= Feature.logEndReports.level {
-            sendKnownState(to: member, &effects)
-        }
+        for member in peers.connected { sendKnownState(to: member, &effects) }
     }
 
     private var durableEnd: LogEnd { LogEnd(raft.term(at: raft.durableIndex) ?? .zero, raft.durableIndex) }

@@ -79,10 +79,9 @@ extension ReplicaNode {
                 return command
             #endif
         }
-        let allowsBatches = state.allows(.batches)
         let entries = WriteEntries.make(
             commands, from: nextHeader(count: writes.count),
-            bytesMax: allowsBatches ? min(WriteEntries.batchBytesMax, storage.options.entryBytesMax) : 0)
+            bytesMax: isBelowFloor ? 0 : min(WriteEntries.batchBytesMax, storage.options.entryBytesMax))
         if leader == id {
             propose(writes, entries, &effects)
         } else {
@@ -193,6 +192,11 @@ extension ReplicaNode {
 
     /// Requests the index at which these reads are linearizable, once for all of them.
     private mutating func ask(_ requests: [Request], _ effects: inout Effects) {
+        var requests = requests
+        if isBelowFloor {
+            for request in requests where request.needsFloor { withholdBelowFloor(request, &effects) }
+            requests.removeAll(where: \.needsFloor)
+        }
         guard !requests.isEmpty else { return }
         let number = pending.wait(forReads: requests)
         consensus(.read(ReadID(origin: id.rawValue, number: number)), &effects)

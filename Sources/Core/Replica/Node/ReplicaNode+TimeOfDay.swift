@@ -27,11 +27,11 @@ extension ReplicaNode {
 
     /// Whether every member knows the entry. A member that has just started may lead before it has applied the entry that shows it.
     private var knowsTimeOfDay: Bool {
-        state.allows(.timeOfDay)
+        !isBelowFloor
             || raft.unappliedEntries.contains { entry in
                 let command = entry.payload.dropFirst(ProposalHeader.byteCount)
                 return entry.kind == .command
-                    && Command.featureLevelRaised(by: command) ?? 0 >= Feature.timeOfDay.level
+                    && Command.featureLevelRaised(by: command) ?? 0 >= CommandSet.floor
             }
     }
 }

@@ -14,9 +14,6 @@ struct HealthState: Sendable {
     /// The last one that has succeeded.
     var lastMove: LeaderMove?
 
-    /// How often this member has offered the leadership of a term to one of an earlier release, and when it may do so again.
-    var offers: (term: Term, count: Int, nextAt: Instant)?
-
     init(election: Duration) {
         (monitor, placement) = (HealthMonitor(election: election), LeaderPlacement(election: election))
     }

@@ -9,7 +9,7 @@ enum WriteEntries {
     /// Larger batches would save nothing more, and delay the responses to their first writes.
     static let batchBytesMax = 128 << 10
 
-    /// - Parameter bytesMax: the longest payload with several commands; 0 if the cluster's feature level has no batches.
+    /// - Parameter bytesMax: the longest payload with several commands; 0 for an entry per command.
     static func make(_ commands: [ArraySlice<UInt8>], from first: ProposalHeader, bytesMax: Int) -> [Proposal] {
         var (entries, header, start) = ([Proposal](), first, 0)
         while start < commands.count {

@@ -25,7 +25,7 @@ struct HealthProbes: MemberPart {
             session.respond(request, given: facts)
             return
         }
-        host.submit(.read, deadline: loop.now + Self.probeTimeout) { [self] reply in
+        host.submit(.read, deadline: loop.now + Self.probeTimeout, needsFloor: true) { [self] reply in
             switch reply {
             // For Kubernetes, whose services and drains need ready pods also while the cluster is a mirror.
             case .readable
@@ -33,7 +33,8 @@ struct HealthProbes: MemberPart {
                 facts.linearizableRead = .failed(
                     reason: "no clients are served until a migration has finished, or a mirror takes over")
             case .readable: facts.linearizableRead = .succeeded
-            case .rejected(let rejection): facts.linearizableRead = .failed(reason: RequestError(rejection).message)
+            case .rejected(let rejection):
+                facts.linearizableRead = .failed(reason: host.requestError(for: rejection).message)
             case .applied, .configuration, .leader:
                 facts.linearizableRead = .failed(reason: "the read has the result of another request")
             }

@@ -198,6 +198,7 @@ final class ClusterReporter: MemberPart {
         if host.condition.isJoining {
             report.problems.append(Finding(.warning, "\(MemberCondition.joiningText). If this lasts, read its log."))
         }
+        if let problem = host.floorProblem { report.problems.append(Finding(.critical, "\(problem).")) }
         let facts = member.health.facts()
         if let reason = facts.diskFullReason {
             report.problems.append(Finding(.critical, "\(reason), so it rejects writes. Free disk space."))

@@ -11,7 +11,7 @@ internal import Replica
 /// What keeps a member from serving every method. The dispatch of calls, the probes, the status, the page and the backups all ask this.
 public struct MemberCondition {
     /// Empty for a healthy voter.
-    public private(set) var unmet: MemberRequirements = [.joined, .localData, .permissions]
+    public private(set) var unmet: MemberRequirements = [.joined, .localData, .permissions, .floor]
 
     /// Whether the member began with the cluster. Its state is then never empty by mistake, only behind.
     private let isInitialMember: Bool
@@ -52,17 +52,21 @@ public struct MemberCondition {
 
     /// Call this after each change of the replica. It takes no node, because that would be copied.
     @inline(__always)
-    mutating func update(isMigrating: Bool, alarms: AlarmTable, of id: MemberID) {
+    mutating func update(isMigrating: Bool, isBelowFloor: Bool, alarms: AlarmTable, of id: MemberID) {
         unmet.formIntersection([.joined, .localData, .permissions])
         if isLearner { unmet.insert(.voter) }
         if isMigrating { unmet.insert(.noMigration) }
+        if isBelowFloor { unmet.insert(.floor) }
+        #if Mutations
+            if isBelowFloor, hasMutation(.servesBelowFloor) { unmet.remove(.floor) }
+        #endif
         if alarms.isCorrupt(id.rawValue) {
             unmet.insert(.noCorruptAlarm)
             if alarms.doubtsData(of: id.rawValue) { unmet.insert(.intactData) }
         }
     }
 
-    /// Updates the requirements that stay met for the rest of the process, once they are met. Call ``update(isMigrating:alarms:of:)`` next.
+    /// Updates the requirements that stay met for the rest of the process, once they are met. Call ``update(isMigrating:isBelowFloor:alarms:of:)`` next.
     mutating func followStart(_ node: ReplicaNode) {
         // The entry that records this directory was committed after the directory was created.
         if node.state.members[node.id.rawValue]?.incarnation.storeID == node.storeID { isConfirmed = true }
@@ -89,7 +93,7 @@ extension RequestError {
             self.init(.notSupportedForLearner)
         } else if unmet.contains(.permissions) {
             self = .memberIsStarting
-        } else if !unmet.isDisjoint(with: [.joined, .localData]) {
+        } else if !unmet.isDisjoint(with: [.joined, .localData, .floor]) {
             // What the state says about migrations and alarms may be long outdated.
             return nil
         } else if unmet.contains(.noMigration) {

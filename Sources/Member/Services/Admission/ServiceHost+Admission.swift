@@ -122,12 +122,13 @@ extension ServiceHost {
         if condition.isJoining, services.rules[index].effect == .login {
             deadline = min(deadline, loop.now + .seconds(1))
         }
-        let read = submit(.read, deadline: deadline, requiresLeader: call.requiresLeader) {
+        let needsFloor = services.rules[index].needs.contains(.floor)
+        let read = submit(.read, deadline: deadline, requiresLeader: call.requiresLeader, needsFloor: needsFloor) {
             [unowned self] reply in
             guard case .rejected(let reason) = reply else { return proceed(call, hasRead: true) }
             metrics.rejected(isProposal: false, reason)
             let isLate = reason == .timedOut || reason == .timedOutBeforeHandOver
-            var error = isLate && condition.isJoining ? .memberIsJoining : RequestError(reason)
+            var error = isLate && condition.isJoining ? .memberIsJoining : requestError(for: reason)
             error.outcome = .notApplied
             failDeferred(call, error)
         }
@@ -167,7 +168,7 @@ extension ServiceHost {
         unmetAtLastTurn = now
         if now.subtracting(before).contains(.intactData) { services.watch.endAll(.corruptData) }
         // A member without a leader completes no read, but it may have replayed its log.
-        let gained = before.subtracting(now).intersection([.joined, .localData])
+        let gained = before.subtracting(now).intersection([.joined, .localData, .floor])
         guard !gained.isEmpty else { return }
         // The commit index is stored with the next entry. Without one, the member would be joining again after a restart.
         if gained.contains(.joined) { submit(.write(command: Command.stamp.encode())) }

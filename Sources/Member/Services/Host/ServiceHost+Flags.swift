@@ -22,7 +22,8 @@ extension ServiceHost {
     /// Call this after each change of the replica.
     func readFlags() {
         if condition.isStarting { followStart() }
-        condition.update(isMigrating: node.state.isMigrating, alarms: node.state.alarms, of: id)
+        condition.update(
+            isMigrating: node.state.isMigrating, isBelowFloor: node.isBelowFloor, alarms: node.state.alarms, of: id)
         flags = ReplicaFlags(
             isAuthEnabled: node.state.auth.isEnabled,
             mayBeBehindToken: node.state.auth.revision != .initial || !node.raft.isLeader,

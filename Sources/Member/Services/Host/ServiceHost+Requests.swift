@@ -142,7 +142,7 @@ extension ServiceHost {
     @discardableResult
     public func submit(
         _ operation: Request.Operation, deadline: Instant? = nil, requiresLeader: Bool = false,
-        usesReserve: Bool = false, checkedAt: UInt64 = 0,
+        usesReserve: Bool = false, needsFloor: Bool = false, checkedAt: UInt64 = 0,
         then completion: @escaping (Reply) -> Void = { _ in }
     ) -> RequestID {
         internalRequests &+= 1
@@ -152,7 +152,7 @@ extension ServiceHost {
         var request = Request(
             id: id, operation: operation, deadline: deadline ?? loop.now + requestTimeout,
             requiresLeader: requiresLeader)
-        (request.usesReserve, request.checkedAt) = (usesReserve, checkedAt)
+        (request.usesReserve, request.needsFloor, request.checkedAt) = (usesReserve, needsFloor, checkedAt)
         inputs.append(request)
         loop.requestTurn()
         return id
@@ -192,7 +192,7 @@ extension ServiceHost {
     ) throws(RequestError) {
         switch (completion, reply) {
         case (.reply(let body), _): try body(reply)
-        case (_, .rejected(let rejection)): throw RequestError(rejection)
+        case (_, .rejected(let rejection)): throw requestError(for: rejection)
         case (.response, .applied(let outcome)): try respond(outcome, call)
         case (.write(let body), .applied(let outcome)): try body(outcome)
         case (.read(let body), .readable):

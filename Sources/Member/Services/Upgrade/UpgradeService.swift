@@ -28,11 +28,13 @@ final class UpgradeService: Service {
             .raiseFeatureLevel(level), call,
             .reply { [unowned self] reply throws(RequestError) in
                 guard case .rejected(let reason) = reply else { return respond(call) }
-                var error = RequestError(reason)
+                var error = member.requestError(for: reason)
                 // The raise is an entry of its own, which may be applied although this write never was.
                 if case .featureLevel(_, let behind) = reason {
                     let names = behind.compactMap { member.node.state.members[$0.rawValue]?.name }
-                    if !names.isEmpty { error.message += " (\(names.joined(separator: ", ")))" }
+                    if !names.isEmpty, !member.node.isBelowFloor {
+                        error.message += " (\(names.joined(separator: ", ")))"
+                    }
                 } else {
                     error.outcome = .unknown
                 }

@@ -1,4 +1,5 @@
 internal import Determinism
+internal import Replica
 
 /// Members with two releases in one cluster. The older one does not know the lease commands, and stops if it has to apply one.
 final class RollingUpgrade: WorldPart {
@@ -10,7 +11,13 @@ final class RollingUpgrade: WorldPart {
         guard let plan = world.options.upgrade else { return }
         for (index, moment) in plan.moments.enumerated() {
             members[index].isOlderRelease = true
-            world.schedule(at: Instant(nanoseconds: moment)) { self.upgrade(self.members[index]) }
+            world.schedule(at: Instant(nanoseconds: moment)) {
+                // Below the floor a member that was never recorded does not count, so a new cluster begins with one release.
+                let isNew = self.members.allSatisfy { $0.process?.replica.isBelowFloor ?? true }
+                for member in isNew ? self.members : [self.members[index]] where member.isOlderRelease {
+                    self.upgrade(member)
+                }
+            }
         }
     }
 

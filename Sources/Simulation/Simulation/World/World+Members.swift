@@ -109,6 +109,12 @@ extension World {
     }
 
     func step(_ member: SimulatedMember, _ input: Replica.Input) {
+        var input = input
+        // As the services of a member do.
+        if case .requests(var requests) = input {
+            for index in requests.indices { requests[index].needsFloor = true }
+            input = .requests(requests)
+        }
         guard
             let effects = member.process?.replica.step(
                 input, now: member.reading(at: now), boottime: member.clock.boottime(at: Instant(nanoseconds: now)))

@@ -42,10 +42,7 @@ extension LibraryCallWorkload {
         try await scope.client.withCache(of: scope.relative(range)) { event in
             heard.change { $0.append(scope.absolute(event)) }
         } _: { cache in
-            let lackedID = cache.history == 0
             try await worker.pause(upTo: .seconds(3))
-            // The ID comes some entries after an upgrade, and a member that is behind learns it later still.
-            let hasLearntID = lackedID && cache.history != 0
             let (revision, all, events) = (cache.revision.number, cache.all, heard.value)
             guard cache.revision.number == revision else { return }
             worker.expect(
@@ -54,13 +51,9 @@ extension LibraryCallWorkload {
             ) { history in
                 let first = window.revisions.lowerBound
                 let expected = history.keys.events(in: range, after: first, through: revision)
-                // An upgrade gives the history an ID, and the cache then reads all keys again.
-                let isUpgraded = window.applied.contains {
-                    if case .raiseFeatureLevel = $0.command { true } else { false }
-                }
                 let isComplete = events.isEmpty || expected.firstRange(of: events) != nil
                 return history.keys.messages(in: range, at: revision) == all.map(scope.absolute)
-                    && (isComplete || isUpgraded || hasLearntID || history.moments[history.now].compacted.users > first)
+                    && (isComplete || history.moments[history.now].compacted.users > first)
             }
         }
     }

@@ -76,10 +76,7 @@ extension CommandWorkload {
     private func clear(beside holder: HeldLock, _ worker: Worker) async throws {
         let isOwn = worker.happens(oneIn: 3)
         let call = CommandLineCall(["lock", holder.name, "--clear"], changesData: true) { window in
-            let mayBeTooOld =
-                window.history?.moments[window.moments].contains { $0.featureLevel < Feature.delayPerHolder.level }
-                == true
-            return window.lacks(holder.key) ? nil : [isOwn ? .done() : .failed] + (mayBeTooOld ? [.failed] : [])
+            window.lacks(holder.key) ? nil : [isOwn ? .done() : .failed]
         }
         try await run(call, worker, variables: isOwn ? ["HOLDFAST_FENCE": "\(holder.token)"] : [:])
     }

@@ -49,15 +49,7 @@ extension CommandWorkload {
         default: words = ["release"] + name + [change.owner]
         }
         return call(words, changesData: true) { [change] window in
-            // Below this level a rename would drop the claim's terms, so the member does not propose it.
-            let hasOldRules =
-                window.history?.moments[window.moments].contains { $0.featureLevel < Feature.nameRules.level } == true
-            let hasTerms = claims(window).compactMap { $0?.record }.contains {
-                $0.owner.string == change.owner && ($0.lease != .none || $0.expires != 0 || !$0.metadata.isEmpty)
-            }
-            let results = window.claims(after: change)
-            if results.isEmpty, change.action == .rename, hasOldRules, hasTerms { return [.failed] }
-            return results.map { claims in
+            window.claims(after: change).map { claims in
                 guard let claims else { return .failed }
                 guard words[0] == "claim", let claim = claims.first else { return .done() }
                 return .done(

@@ -14,10 +14,8 @@ final class CommandWorkload: ModelWorkload {
         "LIMIT: the quota", "unsupported",
     ]
 
-    /// An import that an outage has stopped, and a removal during an upgrade.
-    private static let interruptions = [
-        "rows are done, and more may be", "the removal of a namespace needs feature level",
-    ]
+    /// An import that an outage has stopped.
+    private static let interruption = "rows are done, and more may be"
 
     let host: WorkloadHost
     /// The commands that have not ended.
@@ -73,7 +71,7 @@ final class CommandWorkload: ModelWorkload {
             }
         }
         let isOutage =
-            Self.outages.contains { errors.contains(": \($0)") } || Self.interruptions.contains(where: errors.contains)
+            Self.outages.contains { errors.contains(": \($0)") } || errors.contains(Self.interruption)
         guard code != 1 || !isOutage else {
             host.logFailure(HoldfastError(.unavailable, .unknown, summary))
             return nil

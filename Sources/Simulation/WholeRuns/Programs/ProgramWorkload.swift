@@ -13,7 +13,6 @@ final class ProgramWorkload: Workload {
     }
 
     static let survivesRecovery = true
-    static let needsNewestLevel = true
     static let name = "programs"
 
     let host: WorkloadHost

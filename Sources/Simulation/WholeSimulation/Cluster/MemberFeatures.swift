@@ -11,7 +11,7 @@ package struct MemberFeatures: Sendable {
     /// `--quota-backend-bytes`; nil for its default.
     package var quotaBytes: Int?
     package var clientIDsMax = ClientRequestLimits.clientsMax
-    /// The feature level of the release that the member has; nil for this release.
+    /// For a member with the previous release, the level at which it keeps its cluster; nil for this release.
     package var olderLevel: UInt32?
     /// The most items in a page, and in the part of a job that one turn does.
     package var sliceMax = Int.max
@@ -52,7 +52,9 @@ package struct MemberFeatures: Sendable {
             (replica.retainedEntriesMax, replica.snapshotChunkBytes) = (retainedEntries, 16_384)
             replica.clientIDsMax = clientIDsMax
             if sliceMax < .max { (replica.applyBudget, replica.keyBytesKept) = (4 * sliceMax, 100 * sliceMax) }
-            if let olderLevel { replica.commandSet = .before(level: olderLevel + 1) }
+            if let olderLevel {
+                replica.commandSet = .earlier(level: Command.featureLevel - 1, clusterLevel: olderLevel)
+            }
         }
         limits.storage = { [drawn = storage] storage in
             (storage.segmentBytes, storage.entryBytesMax) = (drawn.segmentBytes, drawn.entryBytesMax)

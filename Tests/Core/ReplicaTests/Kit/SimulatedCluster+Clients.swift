@@ -58,12 +58,15 @@ extension SimulatedCluster {
     /// Sends a request about the cluster itself.
     @discardableResult
     mutating func operate(
-        _ operation: Request.Operation, at member: MemberID, deadline milliseconds: UInt64 = 1_000
+        _ operation: Request.Operation, at member: MemberID, deadline milliseconds: UInt64 = 1_000,
+        needsFloor: Bool = false
     ) -> UInt64 {
         operations += 1
         let number = Self.firstOperation + operations
         let deadline = machine(member).clock(at: now) + .milliseconds(Int64(milliseconds))
-        step(member, .requests([Request(id: RequestID(number), operation: operation, deadline: deadline)]))
+        var request = Request(id: RequestID(number), operation: operation, deadline: deadline)
+        request.needsFloor = needsFloor
+        step(member, .requests([request]))
         return number
     }
 

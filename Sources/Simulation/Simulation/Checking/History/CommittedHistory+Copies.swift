@@ -21,15 +21,7 @@ extension CommittedHistory {
         guard revision >= keys.first else { return nil }
         let keepsLeases = !other.leases(at: other.firstMoment).isEmpty
         let expected = keys.everything(at: revision).filter { keepsLeases || $0.lease == .none }
-        // Below feature level 6, a takeover undoes the first part of a large revision by writing the old values again.
-        let mayRewrite = revision < keys.last && !other.reference.state.allows(.takeoverKeepsRevisions)
-        let undone = Set(mayRewrite ? keys.changes(at: revision + 1).map(\.current.key) : [])
-        let first = other.keys.everything(at: other.keys.first).map { found in
-            guard found.modified.number == revision + 2, undone.contains(found.key),
-                let before = keys[found.key, at: revision], before.value == found.value
-            else { return found }
-            return before
-        }
+        let first = other.keys.everything(at: other.keys.first)
         let (found, source) = (first.compactMap(Self.lasting), expected.compactMap(Self.lasting))
         let rules = other.permissions.last { $0.moment <= other.firstMoment }?.model
         return Self.difference(found, source) ?? rules.flatMap { difference(ofRules: $0, from: nil) }
@@ -39,7 +31,7 @@ extension CommittedHistory {
     /// A JSON web token says only the revision of users at its login.
     private func repeatedAuthRevision(in other: CommittedHistory) -> String? {
         let (old, new) = (reference.state, other.reference.state)
-        let isNewHistory = new.revision.number > old.revision.number + 100_000 && new.allows(.raisedAuthRevision)
+        let isNewHistory = new.revision.number > old.revision.number + 100_000
         return isNewHistory && new.auth.revision <= old.auth.revision ? "accepts the tokens of its source" : nil
     }
 

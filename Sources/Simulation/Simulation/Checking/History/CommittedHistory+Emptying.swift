@@ -11,7 +11,7 @@ extension CommittedHistory {
     /// Deletes everything in a copy of the last state, with the commands that clients and operators have. Returns what is left.
     package func remainderAfterDeletion() -> String? {
         var state = reference.state
-        guard state.allows(.reclaimKeys), !state.isMigrating, !state.isApplying, !state.alarms.isCorrupt(Alarm.everyone)
+        guard !state.isMigrating, !state.isApplying, !state.alarms.isCorrupt(Alarm.everyone)
         else { return nil }
         func run(_ command: Command, isOfMember: Bool = false) {
             let isSigned = state.auth.isEnabled && !isOfMember

@@ -114,6 +114,9 @@ package final class CommittedHistory {
         registries.passed(stamp: entry.stamp)
         guard let outcome = entry.outcome, let nested = entry.decodeCommand() else { return addMoment(state) }
         let parts = CommandParts(nested)
+        if state.featureLevel < CommandSet.floor, parts.command.needsRoom {
+            report(.e3, "is a client's write at feature level \(state.featureLevel)")
+        }
         if replacesKeys(parts.command, state) { return load(state) }
         defer { addMoment(state, after: parts, outcome) }
         guard !state.isMigrating else { return }
