@@ -155,7 +155,7 @@ def test_oldest_messages_deleted_after_a_first_start_that_failed(lab: Lab) -> No
 
 
 def start_without_third_member(cluster: Cluster) -> None:
-    """The third member is seen by the others, but dies before the first election. So the feature level stays 1."""
+    """The third member is seen by the others, but dies before the first election."""
     first, second, third = cluster
     third.launch()
     first.launch().process.wait_for_output(rf"missing={second.name}\n")
@@ -166,15 +166,12 @@ def start_without_third_member(cluster: Cluster) -> None:
     cluster.leader()
 
 
-def test_first_start_at_a_low_feature_level(lab: Lab) -> None:
+def test_destination_whose_third_member_was_never_recorded(lab: Lab) -> None:
     sh, there = start(lab), lab.cluster(3)
-    sh.wait_for_history()
     start_without_third_member(there)
-    sh.fails(line := f"holdfast relay t --to {there.endpoints}", "destination cluster: holdfast: this needs feature")
-    expect("it gives no advice for a restore", "--reset" in sh(f"! {line} 2>&1"), False)
-    sh("seq 5 12 | holdfast topic publish t --lines; holdfast topic configure t --messages 4")
-    Shell(there[2].start()).wait_for_history()
-    sh.fails(line, "OFFSET_GONE")
+    sh(f"holdfast topic publish t 1; holdfast relay t --to {there.endpoints} --reset oldest")
+    sh.start("relay", line := f"holdfast relay t --to {there.endpoints}")
+    sh(f"{line} --wait-for 1")
 
 
 def test_source_restored_before_a_new_relay_reaches_the_destination(lab: Lab) -> None:
