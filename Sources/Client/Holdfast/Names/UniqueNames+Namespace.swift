@@ -71,7 +71,7 @@ extension UniqueNames {
         return NamePolicyEffect(
             version: Int(clamping: response.version), moved: Int(clamping: response.moved),
             conflicts: response.collisions.map(\.original), reasons: response.collisions.map(\.reason),
-            unlistedConflicts: Int(clamping: response.moreCollisions), movesAnyNumber: response.inSlices)
+            unlistedConflicts: Int(clamping: response.moreCollisions))
     }
 
     /// Returns the current definition of the namespace; nil if it does not exist.
@@ -110,7 +110,6 @@ public struct NamePolicyEffect: Hashable, Sendable {
     /// For each of these, the reason: a sentence without its subject.
     public var reasons: [String] = []
     public var unlistedConflicts = 0
-    package var movesAnyNumber = false
 }
 
 /// A namespace of ``UniqueNames``: its policy, and its number of claims.

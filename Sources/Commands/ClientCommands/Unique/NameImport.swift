@@ -133,9 +133,7 @@ struct NameImport {
         hasWritten = true
         do {
             return try await Self.makeInParallel(entries.map(change), in: names)
-        } catch let error as HoldfastError
-            where restores && (error.kind == .permissionDenied || error.lacksFeatureLevel)
-        {
+        } catch let error as HoldfastError where restores && error.kind == .permissionDenied {
             restores = false
             return try await make(entries)
         }

@@ -35,11 +35,11 @@ enum UniqueBlockCommands {
         ChangeCommand { client in
             let names = client.uniqueNames(in: namespace)
             try await names.makeAll([change])
-            // Without permission to read, there is no remark.
-            let check = (try? await names.check([change.value]))?.first
-            let isExpected = check?.state == (change.action == .block ? .blocked : .free)
-            let remark = isExpected ? nil : check?.obstacle(for: change.value, in: namespace)
-            return "\(change.value) \(done)" + (remark.map { "; still \($0)" } ?? "")
+            return await "\(change.value) \(done)"
+                + UniqueCommands.remark(on: [change.value], in: names) { checks in
+                    guard checks[0].state != (change.action == .block ? .blocked : .free) else { return "" }
+                    return checks[0].obstacle(for: change.value, in: namespace).map { "; still \($0)" } ?? ""
+                }
         }
     }
 }

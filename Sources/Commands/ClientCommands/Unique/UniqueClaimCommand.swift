@@ -65,7 +65,7 @@ struct UniqueClaimCommand: ClientCommand {
         {
         case .granted(let claim): return claim
         case .taken(let since):
-            // Without permission to read, the reason stays general.
+            // The command fails either way. If the name cannot be read, only the reason stays general.
             let check = (try? await names.check([value]))?.first
             var reason = "belongs to another owner"
             if let other = check?.lookalike {

@@ -28,7 +28,7 @@ enum UniqueCommands {
                 return ChangeCommand { client in
                     let names = client.uniqueNames(in: names)
                     try await names.transfer(value, from: owner, to: other)
-                    return await "\(value) belongs to \(other)" + remark(on: value, in: names)
+                    return await "\(value) belongs to \(other)" + remark(on: [value], in: names) { end(of: $0[0]) }
                 }
             },
             CommandEntry(
@@ -42,9 +42,10 @@ enum UniqueCommands {
                 return ChangeCommand { client in
                     let names = client.uniqueNames(in: names)
                     let claim = try await names.rename(value, to: other, of: owner)
-                    let isSame = (try? await names.check([value]))?.first?.forms.first == claim?.normalized
-                    return await "\(other) belongs to \(owner)" + (isSame ? "" : "; \(value) released")
-                        + remark(on: other, in: names)
+                    return await "\(other) belongs to \(owner)"
+                        + remark(on: [value, other], in: names) {
+                            ($0[0].forms.first == claim?.normalized ? "" : "; \(value) released") + end(of: $0[1])
+                        }
                 }
             },
             UniqueBlockCommands.block, UniqueBlockCommands.unblock, UniqueBlocksCommand.entry,
@@ -59,11 +60,18 @@ enum UniqueCommands {
             "\(UsageError.quoted(word)) is not valid UTF-8: check the encoding of your terminal or script")
     }
 
+    /// What to add to the report of a change that was made, so an error must not fail the command. Empty without permission to read.
+    static func remark(on values: [String], in names: UniqueNames, _ text: ([UniqueNames.Check]) -> String) async
+        -> String
+    {
+        do { return text(try await names.check(values)) } catch {
+            return error.kind == .permissionDenied ? "" : "; cannot read its state afterwards: \(error.message)"
+        }
+    }
+
     /// The owner may not expect that its claim ends.
-    private static func remark(on value: String, in names: UniqueNames) async -> String {
-        guard let check = (try? await names.check([value]))?.first, check.isTemporary,
-            case .taken(let claim) = check.state
-        else { return "" }
+    private static func end(of check: UniqueNames.Check) -> String {
+        guard check.isTemporary, case .taken(let claim) = check.state else { return "" }
         let end = claim.lease.map { "ends with lease \($0)" } ?? "is only reserved"
         return "; it \(end), unless `unique claim --confirm` keeps it"
     }

@@ -1,4 +1,3 @@
-internal import Coordination
 internal import Holdfast
 internal import JSON
 
@@ -131,12 +130,6 @@ struct UniqueConfigureCommand: CheckingCommand {
             if !reason.isEmpty { lines.add("  \(VisibleText.cell(reason))") }
         }
         if effect.unlistedConflicts > 0 { lines.add("and \(effect.unlistedConflicts) further conflicts") }
-        let hasTooManyMoves = isRehearsal && !effect.movesAnyNumber && effect.moved > UniqueLimits.movesMax
-        if hasTooManyMoves {
-            lines.add(
-                "At most \(UniqueLimits.movesMax) names can change below feature level \(Feature.nameRules.level): run `holdfast upgrade finish`."
-            )
-        }
         try context.show(
             lines,
             json: .members([
@@ -148,6 +141,6 @@ struct UniqueConfigureCommand: CheckingCommand {
             table: TextTable(
                 ["version", "moved", "conflicts"],
                 [["\(effect.version)", "\(effect.moved)", effect.conflicts.joined(separator: ", ")]]))
-        return effect.conflicts.isEmpty && !hasTooManyMoves ? .done : .failed
+        return effect.conflicts.isEmpty ? .done : .failed
     }
 }
