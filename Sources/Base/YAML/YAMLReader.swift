@@ -14,8 +14,8 @@ public struct YAMLReader {
     var lineStart = 0
 
     /// The value of the only document in the file; nil when the file is empty or has only comments.
-    public static func read(_ bytes: [UInt8]) throws(YAMLError) -> YAMLNode? {
-        var reader = YAMLReader(bytes: try YAMLText.normalized(bytes))
+    public static func read(_ text: String) throws(YAMLError) -> YAMLNode? {
+        var reader = YAMLReader(bytes: try YAMLText.normalized(Array(text.utf8)))
         let document: YAMLNode?
         do throws(YAMLError) {
             document = try reader.readDocument()
@@ -204,13 +204,13 @@ public struct YAMLReader {
     }
 }
 
-/// Normalizes the bytes of a file for the reader: UTF-8 with LF line endings.
+/// Normalizes the line endings of a text for the reader.
 enum YAMLText {
     static func normalized(_ bytes: [UInt8]) throws(YAMLError) -> [UInt8] {
         guard bytes.count <= YAMLLimits.bytesMax else {
             throw YAMLError(line: 1, "the file is larger than \(YAMLLimits.bytesMax >> 20) MiB")
         }
-        let lines = endingLines(try unicode(bytes))
+        let lines = endingLines(bytes)
         var line = 1
         for (place, byte) in lines.enumerated() {
             // They end a line, and so a comment, in YAML 1.1 but not in 1.2.
@@ -227,27 +227,6 @@ enum YAMLText {
             }
         }
         return lines
-    }
-
-    /// Converts to UTF-8. Windows editors write UTF-8 and UTF-16 with a byte order mark.
-    private static func unicode(_ bytes: [UInt8]) throws(YAMLError) -> [UInt8] {
-        if bytes.starts(with: [0xFF, 0xFE]) { return utf16(bytes) { UInt16($1) << 8 | UInt16($0) } }
-        if bytes.starts(with: [0xFE, 0xFF]) { return utf16(bytes) { UInt16($0) << 8 | UInt16($1) } }
-        let body = bytes.starts(with: [0xEF, 0xBB, 0xBF]) ? bytes[3...] : bytes[...]
-        guard String(validating: body, as: UTF8.self) != nil else {
-            throw YAMLError(line: firstInvalidLine(body), "the text is not UTF-8")
-        }
-        return Array(body)
-    }
-
-    private static func utf16(_ bytes: [UInt8], _ unit: (UInt8, UInt8) -> UInt16) -> [UInt8] {
-        let units = stride(from: 2, to: bytes.count - 1, by: 2).map { unit(bytes[$0], bytes[$0 + 1]) }
-        return Array(String(decoding: units, as: UTF16.self).utf8)
-    }
-
-    private static func firstInvalidLine(_ bytes: ArraySlice<UInt8>) -> Int {
-        let lines = bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
-        return (lines.firstIndex { String(validating: $0, as: UTF8.self) == nil } ?? 0) + 1
     }
 
     /// Replaces CR LF and single CR by LF.

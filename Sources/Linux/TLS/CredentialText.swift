@@ -2,8 +2,7 @@ internal import LinuxSystem
 
 /// Reads a PEM file with certificates, a key or revocation lists for OpenSSL, and reports what is wrong with it.
 ///
-/// People copy these files through mail, editors and YAML. So it ignores byte order marks, UTF-16 encoding, and spaces and carriage returns around
-/// lines.
+/// People copy these files through mail, editors and YAML. So it ignores spaces and carriage returns around lines.
 package struct CredentialText {
     package enum Content: CaseIterable {
         case certificates
@@ -48,13 +47,8 @@ package struct CredentialText {
 
     /// The lines that are not empty, each with a line feed.
     package static func cleaned(_ bytes: [UInt8]) -> [UInt8] {
-        var text = bytes[...]
-        if bytes.starts(with: [0xFF, 0xFE]) || bytes.starts(with: [0xFE, 0xFF]) {
-            // UTF-16, as some shells write it. PEM needs only ASCII, so the zero bytes are dropped.
-            text = bytes.dropFirst(2).filter { $0 != 0 }[...]
-        } else if bytes.starts(with: [0xEF, 0xBB, 0xBF]) {
-            text = bytes.dropFirst(3)
-        }
+        // Comments may have any encoding. This fails only if the C library lacks UTF-16, and the caller then finds no PEM.
+        let text = (try? FileText.utf8(bytes, dropsInvalid: true)) ?? bytes
         var cleaned: [UInt8] = []
         cleaned.reserveCapacity(text.count + 1)
         for line in text.split(whereSeparator: { $0 == 10 || $0 == 13 }) {

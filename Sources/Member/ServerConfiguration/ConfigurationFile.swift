@@ -1,4 +1,5 @@
 internal import Arguments
+internal import LinuxSystem
 internal import YAML
 
 /// A configuration file in etcd's format, YAML or JSON: `--config-file`.
@@ -17,9 +18,15 @@ public struct ConfigurationFile {
     /// Parses the bytes of the file. An error names the line, the key and what is expected.
     public init(_ bytes: [UInt8], path: String) throws(SettingsError) {
         self.path = path.utf8.allSatisfy { $0 >= 0x20 && $0 != 0x7F } ? path : SettingsText.quoted(path)
+        let text: String
+        do throws(FileText.EncodingError) {
+            text = String(decoding: try FileText.utf8(bytes), as: UTF8.self)
+        } catch {
+            throw SettingsError("\(self.path), line \(error.line)", error.reason)
+        }
         let document: YAMLNode?
         do throws(YAMLError) {
-            document = try YAMLReader.read(bytes)
+            document = try YAMLReader.read(text)
         } catch {
             throw SettingsError("\(self.path), line \(error.line)", error.reason)
         }

@@ -3,7 +3,7 @@ import YAML
 
 /// Returns a document as JSON with unquoted plain scalars: `{a: 1, b: "x"}`.
 private func shown(_ text: String) throws -> String {
-    try YAMLReader.read(Array(text.utf8)).map(shown) ?? "nothing"
+    try YAMLReader.read(text).map(shown) ?? "nothing"
 }
 
 private func shown(_ node: YAMLNode) -> String {
@@ -18,7 +18,7 @@ private func shown(_ node: YAMLNode) -> String {
 
 private func failure(_ text: String) -> String? {
     do throws(YAMLError) {
-        _ = try YAMLReader.read(Array(text.utf8))
+        _ = try YAMLReader.read(text)
         return nil
     } catch {
         return error.description
@@ -76,17 +76,14 @@ private func failure(_ text: String) -> String? {
         ])
     func textBlocks(text: String, value: String) throws { #expect(try shown(text) == "{a: \"\(value)\", b: 1}") }
 
-    @Test("ends of lines, trailing blanks and byte order marks change nothing")
+    @Test("ends of lines and trailing blanks change nothing")
     func saved() throws {
         let clean = "a: 1\nb:\n  - x\n  - 'y z'\nc: |\n  t\n"
-        let value = try YAMLReader.read(Array(clean.utf8))
+        let value = try YAMLReader.read(clean)
         for text in [
-            "\u{FEFF}" + clean, clean.replacing("\n", with: "\r\n"), clean.replacing("\n", with: "\r"),
+            clean.replacing("\n", with: "\r\n"), clean.replacing("\n", with: "\r"),
             clean.replacing("1\n", with: "1 \t\n").replacing("z'\n", with: "z'  \n"),
-        ] { #expect(try YAMLReader.read(Array(text.utf8)) == value) }
-        let units = [0xFEFF] + clean.utf16
-        #expect(try YAMLReader.read(units.flatMap { [UInt8(truncatingIfNeeded: $0), UInt8($0 >> 8)] }) == value)
-        #expect(try YAMLReader.read(units.flatMap { [UInt8($0 >> 8), UInt8(truncatingIfNeeded: $0)] }) == value)
+        ] { #expect(try YAMLReader.read(text) == value) }
     }
 
     @Test(
@@ -130,14 +127,13 @@ private func failure(_ text: String) -> String? {
         ])
     func rejections(text: String, line: String) { #expect(failure(text) == line) }
 
-    @Test("size and depth are bounded, and what is not UTF-8 is reported")
+    @Test("size and depth are bounded")
     func bounds() {
         #expect(failure(String(repeating: "[", count: 33))?.contains("more than 32 levels deep") == true)
         #expect(failure(String(repeating: "[", count: 32) + String(repeating: "]", count: 32)) == nil)
         #expect(failure(String(repeating: "- ", count: 100_000))?.contains("more than 32 levels deep") == true)
         #expect(failure(String(repeating: "#", count: 1 << 20)) == nil)
         #expect(failure(String(repeating: "#", count: 1 << 20 + 1)) == "line 1: the file is larger than 1 MiB")
-        #expect(throws: YAMLError(line: 2, "the text is not UTF-8")) { try YAMLReader.read([0x61, 0x0A, 0xFF]) }
     }
 
     @Test("numbers and truth values are those of Go's parser, except where a leading zero is unclear")

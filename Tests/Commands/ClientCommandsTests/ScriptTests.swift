@@ -55,7 +55,7 @@ import Testing
     @Test(arguments: [Dialect.holdfast, .etcdctl])
     func `input that would be changed or left unread is rejected`(_ dialect: Dialect) async {
         for (input, problem) in [
-            (Array("\nput k ".utf8) + [0xE9] + "\n\n\n".utf8, "line 2: a word is not valid UTF-8"),
+            (Array("\nput k ".utf8) + [0xE9] + "\n\n\n".utf8, "line 2: the text is not UTF-8"),
             (Array("\nput a 1\n\n\n\nput b 2\n\n\n".utf8), "line 6: the third empty line"),
         ] {
             let result = await TestShell(endpoint: "127.0.0.1:1", input: input, dialect: dialect).run("txn")

@@ -1,5 +1,6 @@
 internal import EtcdAPI
 internal import Holdfast
+internal import LinuxSystem
 internal import Protobuf
 
 /// A transaction in the text format of etcdctl: comparisons, an empty line, the operations to execute if all comparisons hold, an empty
@@ -37,17 +38,29 @@ struct TransactionScript: Hashable, Sendable {
     init(_ options: ClientOptions) { self.options = options }
 
     /// Parses a complete script. Parts may be missing at its end, and it may end with any number of empty lines.
-    init(_ text: [UInt8], _ options: ClientOptions) throws(Failure) {
+    init(_ file: [UInt8], _ options: ClientOptions) throws(Failure) {
         self.init(options)
+        let text = try decoded(file)
         let lineEnd = UInt8(ascii: text.contains(UInt8(ascii: "\n")) ? "\n" : "\r")
-        for line in text.split(separator: lineEnd, omittingEmptySubsequences: false) { try add(line) }
+        for line in text.split(separator: lineEnd, omittingEmptySubsequences: false) { try parse(line) }
     }
 
     init(_ text: String, _ options: ClientOptions) throws(Failure) { try self.init(Array(text.utf8), options) }
 
     /// Parses the next line. An empty line ends a part.
-    mutating func add(_ line: ArraySlice<UInt8>) throws(Failure) {
-        let line = line.dropFirst(lineCount == 0 && line.starts(with: "\u{FEFF}".utf8) ? 3 : 0)
+    mutating func add(_ line: ArraySlice<UInt8>) throws(Failure) { try parse(decoded(Array(line))[...]) }
+
+    private func decoded(_ lines: [UInt8]) throws(Failure) -> [UInt8] {
+        do throws(FileText.EncodingError) {
+            return try FileText.utf8(lines)
+        } catch {
+            throw Failure(
+                line: lineCount + error.line,
+                problem: "\(error.reason). Save the script as UTF-8, or use --hex or --base64")
+        }
+    }
+
+    private mutating func parse(_ line: ArraySlice<UInt8>) throws(Failure) {
         lineCount += 1
         guard let first = line.first(where: { !ScriptWords.isSpace($0) }) else {
             part = Part(rawValue: part.rawValue + 1) ?? .end

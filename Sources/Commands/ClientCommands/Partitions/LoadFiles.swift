@@ -12,7 +12,7 @@ struct LoadFiles: Sendable {
         /// Nil if a line does not begin with a number that can be a load.
         init?(_ bytes: [UInt8]) {
             func isBlank(_ byte: UInt8) -> Bool { byte == 0x20 || byte == 0x09 }
-            let text = bytes.starts(with: [0xEF, 0xBB, 0xBF]) ? bytes.dropFirst(3) : bytes[...]
+            let text = FileText.unmarked(bytes[...])
             for line in text.split(whereSeparator: { $0 == 0x0A || $0 == 0x0D }) where !line.allSatisfy(isBlank) {
                 let digits = line.drop(while: isBlank).prefix { !isBlank($0) }
                 guard let number = Double(String(decoding: digits, as: UTF8.self)), number >= 0, number.isFinite else {

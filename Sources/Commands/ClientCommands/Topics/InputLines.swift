@@ -1,4 +1,5 @@
 internal import Holdfast
+internal import LinuxSystem
 
 /// The lines of standard input as they arrive, without their line endings and a byte order mark.
 struct InputLines {
@@ -31,7 +32,7 @@ struct InputLines {
                     "line \(count + 1) has more than 64 MiB. The \(count) lines before it were published.")
             }
             defer { (rest, isAtStart) = (Array(part[end...]), false) }
-            let text = rest.dropFirst(isAtStart && rest.starts(with: [0xEF, 0xBB, 0xBF]) ? 3 : 0)
+            let text = isAtStart ? FileText.unmarked(rest[...]) : rest[...]
             var lines = text.split(separator: Self.lineFeed, omittingEmptySubsequences: false)
             if lines.last?.isEmpty == true { lines.removeLast() }
             if !lines.isEmpty { return lines.map { Value(Array($0.dropLast($0.last == Self.carriageReturn ? 1 : 0))) } }

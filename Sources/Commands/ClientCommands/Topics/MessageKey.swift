@@ -1,4 +1,5 @@
 internal import JSON
+internal import LinuxSystem
 
 /// The part of a message that decides its partition in a consumer group.
 enum MessageKey: Hashable, Sendable, CustomStringConvertible {
@@ -22,7 +23,7 @@ enum MessageKey: Hashable, Sendable, CustomStringConvertible {
 
     /// Empty if the message has no such part.
     func bytes(in message: [UInt8]) -> [UInt8] {
-        let text = message.dropFirst(message.starts(with: [0xEF, 0xBB, 0xBF]) ? 3 : 0)
+        let text = FileText.unmarked(message[...])
         switch self {
         case .word(let number):
             let words = text.split(maxSplits: number, whereSeparator: " \t\r\n".utf8.contains)

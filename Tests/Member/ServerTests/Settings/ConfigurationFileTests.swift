@@ -72,6 +72,8 @@ private let foreignComment =
         for saved in ["\u{FEFF}" + Self.member, Self.member.replacing("\n", with: " \r\n")] {
             #expect(try accepted(file: saved).settings == settings)
         }
+        let latin = #expect(throws: SettingsError.self) { try ConfigurationFile([0x61, 0x0A, 0xE9], path: "e.yml") }
+        #expect(latin?.description == "e.yml, line 2: the text is not UTF-8")
         let json = """
             {\n\t"name": "m1",\n\t"client-transport-security": {"cert-file": "/c", "key-file": "/k"},
             \t"listen-client-urls": "https://127.0.0.1:2379"\n}

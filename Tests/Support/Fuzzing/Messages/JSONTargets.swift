@@ -37,7 +37,7 @@ enum JSONTargets {
             text.count(where: { $0 == 0x5B || $0 == 0x7B }) <= YAMLLimits.depthMax
         else { return }
         do throws(YAMLError) {
-            guard let node = try YAMLReader.read(text) else { return }
+            guard let node = try YAMLReader.read(String(decoding: text, as: UTF8.self)) else { return }
             var again: [UInt8] = []
             append(node, to: &again)
             again.append(0x0A)

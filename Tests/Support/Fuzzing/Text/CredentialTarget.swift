@@ -25,7 +25,8 @@ enum CredentialTarget {
                 try requirePlainText(error.description)
                 continue
             }
-            try require(text.bytes.count <= input.count + 1, "cleaning adds at most the end of the last line")
+            let bytesMax = (input.first ?? 0 >= 0xFE ? input.count * 3 / 2 : input.count) + 1
+            try require(text.bytes.count <= bytesMax, "cleaning adds at most the end of the last line to the text")
             _ = text.loads(as: content)
             guard input.allSatisfy({ (1..<0x80).contains($0) }) else { continue }
             for variant in variants(of: input) {

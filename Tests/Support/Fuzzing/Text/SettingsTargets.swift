@@ -35,7 +35,7 @@ enum SettingsTargets {
 
     @Sendable
     private static func checkFile(_ input: [UInt8]) throws {
-        if let node = try? YAMLReader.read(input) {
+        if let node = try? YAMLReader.read(String(decoding: input, as: UTF8.self)) {
             try require(depth(of: node) <= YAMLLimits.depthMax + 1, "a document is not nested deeper than allowed")
         }
         switch SettingsParsers.settings(inFile: input) {
