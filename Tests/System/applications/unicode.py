@@ -98,7 +98,7 @@ def test_import(lab: Lab) -> None:
             ),
         )
     Path("bad.csv").write_bytes(b"ann,1\nJos\xe9,2\n")
-    expect("a file with an error", "line 2 is not UTF-8" in unique(member, "import", "users", "bad.csv").stderr)
+    expect("a file with an error", "line 2: the text is not UTF-8" in unique(member, "import", "users", "bad.csv").stderr)
     expect("it changes nothing", owners(member), {JOSE[0]: "1", "cy": "9", "di": "6", "a;b": "7"})
 
 
@@ -109,7 +109,7 @@ def test_import_with_quota(lab: Lab) -> None:
     root = ["--user", "root:secret", "--endpoints", member.endpoint, "--timeout", "60s"]
     run(lab.holdfast, "role", "grant-permission", "ann", "readwrite", "--namespace", "users", *root)
     run(lab.holdfast, "quota", "set", "user", "ann", "--writes", "5", *root)
-    Path("users.csv").write_text("".join(f"n{number},1\n" for number in range(400)))
+    Path("users.csv").write_text("name,owner\n" + "".join(f"n{number},1\n" for number in range(400)))
     done = unique(member, "import", "users", "users.csv", "--user", "ann:secret")
     expect("it waits for the rate", done.stdout, "400 claimed, 0 claimed before, 0 not claimed\n")
 

@@ -35,7 +35,7 @@ enum NameExport {
         }
         // A spreadsheet runs a formula, and an import reports what looks mangled.
         if "=+-@#".utf8.contains(first)
-            || MangledValue.reason(String(decoding: text, as: UTF8.self), isOwner: true) != nil
+            || MangledValue.reason(String(decoding: text, as: UTF8.self), in: [.unquoted, .owner]) != nil
         {
             text = Array(bytes.flatMap(Escapes.byte))
         }

@@ -19,47 +19,33 @@ struct NameTable {
         var isDoubtful = false
     }
 
-    private typealias Likeness = NameColumns.Likeness
+    private typealias Row = CSVReader.Row
 
-    /// If at most this part of the rows has owners that are no IDs, each may be the header of a file that was appended.
-    private static let oddRowsPartMax = 0.25
-    /// Above this a `Double` rounds.
-    private static let exactMax: UInt64 = 1 << 53
-
-    private static let longID = 12
-    private static let shortID = 6
-    /// sqlite3 wraps longer values.
-    private static let wrappedLength = 60
-    /// So many IDs do not all end with 0 by chance.
-    private static let roundedOwnersMin = 3
-    private static let totals: Set = [
-        "total", "totals", "grand total", "sum", "all", "count", "summe", "gesamt", "ergebnis", "gesamtergebnis",
-    ]
+    private static let digit = Pattern("[0-9]")
+    /// A number, a UUID, or a long hexadecimal number.
+    private static let id = Pattern("^([0-9]+|[-0-9a-fA-F]{16,})$")
+    /// A comment, or the count of rows that psql adds.
+    private static let note = Pattern(#"^#|^\([0-9]+ rows?\)$"#)
+    /// What SQL clients draw under the titles of two or more columns.
+    private static let rule = Pattern("^[+|]?-{2,}[+| ]+-[-+| ]*$")
+    private static let sayWhat =
+        "If it is a header, add --header and its line. If the file has none, add --header 0. \(NameColumns.advice), by their titles or numbers"
 
     private var reader: CSVReader
     private var columns: NameColumns
     private let wanted: [String]?
     /// Whether values that look mangled are taken as they are.
     private let isVerbatim: Bool
-    /// The first entry, with which the others are compared.
-    private var sample: Entry?
-    private var previous: CSVReader.Row?
-    private var hasOddOwners = false
-    private var hasRoundedOwners = false
-    /// Whether all large IDs are numbers that a `Double` has.
-    private var hasFloatOwners = false
-    /// The number of fields that most rows have, after the first pass.
-    private var usualWidth: Int?
+    /// The number of fields that each row must have; nil before the first one.
+    private var width: Int?
     private var hasEnd = false
-    /// The lengths of random IDs, which may have no digit.
-    private var idLengths: Set<Int> = []
-    private let hasColumnNumbers: Bool
-    /// The line of the last entry, after the first pass.
-    private var lastLine = 0
+    /// Whether the last owner is an ID, so that one without a digit is none.
+    private var hasIDs = false
     /// Whether spaces around a name are part of it, rather than of the layout.
     private var hasOddPadding = false
     /// Set it if the namespace ignores such spaces.
     var ignoresPadding = false
+    let isExport: Bool
     /// The number of entries.
     private(set) var count = 0
     /// The rules in an export.
@@ -68,71 +54,117 @@ struct NameTable {
     /// Reads the whole file once, so that an error in it is found before anything is claimed.
     ///
     /// - Parameter wanted: the titles or numbers of the two columns; nil to recognize them.
-    init(_ reader: CSVReader, columns wanted: [String]? = nil, isVerbatim: Bool = false) throws(CommandError) {
-        var (head, ahead) = ([CSVReader.Row](), reader)
-        while head.count < NameColumns.headRows, let row = try ahead.next() {
-            if !Self.isDecoration(row, isAtTop: head.isEmpty) { head.append(row) }
-        }
-        guard head.count < 2 || head.contains(where: { $0.width > 1 }) else {
-            throw CommandError(
-                "each row has one field. Export names and owners as CSV: spaces and drawn lines do not separate fields")
-        }
-        (self.reader, self.isVerbatim) = (reader, isVerbatim)
-        hasColumnNumbers = wanted?.allSatisfy { Int($0) ?? 0 > 0 } == true
-        self.wanted = hasColumnNumbers ? nil : wanted
-        columns = try NameColumns(in: head, wanted: wanted)
+    /// - Parameter headerLine: 0 if there is no header; nil to recognize it.
+    init(_ file: CSVReader, columns wanted: [String]? = nil, headerLine: Int? = nil, isVerbatim: Bool = false)
+        throws(CommandError)
+    {
+        var (reader, head) = (file, [Row]())
+        if file.separator == nil { reader.separator = try Self.separator(of: file, wanted, headerLine) }
+        try Self.read(&head, from: reader)
+        try Self.checkLayout(of: head, reader)
+        (self.reader, self.wanted, self.isVerbatim) = (reader, wanted, isVerbatim)
+        columns = try NameColumns(in: head, wanted: wanted, headerLine: headerLine)
+        isExport = columns.header?.fields == NameExport.titles
         if let header = columns.header, !isExport, Set(header.fields).isSuperset(of: NameExport.titles.prefix(4)) {
             throw CommandError(
                 "line \(header.line): this export has other columns than \(NameExport.titles.joined(separator: ",")). Save it with exactly these, without row numbers"
             )
         }
-        if let header = columns.header, case let title = header.field(columns.name), title.first == title.last,
-            title.hasPrefix("\"") || title.hasPrefix("'")
-        {
-            throw CommandError(
-                "line \(header.line): the quotes around \(VisibleText.cell(title)) would become part of the names. Export the table as CSV, and import that without --no-quotes"
-            )
-        }
         if isExport, !reader.hasQuotes {
             throw CommandError("this is an export, whose quotes are no text: leave out --no-quotes")
         }
-        var (rest, owners) = (self, [Likeness: Int]())
-        var (padded, long, rounded, widths) = (0, 0, 0, [columns.width: 1])
-        var (lengths, large, floats) = (Set<Int>(), 0, 0)
-        while let entry = try rest.next() {
-            (count, lastLine) = (count + 1, entry.line)
-            if rest.previous?.padded.contains(rest.columns.name) == true { padded += 1 }
-            guard entry.defect == nil else { continue }
-            widths[rest.previous?.width ?? 0, default: 0] += 1
-            let likeness = Likeness(entry.owner)
-            owners[likeness, default: 0] += 1
-            if likeness == .id, entry.owner.utf8.count > MangledValue.digitsKept { long += 1 }
-            if MangledValue.mayBeRounded(entry.owner) { rounded += 1 }
-            if let isFloat = Self.isFloat(entry.owner) { (large, floats) = (large + 1, floats + (isFloat ? 1 : 0)) }
-            if likeness == .hasDigit || entry.owner.utf8.count >= Self.longID && likeness == .id {
-                lengths.insert(entry.owner.utf8.count)
+        if columns.header == nil, wanted == nil, let first = head.first,
+            first.fields.count != 2 || headerLine == nil && Self.digit.occurs(in: first.fields[0])
+        {
+            throw CommandError("line \(first.line) does not show which column has the names. \(Self.sayWhat)")
+        }
+        var (rest, padded, first) = (self, 0, (line: Int, form: String?)?.none)
+        while let row = try rest.nextRow() {
+            if isExport, try rest.entry(of: row) == nil { continue }
+            count += 1
+            if row.padded.contains(rest.columns.name) { padded += 1 }
+            let owner = row.field(rest.columns.owner)
+            if !owner.isEmpty { hasIDs = Self.id.occurs(in: owner) }
+            // Unknown titles cannot be told from a name and an owner, unless all owners are IDs of one form.
+            guard columns.header == nil, headerLine == nil else { continue }
+            let form = hasIDs && !owner.isEmpty ? "" : Self.form(of: owner)
+            // Programs number the columns, as in 0,1 or V1,V2.
+            let isNumbered =
+                first == nil
+                && [row.field(columns.name), owner].allSatisfy {
+                    $0.last?.isNumber == true && $0.dropLast() == form ?? ""
+                }
+            first = first ?? (row.line, form)
+            if let first, first.form == nil || isNumbered || form != first.form,
+                row.line == first.line || !owner.isEmpty && MangledValue.reason(owner, in: [.unquoted, .owner]) == nil
+            {
+                throw CommandError(
+                    "line \(first.form != "" ? first.line : row.line) may be a header: the owners are not all IDs of one form. \(Self.sayWhat)"
+                )
             }
         }
-        idLengths = lengths.filter { $0 >= (lengths.count == 1 ? Self.shortID : Self.longID) }
         guard rest.policy == nil || rest.hasEnd else {
             throw CommandError("this export is incomplete: its last row, of the kind end, is missing")
         }
-        (policy, hasOddPadding) = (
-            rest.policy, padded < count && columns.header?.padded.isEmpty != false && !rest.reader.isAligned
-        )
-        usualWidth = widths.max { ($0.value, $0.key) < ($1.value, $1.key) }?.key
-        hasRoundedOwners = !isExport && rounded >= Self.roundedOwnersMin && rounded == long
-        hasFloatOwners = !isExport && floats >= Self.roundedOwnersMin && floats == large
-        hasOddOwners =
-            !isExport && Double(owners[.text] ?? 0) <= Self.oddRowsPartMax * Double(count)
+        (policy, hasOddPadding) = (rest.policy, padded < count && columns.header?.padded.isEmpty != false)
     }
 
-    /// Nil unless it is a number so large that one in sixteen or fewer intact ones is a `Double`.
-    private static func isFloat(_ owner: String) -> Bool? {
-        UInt64(owner).flatMap { $0 > 8 * exactMax ? UInt64(exactly: Double($0)) == $0 : nil }
+    /// Equal for IDs such as `account-7` and `account-12`, and for email addresses.
+    private static func form(of owner: String) -> String? {
+        owner.contains("@") ? "@" : digit.occurs(in: owner) ? owner.filter { !$0.isNumber } : nil
     }
 
-    var isExport: Bool { columns.header?.fields == NameExport.titles }
+    private static func read(_ head: inout [Row], from reader: CSVReader) throws(CommandError) {
+        var reader = reader
+        while head.count < NameColumns.headRows, let row = try reader.next() {
+            if !isNote(row, isAtTop: head.isEmpty) { head.append(row) }
+        }
+    }
+
+    /// The one that divides the header, or else the only one that divides the first rows.
+    private static func separator(of reader: CSVReader, _ wanted: [String]?, _ headerLine: Int?) throws(CommandError)
+        -> Unicode.Scalar?
+    {
+        var heads = "\t,;|".unicodeScalars.map { separator in
+            var (reader, rows) = (reader, [Row]())
+            reader.separator = separator
+            // Errors are expected under a wrong separator. The caller finds those under the right one again.
+            try? read(&rows, from: reader)
+            return (separator: separator, rows: rows.filter { $0.line >= headerLine ?? 0 })
+        }
+        let tests: [([Row]) -> Bool] = [
+            { $0.contains { $0.width > 1 } }, { $0.contains { NameColumns.isHeader($0, wanted: wanted) } },
+            { $0.allSatisfy { $0.width > 1 } },
+        ]
+        guard heads.contains(where: { tests[0]($0.rows) }) else { return nil }
+        for test in tests where heads.contains(where: { test($0.rows) }) { heads.removeAll { !test($0.rows) } }
+        // No name contains a tab.
+        guard heads.count > 1, heads[0].separator != "\t" else { return heads[0].separator }
+        let all = heads.map { String($0.separator) }.joined(separator: " and ")
+        throw CommandError("the rows contain \(all). Name the one that separates the fields with --separator")
+    }
+
+    private static func checkLayout(of head: [Row], _ reader: CSVReader) throws(CommandError) {
+        let isAligned = head.contains { row in
+            row.quoted.isEmpty && rule.occurs(in: row.fields.joined(separator: "|"))
+                || reader.separator == "|" && row.padded.count > 1
+        }
+        guard !isAligned else {
+            throw CommandError(
+                "this is an aligned table, which hides spaces and line breaks in its values. Export it as CSV, as with psql --csv"
+            )
+        }
+        guard head.count < 2 || head.contains(where: { $0.width > 1 }) else {
+            throw CommandError(
+                "each row has one field. Export names and owners as CSV: spaces and drawn lines do not separate fields")
+        }
+    }
+
+    /// - Parameter isAtTop: whether no other row precedes it. A comment there may contain the separator.
+    private static func isNote(_ row: Row, isAtTop: Bool) -> Bool {
+        guard isAtTop || row.fields.count == 1, row.quoted.isEmpty else { return false }
+        return row.fields[0].hasPrefix("# ") || row.width == 1 && note.occurs(in: row.fields[0])
+    }
 
     /// Which columns are read, for the user to check.
     var description: String {
@@ -148,174 +180,75 @@ struct NameTable {
 
     /// The next entry; nil at the end.
     mutating func next() throws(CommandError) -> Entry? {
+        while let row = try nextRow() { if let entry = try entry(of: row) { return entry } }
+        return nil
+    }
+
+    /// The next row that is neither a header nor a note.
+    private mutating func nextRow() throws(CommandError) -> Row? {
         while let row = try reader.next() {
-            defer { previous = row }
-            let isDecoration = Self.isDecoration(row, isAtTop: sample == nil && columns.header == nil)
-            guard row.line > columns.header?.line ?? 0, !isDecoration, try !takeHeader(row) else { continue }
-            // Another column of an aligned table goes on in this line.
-            if reader.isAligned, row.field(columns.name).isEmpty, row.field(columns.owner).isEmpty,
-                previous?.fields.contains(where: { $0.hasSuffix("+") }) == true
-            {
-                continue
+            guard row.line > columns.header?.line ?? 0,
+                !Self.isNote(row, isAtTop: width == nil && columns.header == nil),
+                try !takeHeader(row)
+            else { continue }
+            // Empty fields at the end do no harm, unless the fields before them may have been shifted.
+            let most = columns.header?.width ?? width ?? row.width
+            if row.width > most, row.fields.count > min(most, max(columns.name, columns.owner) + 1) {
+                throw CommandError(
+                    "line \(row.line) has \(row.width) fields instead of \(most). Put quotes around a field that contains the separator, and give a column of row names a title; in R write with row.names=FALSE"
+                )
             }
-            try checkWidth(row)
-            var entry = Entry(line: row.line, name: row.field(columns.name), owner: row.field(columns.owner))
-            if isExport {
-                guard try read(exported: row, into: &entry) else { continue }
-            } else {
-                entry.defect = mangling(of: entry, row)
-            }
-            let certain = Self.defect(of: entry) ?? layoutDefect(of: row)
-            if entry.defect == nil, certain == nil, !isExport, !isVerbatim { try compare(&entry, row) }
-            (entry.defect, entry.isDoubtful) = (certain ?? entry.defect, certain == nil && entry.defect != nil)
-            return entry
+            width = width ?? max(row.width, columns.header?.fields.count ?? 0)
+            return row
         }
         return nil
     }
 
-    /// Comments, the lines under and around the titles of SQL clients, and their counts of rows and times.
-    ///
-    /// - Parameter isAtTop: whether no other row precedes it. A comment there may contain the separator.
-    private static func isDecoration(_ row: CSVReader.Row, isAtTop: Bool) -> Bool {
-        guard row.quoted.isEmpty else { return false }
-        if row.fields.allSatisfy({ $0.utf8.allSatisfy("-+=:".utf8.contains) }) {
-            return row.fields.contains { $0.utf8.count > 1 }
-        }
-        let first = row.fields[0]
-        if first.hasPrefix("#") { return row.width == 1 || first.hasPrefix("# ") && (isAtTop || row.fields.count == 1) }
-        guard row.fields.count == 1 else { return false }
-        let words = first.split { " ()".contains($0) }
-        guard words.count > 1 else { return ["COMMIT", "ROLLBACK", "\u{1A}"].contains(first) }
-        if first.hasPrefix("Completion time:") { return true }
-        return Int(words[0]) != nil && words[1].hasPrefix("row") || words[0] == "Time:" && words.contains("ms")
-    }
-
-    /// Files that were joined have a header each, perhaps with its columns in another order. But a row of data may have such words too.
-    private mutating func takeHeader(_ row: CSVReader.Row) throws(CommandError) -> Bool {
+    /// Files that were joined have a header each, perhaps with its columns in another order.
+    private mutating func takeHeader(_ row: Row) throws(CommandError) -> Bool {
         if row.fields == columns.header?.fields { return true }
-        guard !isExport else { return false }
-        let hasSameTitles =
-            columns.header.map { $0.fields.count == row.fields.count && $0.fields.allSatisfy(row.fields.contains) }
-            == true
-        guard hasSameTitles || !isVerbatim && Likeness(row.field(columns.owner)) == .text else { return false }
-        // Among owners such as `alice`, one called `account` is no proof.
-        let isCertain = hasSameTitles || sample.map { Likeness($0.owner) > .text } == true
-        let titles = columns.titles(in: row)
-        let (isInColumn, areSeveral) = (
-            titles.contains(columns.name) || titles.contains(columns.owner), titles.count > 1
-        )
-        guard hasSameTitles || (isCertain ? isInColumn || areSeveral : isInColumn && areSeveral) else { return false }
-        if isCertain, let found = try? NameColumns(header: row, wanted: wanted) {
-            let isOfUsers = hasSameTitles || wanted != nil || !found.hasGeneralNameTitle || columns.header == nil
-            if isOfUsers, (found.name, found.owner) == (columns.name, columns.owner) { return true }
-            if isOfUsers, !hasColumnNumbers, hasSameTitles || row.fields.count == 2 && wanted == nil {
-                (columns, sample) = (found, nil)
-                return true
-            }
+        guard !isExport, !Self.digit.occurs(in: row.field(columns.owner)), columns.hasTitles(row) else { return false }
+        if row.fields.sorted() == columns.header?.fields.sorted(), wanted == NameColumns.titles(among: wanted) {
+            try columns.choose(in: row, titles: wanted)
+            return true
         }
+        guard !isVerbatim else { return false }
         throw CommandError(
             "line \(row.line) looks like the header of another file. Import the files one by one; if it is none, add --verbatim"
         )
     }
 
-    private func checkWidth(_ row: CSVReader.Row) throws(CommandError) {
-        // Empty fields at the end do no harm, unless the fields before them may have been shifted.
-        let isPadded = row.fields.count <= max(columns.name, columns.owner) + 1 && row.quoted.last ?? 0 < columns.width
-        guard row.width > columns.width, !isPadded || row.fields.count > columns.width else { return }
-        let advice =
-            reader.isAligned
-            ? "A field contains the separator: export the table as CSV"
-            : "Put quotes around a field that contains the separator, and give a column of row names a title; in R write with row.names=FALSE"
-        throw CommandError("line \(row.line) has \(row.width) fields instead of \(columns.width). \(advice)")
-    }
-
-    private func mangling(of entry: Entry, _ row: CSVReader.Row) -> String? {
-        guard !isVerbatim else { return nil }
-        let hasEscapes = reader.separator == UInt8(ascii: "\t")
-        if hasEscapes, previous?.fields.last?.hasSuffix("\\") == true { return "it continues the line before it" }
-        if row.quoted.first != 0, row.fields[0].hasPrefix("# ") { return "the row may be a comment" }
-        if !isExport, count > 1,
-            [row.fields[0], entry.name].contains(where: {
-                Self.totals.contains($0.hasSuffix(":") ? $0.dropLast().lowercased() : $0.lowercased())
-            }),
-            row.line == lastLine || nextRow.map({ columns.titles(in: $0).count > 1 }) == true
-        {
-            return "the row may be a total"
-        }
-        if !isExport, [" Total", " Ergebnis"].contains(where: entry.name.hasSuffix) { return "the row may be a total" }
-        if !isExport, row.line == lastLine, row.followsEmptyRow, count > 1, previous?.followsEmptyRow == false {
-            return "the row may be a footer"
-        }
-        // pandas numbers its columns from 0, after an empty title for its index.
-        let numbers = Array(row.fields.drop(while: \.isEmpty))
-        let isOfPandas = sample == nil && columns.header == nil && numbers == numbers.indices.map(String.init)
-        if !isExport,
-            NameColumns.isNumbered([entry.name, entry.owner]) || isOfPandas
-                || row.line == columns.doubtfulLine
-        {
-            return "the row may be a header"
-        }
-        if !isExport,
-            entry.owner.utf8.contains(where: { $0 < 0x20 }) || [entry.owner.first, entry.owner.last].contains(" ")
-        {
-            return "the owner has a control character, or spaces around it"
-        }
-        if hasRoundedOwners, MangledValue.mayBeRounded(entry.owner) {
-            return
-                "the owner \(entry.owner) ends with 0 like all long IDs here, so a spreadsheet has rounded them; export that column as text"
-        }
-        if hasFloatOwners, Self.isFloat(entry.owner) == true {
-            return
-                "the owner \(entry.owner) was rounded as a floating-point number, like all long IDs here; read that column as text"
-        }
-        for (what, column) in [("name", columns.name), ("owner", columns.owner)] + (isExport ? [("metadata", 5)] : []) {
-            let (value, isQuoted) = (row.field(column), row.quoted.contains(column))
-            if !isExport, value.utf8.contains(reader.separator), value.contains(where: \.isNewline) {
-                return "the \(what) seems to contain the next rows; \(CSVReader.advice)"
-            }
-            let reason = MangledValue.reason(
-                value, isOwner: column != columns.name, isQuoted: isQuoted, hasEscapes: hasEscapes)
-            if reader.isAligned, !MangledValue.isPlain(value) {
-                return "the \(what) has characters that an aligned table may have added; export the table as CSV"
-            }
-            if !isExport, !isQuoted, value.contains("  ") {
-                return "the \(what) may have a tab or a line break; export the table as CSV, or put it in quotes"
-            }
-            if !isExport, value.utf8.contains(UInt8(ascii: "\\")), !isQuoted,
-                value.contains("\\\\") || value.contains("\\x")
-            {
-                return VisibleText.cell(
-                    "the \(what) \(value) may have a backslash escape; put it in quotes if it has none")
-            }
-            if let reason { return VisibleText.cell("the \(what) \(value) \(reason)") }
-        }
-        return nil
-    }
-
-    /// What the layout has removed from a value, so that not even `--verbatim` can claim it.
-    private func layoutDefect(of row: CSVReader.Row) -> String? {
+    /// Nil for the rules and the end of an export.
+    private mutating func entry(of row: Row) throws(CommandError) -> Entry? {
+        var entry = Entry(line: row.line, name: row.field(columns.name), owner: row.field(columns.owner))
+        if isExport, try !read(exported: row, into: &entry) { return nil }
+        entry.defect = Self.defect(of: entry)
         if hasOddPadding, !ignoresPadding, row.padded.contains(columns.name) {
-            return "the name has spaces around it; remove them, or put it in quotes"
+            entry.defect = "the name has spaces around it; remove them, or put it in quotes"
         }
-        guard reader.isAligned else { return nil }
-        return [columns.name, columns.owner].contains { mayContinue(row, in: $0) }
-            ? "the row may go on in the next line; export the table as CSV" : nil
+        if entry.defect == nil, !isVerbatim, let doubt = doubt(about: row) {
+            (entry.defect, entry.isDoubtful) = (VisibleText.cell(doubt), true)
+        }
+        return entry
     }
 
-    /// Whether a value in an aligned table may have a line break, as psql, mysql or sqlite3 print it.
-    private func mayContinue(_ row: CSVReader.Row, in column: Int) -> Bool {
-        if row.field(column).hasSuffix("+") { return true }
-        if row.fields[0].isEmpty, row.width == column + 1 { return true }
-        // sqlite3 leaves the other columns of the second line empty. In a table it then draws a line above each row.
-        let isBelowLine = column == columns.name && previous?.fields[0].hasPrefix("+-") == true
-        guard isBelowLine || row.field(column).count >= Self.wrappedLength, let next = nextRow else { return false }
-        return next.field(columns.name + columns.owner - column).isEmpty && !next.field(column).isEmpty
-    }
-
-    private var nextRow: CSVReader.Row? {
-        var ahead = reader
-        while let row = try? ahead.next() { if row.fields.count > 1 || !row.fields[0].hasPrefix("#") { return row } }
-        return nil
+    private func doubt(about row: Row) -> String? {
+        // Also an export may have been saved by a spreadsheet since.
+        func mangling(_ what: String, _ column: Int) -> String? {
+            var field: MangledValue.Field =
+                isExport ? [] : reader.separator == "\t" ? [.foreign, .betweenTabs] : .foreign
+            if column != columns.name { field.insert(.owner) }
+            if row.quoted.isEmpty || !row.quoted.contains(column) { field.insert(.unquoted) }
+            return MangledValue.reason(row.field(column), in: field).map { "the \(what) \(row.field(column)) \($0)" }
+        }
+        if let reason = mangling("name", columns.name) ?? mangling("owner", columns.owner) { return reason }
+        guard !isExport else { return mangling("metadata", 5) }
+        if let width, row.width != width {
+            return
+                "the row has \(row.width) fields instead of \(width): it may be cut off, or have a line break or a separator in a value"
+        }
+        let owner = row.field(columns.owner)
+        return hasIDs && !Self.digit.occurs(in: owner) ? "the owner \(owner) is no ID: the row may be a header" : nil
     }
 
     private static func defect(of entry: Entry) -> String? {
@@ -331,54 +264,8 @@ struct NameTable {
             ? "the metadata has more than \(UniqueLimits.metadataBytesMax) bytes" : nil
     }
 
-    /// Finds rows that come from another table, or from a field with a line break and without quotes.
-    private mutating func compare(_ entry: inout Entry, _ row: CSVReader.Row) throws(CommandError) {
-        let own = Likeness(entry.owner)
-        if let usualWidth, row.width < usualWidth || row.width > usualWidth && row.quoted.isEmpty {
-            entry.defect =
-                "the row has \(row.width) fields and most have \(usualWidth): it may be cut off, or have a line break or a separator in a value"
-        }
-        let hasKnownPrefix =
-            entry.owner.firstIndex(of: "_").map { sample?.owner.hasPrefix(entry.owner[...$0]) == true } ?? false
-        if hasOddOwners, own == .text, !entry.owner.contains("@"), !hasKnownPrefix,
-            !idLengths.contains(entry.owner.utf8.count)
-        {
-            entry.defect = VisibleText.cell(
-                "the owner \(entry.owner) is no ID, as the others are: the row may be a header")
-        }
-        guard let sample, case let usual = Likeness(sample.owner), own <= usual else { return self.sample = entry }
-        guard own < usual else {
-            if Likeness(entry.name) < Likeness(sample.name) { self.sample = entry }
-            return
-        }
-        let length = sample.owner.utf8.count
-        let hasRandomID =
-            length >= Self.longID && entry.name.utf8.count == length && entry.owner.utf8.count != length
-            && Likeness(entry.name) == usual
-        if own <= Likeness(sample.name), Likeness(sample.name) < usual,
-            hasRandomID || Self.shape(entry.name) == Self.shape(sample.owner)
-        {
-            throw CommandError(
-                "line \(row.line) looks as if name and owner had changed places since line \(sample.line). Import files with different columns one by one, or add --verbatim"
-            )
-        }
-        if row.width < columns.width {
-            entry.defect =
-                "the row has \(row.width) fields instead of \(columns.width), and may continue the one before"
-        }
-    }
-
-    /// Equal for IDs of one kind, such as `account-7` and `account-12`.
-    private static func shape(_ value: String) -> String? {
-        switch Likeness(value) {
-        case .text: nil
-        case .hasDigit: value.filter { !$0.isNumber }
-        case .id: ""
-        }
-    }
-
     /// Returns false for a row that is no entry.
-    private mutating func read(exported row: CSVReader.Row, into entry: inout Entry) throws(CommandError) -> Bool {
+    private mutating func read(exported row: Row, into entry: inout Entry) throws(CommandError) -> Bool {
         func invalid(_ column: Int) -> CommandError {
             CommandError(
                 VisibleText.cell(
@@ -390,8 +277,6 @@ struct NameTable {
             return text
         }
         guard let kind = NameExport.Kind(rawValue: row.field(2)) else { throw invalid(2) }
-        // It may have been saved by a spreadsheet since.
-        if kind != .rule { entry.defect = mangling(of: entry, row) }
         (entry.kind, entry.name, entry.owner) = (kind, try text(0), try text(1))
         entry.expires = Timestamp(row.field(3))?.millisecondsSince1970
         entry.lease = UInt64(row.field(4).trimmingPrefix("0x"), radix: 16).map { .init(Int64(bitPattern: $0)) }

@@ -5,12 +5,15 @@ internal import JSON
 struct UniqueImportCommand: CheckingCommand {
     private static let columns = Flag(
         "columns", .list("NAME,OWNER"), "titles of the two columns, or their numbers from 1")
-    private static let encoding = Flag<CSVReader.Encoding>(
-        "encoding", .anyCase(), "encoding of a file without a byte order mark (default: utf-8)")
-    private static let separator = Flag<UInt8>(
+    private static let header = Flag(
+        "header", .number(in: 0...Int.max), "line of the header; 0 if the file has none (default: found by its titles)")
+    private static let encoding = Flag(
+        "encoding", .text("NAME"), "encoding of a file without a byte order mark, such as windows-1252 (default: utf-8)"
+    )
+    private static let separator = Flag<Unicode.Scalar>(
         "separator",
         FlagValueType(placeholder: "CHARACTER", allowed: "one character such as ; or the word tab") {
-            $0 == "tab" ? UInt8(ascii: "\t") : $0.utf8.count == 1 ? $0.utf8.first : nil
+            $0 == "tab" ? "\t" : $0.utf8.count == 1 ? $0.unicodeScalars.first : nil
         }, "what separates the fields (default: found in the first rows)")
     private static let lacksQuotes = Flag("no-quotes", "quotes are ordinary text, as in the output of mysql --batch")
     private static let isDryRun = Flag(
@@ -30,20 +33,26 @@ struct UniqueImportCommand: CheckingCommand {
             A file of `holdfast unique export` also creates the namespace, if that does not exist. Of two names that collide, the first in the file is claimed.
             Rows that cannot be claimed are printed with their line, and the exit code is 1. Names that their owners have already lose nothing, so the command can be run again.
             """,
-        flags: [columns, separator, encoding, lacksQuotes, isDryRun, isVerbatim, keepsRules],
+        flags: [columns, header, separator, encoding, lacksQuotes, isDryRun, isVerbatim, keepsRules],
         examples: [
             .init("unique import users users.csv --dry-run", "see how the file is understood"),
             .init("unique import users users.csv", "name and owner in each row"),
             .init("unique import users export.csv --columns nickname,customer_no", "two columns of a wider table"),
+            .init("unique import users rows.csv --columns 2,1 --header 0", "owner and name, without a header"),
         ]
     ) { line throws(UsageError) in
         let columns = try line.value(of: columns)
         guard columns.map({ $0.count == 2 && $0[0] != $0[1] }) ?? true else {
             throw line.problem("--columns: use two different columns, such as name,owner or 2,1")
         }
+        let encoding = try line.value(of: encoding) ?? "UTF-8"
+        // For iconv an empty name is that of the locale, and text after a slash can make it drop characters.
+        guard !encoding.isEmpty, !encoding.contains("/") else {
+            throw line.problem("--encoding: use a name such as windows-1252")
+        }
         return UniqueImportCommand(
-            namespace: line.words[0], path: line.words[1], columns: columns,
-            separator: try line.value(of: separator), encoding: try line.value(of: encoding) ?? .utf8,
+            namespace: line.words[0], path: line.words[1], columns: columns, headerLine: try line.value(of: header),
+            separator: try line.value(of: separator), encoding: encoding,
             hasQuotes: try !line.has(lacksQuotes), isDryRun: try line.has(isDryRun),
             isVerbatim: try line.has(isVerbatim), keepsRules: try line.has(keepsRules))
     }
@@ -51,8 +60,9 @@ struct UniqueImportCommand: CheckingCommand {
     let namespace: String
     let path: String
     let columns: [String]?
-    let separator: UInt8?
-    let encoding: CSVReader.Encoding
+    let headerLine: Int?
+    let separator: Unicode.Scalar?
+    let encoding: String
     let hasQuotes: Bool
     let isDryRun: Bool
     let isVerbatim: Bool
@@ -126,7 +136,7 @@ struct UniqueImportCommand: CheckingCommand {
             do throws(HoldfastError) {
                 // Also an empty file needs its namespace.
                 _ = try await names.check([])
-                let steps = (try? await names.definition())?.policy.steps ?? []
+                let steps = try await steps(of: names)
                 table.ignoresPadding = steps.contains("trim") || steps.contains("unicode")
                 return false
             } catch {
@@ -153,12 +163,20 @@ struct UniqueImportCommand: CheckingCommand {
         return isDryRun ? nil : true
     }
 
+    /// None for a user that may claim names but not read the rules. Names with spaces around them are then reported.
+    private func steps(of names: UniqueNames) async throws(HoldfastError) -> [String] {
+        do { return try await names.definition()?.policy.steps ?? [] } catch {
+            guard error.kind == .permissionDenied else { throw error }
+            return []
+        }
+    }
+
     private func read(in context: CommandContext) throws -> NameTable {
         let bytes = try context.console.read(path == "-" ? nil : path, bytesMax: Self.fileBytesMax)
         do throws(CommandError) {
             return try NameTable(
                 CSVReader(bytes, encoding: encoding, separator: separator, hasQuotes: hasQuotes), columns: columns,
-                isVerbatim: isVerbatim)
+                headerLine: headerLine, isVerbatim: isVerbatim)
         } catch {
             throw CommandError("\(path): \(error.text).\nNothing was changed.")
         }
