@@ -322,6 +322,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case followerIgnoresDeniedLock = 484
     case topicUpdateDropsLimit = 485
     case quotaUpdateDropsLimit = 486
+    case namespaceUpdateDropsRule = 520
     case nestedRangeDropsValues = 487
     case drainEndsOtherDrains = 488
     case emailKeepsCase = 489

@@ -407,6 +407,8 @@
                     seeds: 100)
             case .quotaUpdateDropsLimit:
                 Row("a change of a quota removes a limit that it does not name", whole: "commands", seeds: 100)
+            case .namespaceUpdateDropsRule:
+                Row("a change of a namespace removes a rule that it does not name", whole: "commands", seeds: 100)
             case .nestedRangeDropsValues:
                 Row(
                     "a new audited range stops recording the values that the range around it records",

@@ -83,6 +83,22 @@ extension ServedCommands.UniqueCommandTests {
         }
     }
 
+    @Test func `a word that is not reserved cannot be unreserved, and the command then changes nothing`() async throws {
+        try await TestServer.run { server in
+            let shell = TestShell(endpoint: server.endpoint)
+            await run(shell, "configure n --reserved admin,root --hide-owners", "configure n --unreserve root")
+            let before = await shell.run("unique", "namespaces", "n").output
+            for flags in [["--claims-max=5"], ["--steps=trim"], ["--dry-run"]] {
+                let result = await shell.run(["unique", "configure", "n", "--unreserve=admin,root"] + flags)
+                #expect(result.code == 1 && result.errors.contains("root is not among the reserved words"))
+            }
+            #expect(await shell.run("unique", "namespaces", "n").output == before)
+            #expect(before.contains("reserved: admin\n") && before.contains("hide-owners"))
+            await run(shell, "configure n --reserved= --hide-owners=false")
+            #expect(await shell.run("unique", "namespaces", "n").output == "claims: 0\nbytes-max: 512\n")
+        }
+    }
+
     @Test func `an import rebuilds a namespace from its export, also names from before its rules`() async throws {
         try await TestServer.run { server in
             let shell = TestShell(endpoint: server.endpoint)

@@ -131,6 +131,7 @@ enum SampleRequests {
         .uniqueFind: #"{"namespace":"users","values":["ann"]}"#,
         .uniqueList: #"{"namespace":"users"}"#,
         .uniqueDefine: #"{"namespace":{"name":"hosts","steps":["trim"]}}"#,
+        .uniqueUpdate: #"{"namespace":{"name":"hosts","reserved":["a"]},"clear":["allowed"]}"#,
         .uniqueRemove: #"{"name":"users","force":true}"#,
         .uniqueAllocate: #"{"sequence":"orders","count":1}"#,
         .partitionsConfigure: #"{"group":"other","settings":{"partitions":2}}"#,

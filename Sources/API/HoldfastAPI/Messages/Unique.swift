@@ -189,6 +189,7 @@ public struct ListClaimsRequest: DescribedMessage {
 extension AnyMethod {
     static let ofUnique: [AnyMethod] = [
         .uniqueChange, .uniqueFind, .uniqueList, .uniqueDefine, .uniqueAllocate, .uniqueNamespaces, .uniqueRemove,
+        .uniqueUpdate,
     ]
 
     public static let uniqueChange = Method<ChangeClaimsRequest, ClaimsResponse>(
@@ -202,6 +203,9 @@ extension AnyMethod {
         access: .byContents, effect: .read, needs: .read)
     public static let uniqueDefine = Method<DefineNamespaceRequest, DefineNamespaceResponse>(
         "/holdfast.v1.Unique/Define", .unary, json: .standard, page: .none,
+        access: .byContents, effect: .plainWrite, needs: .write)
+    public static let uniqueUpdate = Method<UpdateNamespaceRequest, DefineNamespaceResponse>(
+        "/holdfast.v1.Unique/Update", .unary, json: .standard, page: .none,
         access: .byContents, effect: .plainWrite, needs: .write)
     public static let uniqueAllocate = Method<AllocateRequest, AllocateResponse>(
         "/holdfast.v1.Unique/Allocate", .unary, json: .standard, page: .none,

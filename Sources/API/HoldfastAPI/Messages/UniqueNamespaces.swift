@@ -56,6 +56,26 @@ public struct DefineNamespaceRequest: DescribedMessage {
     ]
 }
 
+/// Changes some rules of a namespace, or creates it.
+public struct UpdateNamespaceRequest: DescribedMessage {
+    /// A rule that is empty, 0 or false does not change, unless `clear` names it. Its reserved words are added. It has no version.
+    public var namespace: NamespaceMessage?
+    /// Whether to return the effects of the change without making it.
+    public var dryRun = false
+    /// The names of rules to reset.
+    public var clear: [String] = []
+    /// Reserved words to remove. A word that is not reserved is an error.
+    public var unreserve: [String] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.UpdateNamespaceRequest"
+    public static let fields: MessageFields<Self> = [
+        .message(1, "namespace", \.namespace), .bool(2, "dry_run", \.dryRun), .strings(3, "clear", \.clear),
+        .strings(4, "unreserve", \.unreserve),
+    ]
+}
+
 public struct DefineNamespaceResponse: DescribedMessage {
     public var header: ResponseHeader?
     /// The version of the current policy.

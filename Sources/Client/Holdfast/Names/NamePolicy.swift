@@ -1,5 +1,5 @@
 internal import EtcdAPI
-internal import HoldfastAPI
+package import HoldfastAPI
 
 /// Which values a namespace allows, and when two of them are the same.
 public struct NamePolicy: Hashable, Sendable {
@@ -56,7 +56,7 @@ public struct NamePolicy: Hashable, Sendable {
         return self == other
     }
 
-    func message(_ name: String, version: Int) -> NamespaceMessage {
+    package func message(_ name: String, version: Int) -> NamespaceMessage {
         var message = NamespaceMessage()
         message.name = name
         message.version = UInt64(clamping: version)

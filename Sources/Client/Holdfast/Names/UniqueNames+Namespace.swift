@@ -1,5 +1,5 @@
 internal import EtcdAPI
-internal import HoldfastAPI
+package import HoldfastAPI
 
 extension UniqueNames {
     private static let changeTimeout = Duration.seconds(120)
@@ -48,13 +48,8 @@ extension UniqueNames {
         request.dryRun = isRehearsal
         let response: DefineNamespaceResponse
         do throws(HoldfastError) {
-            // New steps may have to be applied to millions of claims.
             let known = version == 0 ? nil : try? await definition()
-            let timeout = known.flatMap { known in
-                Set(known.policy.steps) == Set(policy.steps)
-                    ? nil
-                    : max(client.configuration.requestTimeout, Self.changeTimeout + Self.timePerClaim * known.claims)
-            }
+            let timeout = known.flatMap { self.timeout(toChange: $0, steps: policy.steps) }
             response = try await client.write(.uniqueDefine, request, within: timeout)
         } catch {
             guard version == 0, [.exists, .stalePolicy].contains(error.code), let known = try await definition() else {
@@ -68,10 +63,23 @@ extension UniqueNames {
             }
             return NamePolicyEffect(version: known.version, moved: 0, conflicts: [])
         }
-        return NamePolicyEffect(
-            version: Int(clamping: response.version), moved: Int(clamping: response.moved),
-            conflicts: response.collisions.map(\.original), reasons: response.collisions.map(\.reason),
-            unlistedConflicts: Int(clamping: response.moreCollisions))
+        return NamePolicyEffect(response)
+    }
+
+    /// Changes only the rules that the request names.
+    ///
+    /// - Parameter known: the present definition, if the request has steps. It decides only the timeout.
+    package func update(_ request: UpdateNamespaceRequest, known: NamespaceDefinition?) async throws(HoldfastError)
+        -> NamePolicyEffect
+    {
+        let timeout = known.flatMap { self.timeout(toChange: $0, steps: request.namespace?.steps ?? []) }
+        return NamePolicyEffect(try await client.write(.uniqueUpdate, request, within: timeout))
+    }
+
+    /// New steps may have to be applied to millions of claims.
+    private func timeout(toChange known: NamespaceDefinition, steps: [String]) -> Duration? {
+        Set(known.policy.steps) == Set(steps)
+            ? nil : max(client.configuration.requestTimeout, Self.changeTimeout + Self.timePerClaim * known.claims)
     }
 
     /// Returns the current definition of the namespace; nil if it does not exist.
@@ -110,6 +118,15 @@ public struct NamePolicyEffect: Hashable, Sendable {
     /// For each of these, the reason: a sentence without its subject.
     public var reasons: [String] = []
     public var unlistedConflicts = 0
+}
+
+extension NamePolicyEffect {
+    fileprivate init(_ response: DefineNamespaceResponse) {
+        self.init(
+            version: Int(clamping: response.version), moved: Int(clamping: response.moved),
+            conflicts: response.collisions.map(\.original), reasons: response.collisions.map(\.reason),
+            unlistedConflicts: Int(clamping: response.moreCollisions))
+    }
 }
 
 /// A namespace of ``UniqueNames``: its policy, and its number of claims.

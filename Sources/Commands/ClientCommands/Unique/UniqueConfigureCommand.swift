@@ -1,4 +1,5 @@
 internal import Holdfast
+internal import HoldfastAPI
 internal import JSON
 
 /// `unique configure`: creates a namespace or changes its policy.
@@ -55,9 +56,10 @@ struct UniqueConfigureCommand: CheckingCommand {
     ) { line throws(UsageError) in try UniqueConfigureCommand(line) }
 
     let namespace: String
-    private let unreserved: [String]
     let isRehearsal: Bool
-    let change: @Sendable (inout NamePolicy) -> Void
+    private var request = UpdateNamespaceRequest()
+    /// The same change, for a cluster below feature level 7.
+    private let change: @Sendable (inout NamePolicy) -> Void
 
     var changesData: Bool { !isRehearsal }
 
@@ -74,7 +76,6 @@ struct UniqueConfigureCommand: CheckingCommand {
         if let word = reserved?.first(where: unreserved.contains) {
             throw line.problem("\(UsageError.quoted(word)) is both in --reserved and in --unreserve")
         }
-        self.unreserved = unreserved
         change = { policy in
             policy.steps = steps ?? policy.steps
             policy.allowed = allowed ?? policy.allowed
@@ -90,25 +91,46 @@ struct UniqueConfigureCommand: CheckingCommand {
             policy.ownersAreUsers = areUsers ?? policy.ownersAreUsers
             policy.indexesOwners = isIndexing ?? policy.indexesOwners
         }
+        var given = NamePolicy()
+        given.bytesMin = 0
+        change(&given)
+        (request.namespace, request.dryRun) = (given.message(namespace, version: 0), isRehearsal)
+        request.unreserve = unreserved
+        let cleared: KeyValuePairs<String, Bool> = [
+            "steps": steps == [], "allowed": allowed == "", "reserved": reserved == [], "claims_max": all == 0,
+            "claims_per_owner_max": own == 0, "quarantine_milliseconds": quarantine == .zero,
+            "hides_owners": isHiding == false, "owners_are_users": areUsers == false,
+            "indexes_owners": isIndexing == false,
+        ]
+        request.clear = cleared.filter(\.value).map(\.key)
+    }
+
+    private func apply(to names: UniqueNames, _ context: CommandContext) async throws -> NamePolicyEffect {
+        defer { context.showProgress("") }
+        let steps = request.namespace?.steps ?? []
+        let known = steps.isEmpty && !request.clear.contains("steps") ? nil : try await names.definition()
+        if let known, Set(known.policy.steps) != Set(steps) {
+            context.showProgress("comparing \(known.claims) names by the new rules")
+        }
+        do throws(HoldfastError) {
+            return try await names.update(request, known: known)
+        } catch {
+            guard error.lacksUpdates else { throw error }
+            return try await replace(in: names)
+        }
     }
 
     /// A policy replaces only the version that was read, so a concurrent change is never undone: this one is then made on top of it.
-    private func apply(to names: UniqueNames, _ context: CommandContext) async throws -> NamePolicyEffect {
-        defer { context.showProgress("") }
+    private func replace(in names: UniqueNames) async throws -> NamePolicyEffect {
         var known = try await names.definition()
         while true {
             var policy = known?.policy ?? NamePolicy()
-            if let word = unreserved.first(where: { word in
+            if let word = request.unreserve.first(where: { word in
                 !policy.reserved.contains { $0.utf8.elementsEqual(word.utf8) }
             }) {
-                throw CommandError(
-                    "\(UsageError.quoted(word)) is not among the reserved words: write it as `holdfast unique namespaces` shows it\nNothing was changed."
-                )
+                throw CommandError("\(UsageError.quoted(word)) is not among the reserved words\nNothing was changed.")
             }
             change(&policy)
-            if let known, Set(known.policy.steps) != Set(policy.steps) {
-                context.showProgress("comparing \(known.claims) names by the new rules")
-            }
             do throws(HoldfastError) {
                 return try await names.define(policy, replacing: known?.version ?? 0, isRehearsal: isRehearsal)
             } catch {

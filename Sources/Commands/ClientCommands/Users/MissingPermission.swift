@@ -97,8 +97,12 @@ struct NeededPermission {
                     : of(.namespace, $0.namespace, access)
             }
         case .uniqueAllocate: return [Self(.readWrite, Array("\0holdfast/unique/s/\(try name())".utf8))]
-        case .uniqueDefine:
-            let namespace = try DefineNamespaceRequest(decoding: message).namespace?.name ?? ""
+        case .uniqueDefine, .uniqueUpdate:
+            let namespace =
+                try
+                (method == .uniqueUpdate
+                ? UpdateNamespaceRequest(decoding: message).namespace
+                : DefineNamespaceRequest(decoding: message).namespace)?.name ?? ""
             return [
                 Self(.readWrite, Array("\0holdfast/unique/n/\(namespace)".utf8)),
                 Self(.read, prefix: "\0holdfast/unique/c/\(namespace)/"),

@@ -31,7 +31,7 @@ extension RegistryCommand {
             }
         case .fence, .hold(.acquire), .topic(.configure), .topic(.update), .topic(.publish), .unique(.submit),
             .unique(.allocate),
-            .unique(.define),
+            .unique(.define), .unique(.update),
             .unique(.standStill), .unique(.index), .unique(.redefine):
             true
         }

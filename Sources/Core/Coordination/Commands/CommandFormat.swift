@@ -65,6 +65,7 @@ enum CommandFormat {
         case partitionUpdate = 76
         /// Like ``policy``, it does not belong to a registry.
         case quotaUpdate = 77
+        case namespaceUpdate = 78
     }
 
     enum OperationKind: UInt8 {
@@ -92,7 +93,7 @@ enum CommandFormat {
             .authDeleteRole, .authGrantPermission, .authRevokePermission, .authAuthenticate, .authExtendToken, .fence,
             .topic, .hold, .unique, .partitions, .migration, .policy, .attributed, .reclaim, .timeOfDay, .batch,
             .unicodeNames, .partitionLoad, .keepLock, .partitionSuccessor, .nameRules, .reclaimKeys, .topicUpdate,
-            .partitionUpdate, .quotaUpdate:
+            .partitionUpdate, .quotaUpdate, .namespaceUpdate:
             1
         }
     }
@@ -117,7 +118,7 @@ enum CommandFormat {
         case .partitionSuccessor: Feature.partitionSuccessors.level
         case .reclaimKeys: Feature.reclaimKeys.level
         case .nameRules: Feature.nameRules.level
-        case .topicUpdate, .partitionUpdate, .quotaUpdate: Feature.updates.level
+        case .topicUpdate, .partitionUpdate, .quotaUpdate, .namespaceUpdate: Feature.updates.level
         case .timeOfDay: Feature.timeOfDay.level
         case .batch: Feature.batches.level
         }

@@ -94,7 +94,8 @@ public enum Feature: CaseIterable, Sendable {
     /// A takeover that undoes a part of a revision gives the keys their old revisions and versions, not only their old values.
     case takeoverKeepsRevisions
 
-    /// An entry changes only the settings of a topic, a partition group or a quota that it names: ``TopicUpdate``, ``PartitionUpdate``, ``QuotaUpdate``.
+    /// An entry changes only the settings of a topic, a partition group, a quota or a namespace that it names:
+    /// ``TopicUpdate``, ``PartitionUpdate``, ``QuotaUpdate``, ``NamespaceUpdate``.
     case updates
     /// A new audited range takes the settings that it does not name from the range around it. Disabling a range never begins to record its values.
     case nestedAuditRanges

@@ -32,7 +32,7 @@ extension RegistryCommand {
         case .fence: self = .fence(FenceAdvance(resource: try reader.bytes(), token: try reader.signed()))
         case .hold, .keepLock: self = .hold(try FencedLockCommand(&reader))
         case .topic, .topicUpdate: self = .topic(try TopicCommand(&reader))
-        case .unique, .unicodeNames, .nameRules: self = .unique(try UniqueCommand(&reader))
+        case .unique, .unicodeNames, .nameRules, .namespaceUpdate: self = .unique(try UniqueCommand(&reader))
         case .partitions, .partitionLoad, .partitionSuccessor, .partitionUpdate:
             self = .partitions(try PartitionCommand(&reader))
         default: return nil

@@ -6,7 +6,7 @@ internal import MVCC
 ///     1 · steps              2 · definition of a namespace           3 · name of a namespace · version
 ///     4 · steps · topic      5 · name of a sequence · count          6 · name of a namespace · revision · forms
 ///     7 · count · definition 8 · name of a namespace · count         9 · name of a namespace · whether it is forced
-///     10 · name of a namespace · version
+///     10 · name of a namespace · version                             11 · update of a namespace
 extension UniqueCommand {
     private enum Kind: UInt8 {
         case change = 1
@@ -19,6 +19,7 @@ extension UniqueCommand {
         case convert = 8
         case remove = 9
         case resume = 10
+        case update = 11
     }
 
     func encode(to bytes: inout [UInt8]) {
@@ -37,6 +38,9 @@ extension UniqueCommand {
         case .define(let definition):
             bytes.append(Kind.define.rawValue)
             Self.encode(definition, to: &bytes)
+        case .update(let update):
+            bytes.append(Kind.update.rawValue)
+            update.encode(to: &bytes)
         case .redefine(let definition, let count):
             bytes.append(Kind.redefine.rawValue)
             bytes.appendVarint(UInt64(count))
@@ -78,6 +82,7 @@ extension UniqueCommand {
             self = .submit(steps, outcome: topic)
         case .allocate: self = .allocate(sequence: try reader.bytes(), count: try reader.varint())
         case .define: self = .define(try Self.definition(&reader))
+        case .update: self = .update(try NamespaceUpdate(&reader))
         case .redefine:
             let count = Int(try reader.uint32())
             self = .redefine(try Self.definition(&reader), count: count)

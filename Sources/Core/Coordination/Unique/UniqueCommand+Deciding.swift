@@ -12,6 +12,7 @@ extension UniqueCommand {
         case .submit(let steps, let topic): Self.submit(steps, outcome: topic, in: registry)
         case .allocate(let sequence, let count): Self.allocate(count, of: sequence, in: registry)
         case .define(let definition): definition.decide(in: registry)
+        case .update(let update): update.decide(in: registry)
         case .redefine(let definition, let count): definition.decide(in: registry, converting: count)
         case .resume(let name, let version): Self.resume(name, version, in: registry)
         case .convert(let name, let count): Self.convert(count, of: name, in: registry)

@@ -7,6 +7,7 @@ extension UniqueCommand {
         case .change(let steps), .submit(let steps, _): steps.first?.name.claimKey ?? ClaimName.root
         case .allocate(let sequence, _): ClaimName.sequenceKey(sequence)
         case .define(let definition), .redefine(let definition, _): ClaimName.namespaceKey(definition.name)
+        case .update(let update): ClaimName.namespaceKey(update.name)
         case .standStill(let namespace, _), .index(let namespace, _, _), .resume(let namespace, _),
             .convert(let namespace, _),
             .remove(let namespace, _):
@@ -20,7 +21,7 @@ extension UniqueCommand {
         case .change(let steps): steps.allSatisfy { $0.allEffects(permitted) }
         case .submit(let steps, let topic):
             steps.allSatisfy { $0.allEffects(permitted) } && permitted(.writes(KeyRange(key: topic.messages.key)))
-        case .define, .redefine, .resume, .convert, .standStill, .index, .allocate:
+        case .define, .update, .redefine, .resume, .convert, .standStill, .index, .allocate:
             permitted(.writes(KeyRange(key: subject)))
         case .remove(let namespace, _):
             [

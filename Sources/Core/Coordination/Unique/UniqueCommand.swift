@@ -10,6 +10,8 @@ public enum UniqueCommand: Hashable, Sendable {
     case allocate(sequence: [UInt8], count: UInt64)
     /// Creates or changes a namespace.
     case define(UniqueDefinition)
+    /// Changes only the rules that it names.
+    case update(NamespaceUpdate)
     /// Stops new claims in the namespace for a while, so that a member can read all claims for a new policy.
     case standStill(namespace: [UInt8], version: UInt64)
     /// Gives claims and blocks the look-alike forms of a new policy, and extends the standstill that began at that revision.
@@ -34,6 +36,7 @@ public enum UniqueCommand: Hashable, Sendable {
         case .define(let definition):
             definition.namespace.policy.steps.isDisjoint(with: [.unicode, .lookalike]) ? .unique : .unicodeNames
         case .index: .unicodeNames
+        case .update: .namespaceUpdate
         case .allocate, .standStill: .unique
         case .redefine, .resume, .convert, .remove: .nameRules
         }

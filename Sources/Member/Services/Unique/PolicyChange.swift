@@ -17,6 +17,8 @@ struct PolicyChange {
     let old: UniqueNamespace
     let new: UniqueNamespace
     let isDryRun: Bool
+    /// Whether the member has made `new` from `old` and an update, so that the client has named no version.
+    var isMerged = false
     /// The revision at which the namespace was locked; zero before.
     private(set) var standstill = Revision.zero
     /// When the lock was last extended.

@@ -29,20 +29,56 @@ extension UniqueService {
     /// Requires a linearizable read before.
     @_optimize(none)
     func define(_ request: DefineNamespaceRequest, _ call: Call) throws(RequestError) {
-        guard let requested = request.namespace else {
-            throw RequestError(.invalidArgument, "holdfast: namespace is required")
+        let (requested, name, old) = try target(request.namespace, isDryRun: request.dryRun, call)
+        let rules = try requested.rules()
+        let next: UniqueNamespace
+        do throws(RegistryError) {
+            next = try rules.validated(replacing: old?.policy, isExported: request.isExported)
+        } catch {
+            throw RequestError(.invalidArgument, "holdfast: \(error.reason)")
         }
+        if !request.dryRun, let old, next.isRepeated(requested, as: old) {
+            var response = DefineNamespaceResponse()
+            (response.header, response.version) = (member.header(), old.version)
+            return call.respond(response.encoded())
+        }
+        try change(name, from: old, to: next, by: .define(UniqueDefinition(name, next)), isDryRun: request.dryRun, call)
+    }
+
+    /// Requires a linearizable read before. The entry merges, unless the claims must be scanned for new steps.
+    @_optimize(none)
+    func update(_ request: UpdateNamespaceRequest, _ call: Call) throws(RequestError) {
+        let (requested, name, old) = try target(request.namespace, isDryRun: request.dryRun, call)
+        let update = try NamespaceUpdate(requested, request)
+        let next: UniqueNamespace
+        do throws(RegistryError) { next = try update.namespace(after: old) } catch { throw RequestError(error) }
+        try change(name, from: old, to: next, by: .update(update), isDryRun: request.dryRun, call)
+    }
+
+    /// Checks the permission for the namespace, and reads it.
+    @_optimize(none)
+    private func target(_ requested: NamespaceMessage?, isDryRun: Bool, _ call: Call) throws(RequestError) -> (
+        NamespaceMessage, name: [UInt8], UniqueNamespace?
+    ) {
+        guard let requested else { throw RequestError(.invalidArgument, "holdfast: namespace is required") }
         let name = Array(requested.name.utf8)
-        let view = member.node.state.view
         let key = ClaimName.namespaceKey(name)
-        if request.dryRun {
+        if isDryRun {
             try member.requireReadable(KeyRange(key: key), call)
         } else {
             try member.requireWritable([key], call)
         }
-        let old = view.get(key).map { UniqueNamespace($0.value) }
-        let next = try requested.namespace(replacing: old?.policy, isExported: request.isExported)
-        if request.dryRun, let old, old.indexesOwners != next.indexesOwners,
+        return (requested, name, member.node.state.view.get(key).map { UniqueNamespace($0.value) })
+    }
+
+    /// - Parameter command: makes the change if the steps stay.
+    @_optimize(none)
+    private func change(
+        _ name: [UInt8], from old: UniqueNamespace?, to next: UniqueNamespace, by command: UniqueCommand,
+        isDryRun: Bool, _ call: Call
+    ) throws(RequestError) {
+        let view = member.node.state.view
+        if isDryRun, let old, old.indexesOwners != next.indexesOwners,
             view.count(.prefix(ClaimName.claims(in: name))) + view.count(.prefix(ClaimName.blocks(in: name))) > 0
         {
             throw RequestError(UniqueNamespace.indexIsSettled)
@@ -50,8 +86,10 @@ extension UniqueService {
         if let old, old.version == next.version, old.policy.steps != next.policy.steps {
             try member.requireReadable(.prefix(ClaimName.claims(in: name)), call)
             guard !old.isConverting else { throw RequestError(UniqueNamespace.beingChanged) }
-            try scan(PolicyChange(name, from: old, to: next, isDryRun: request.dryRun, call))
-        } else if request.dryRun {
+            var change = PolicyChange(name, from: old, to: next, isDryRun: isDryRun, call)
+            if case .update = command { change.isMerged = true }
+            try scan(change)
+        } else if isDryRun {
             let version = old?.version ?? 0
             guard version == next.version else {
                 throw RequestError(
@@ -63,12 +101,8 @@ extension UniqueService {
             response.header = member.header()
             response.version = version
             call.respond(response.encoded())
-        } else if let old, next.isRepeated(requested, as: old) {
-            var response = DefineNamespaceResponse()
-            (response.header, response.version) = (member.header(), old.version)
-            call.respond(response.encoded())
         } else {
-            try member.write(.registry(.unique(.define(UniqueDefinition(name, next))), nil), call)
+            try member.write(.registry(.unique(command), nil), call)
         }
     }
 
@@ -155,7 +189,13 @@ extension UniqueService {
             let command = UniqueCommand.standStill(namespace: change.name, version: change.old.version)
             try member.write(.registry(.unique(command), nil), call) { [unowned self] outcome throws(RequestError) in
                 // The namespace may be locked by another call.
-                if case .success(.rejected) = outcome.result { standstills.removeAll { $0.call == call } }
+                if case .success(.rejected(let rejection)) = outcome.result {
+                    standstills.removeAll { $0.call == call }
+                    // The client retries, and its update is then merged with the new version.
+                    if change.isMerged, rejection.code == .stalePolicy {
+                        throw RequestError(UniqueNamespace.beingChanged)
+                    }
+                }
                 _ = try outcome.success()
                 var change = change
                 change.stoodStill(at: outcome.revision, since: member.loop.now)

@@ -50,6 +50,9 @@ final class UniqueService: Service {
             Route(.uniqueDefine) { [self] request, call throws(RequestError) in
                 member.read(call) { [unowned self] () throws(RequestError) in try define(request, call) }
             },
+            Route(.uniqueUpdate) { [self] request, call throws(RequestError) in
+                member.read(call) { [unowned self] () throws(RequestError) in try update(request, call) }
+            },
         ]
     }
 

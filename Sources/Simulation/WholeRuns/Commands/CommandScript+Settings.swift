@@ -101,9 +101,11 @@ extension CommandScript {
             ])
         try await change(["unique", "configure", name, "--reserved=admin,root"])
         try await changeAtOnce(["unique", "configure", name], ["--reserved=staff"], ["--unreserve=root"])
+        try await changeAtOnce(["unique", "configure", name], ["--steps=unicode"], ["--reserved=help"])
+        try await expect(["unique", "configure", name, "--unreserve=root", "--bytes-max=7"], .failed)
         try await expect(["unique", "configure", name, "--bytes-max=7", "--dry-run"], .done())
         try await read(["unique", "namespaces", name]) {
-            $0.has(shown.adding(["reserved": "admin,staff"]), below: "namespaces.0.")
+            $0.has(shown.adding(["reserved": "admin,staff,help", "steps": "unicode"]), below: "namespaces.0.")
                 && !$0.has(["namespaces.0.bytes-max": "7"])
         }
         try await expect(["unique", "namespaces"], line: name)

@@ -177,6 +177,7 @@ enum CommandSeeds {
         return [
             .registry(.topic(.update(topic, TopicUpdate(messages: 3, bytes: 0))), nil),
             .registry(.partitions(group), nil), .policy(.updateQuota(quota)),
+            .registry(.unique(.update(NamespaceUpdate(key, [.claimsMax], of: UniqueNamespace(claimsMax: 2)))), nil),
         ]
     }()
 

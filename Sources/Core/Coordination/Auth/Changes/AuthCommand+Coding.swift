@@ -128,7 +128,7 @@ extension CommandReader {
             .unique:
             return nil
         case .partitions, .unicodeNames, .partitionLoad, .keepLock, .partitionSuccessor, .nameRules, .reclaimKeys,
-            .topicUpdate, .partitionUpdate, .quotaUpdate:
+            .topicUpdate, .partitionUpdate, .quotaUpdate, .namespaceUpdate:
             return nil
         }
     }

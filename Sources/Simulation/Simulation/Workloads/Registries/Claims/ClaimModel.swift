@@ -96,6 +96,16 @@ struct ClaimModel {
             if first != last + 1 { return (.k6, "allocates \(first) after \(last)") }
         case .define(let definition) where isDone, .redefine(let definition, _) where isDone:
             return check(definition, context)
+        case .update(let update) where isDone:
+            let old = namespaces[update.name]?.stored
+            guard var next = context.view.get(ClaimName.namespaceKey(update.name)).map({ UniqueNamespace($0.value) }),
+                Self.rules(of: next).allSatisfy({ rule, value in
+                    value
+                        == Self.rules(of: update.named.contains(rule) ? update.values : old ?? UniqueNamespace())[rule]
+                })
+            else { return (.u3, "gives \(update.name.text) other rules than the update names") }
+            next.version = old?.version ?? 0
+            return check(UniqueDefinition(update.name, next), context)
         case .standStill(let name, _) where isDone, .resume(let name, _), .convert(let name, _):
             return compare(name, context, .u3)
         case .index(let name, _, _) where isDone: read(name, context)
@@ -107,9 +117,20 @@ struct ClaimModel {
             if isDone != isRight || isDone && isLeft {
                 return (.u3, "has the wrong result for the removal of \(name.text)")
             }
-        case .define, .redefine, .standStill, .index: break
+        case .define, .update, .redefine, .standStill, .index: break
         }
         return nil
+    }
+
+    /// Those that an update only keeps or replaces.
+    private static func rules(of namespace: UniqueNamespace) -> [NamespaceUpdate.Rule: String] {
+        let policy = namespace.policy
+        return [
+            .allowed: policy.allowed.text, .bytesMin: "\(policy.bytesMin)", .bytesMax: "\(policy.bytesMax)",
+            .claimsMax: "\(namespace.claimsMax)", .claimsPerOwnerMax: "\(namespace.claimsPerOwnerMax)",
+            .quarantine: "\(namespace.quarantineMilliseconds)", .hidesOwners: "\(namespace.hidesOwners)",
+            .ownersAreUsers: "\(namespace.ownersAreUsers)", .indexesOwners: "\(namespace.indexesOwners)",
+        ]
     }
 
     private mutating func read(_ name: [UInt8], _ context: Context) {
