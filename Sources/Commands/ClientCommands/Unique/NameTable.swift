@@ -196,6 +196,7 @@ struct NameTable {
             if row.width > most, row.fields.count > min(most, max(columns.name, columns.owner) + 1) {
                 throw CommandError(
                     "line \(row.line) has \(row.width) fields instead of \(most). Put quotes around a field that contains the separator, and give a column of row names a title; in R write with row.names=FALSE"
+                        + (columns.header == nil ? ". \(Self.sayWhat)" : "")
                 )
             }
             width = width ?? max(row.width, columns.header?.fields.count ?? 0)
