@@ -33,8 +33,15 @@ final class ProcessLauncher: ProgramLauncher {
 
     func start(_ program: ProgramStart) throws -> any SupervisedProcess {
         let number = started.add(1, ordering: .relaxed).newValue
-        // A fork may fail at the limit on tasks, and is then tried again with the next program.
-        processGuard.withLock { if $0 == nil { $0 = try? ProcessGuard(of: mark) } }
+        // Without the guard, the program's children would outlive a SIGKILL of this process, and so its lock.
+        do throws(SystemError) {
+            try processGuard.withLock { running throws(SystemError) in
+                if running == nil { running = try ProcessGuard(of: mark) }
+            }
+        } catch {
+            throw CommandError("cannot start \(program.command[0]): \(error)")
+        }
+        // This fork may fail at the limit on tasks, and is then tried again with the next program.
         if program.input != nil { witness.withLock { if $0 == nil { $0 = try? SignalWitness(of: program.command) } } }
         let own = mark.numbered(number)
         let child = try RunningChild(
