@@ -27,7 +27,9 @@ package struct SecondSite: Sendable {
                     try await checkClaimMayBeRenewed()
                 }
             } catch let error as HoldfastError {
-                if error.code == .unsupported { throw MirrorError("--to is not a cluster of Holdfast 0.3.0 or later") }
+                if error.code == .unsupported {
+                    throw MirrorError("--to is etcd, or needs an upgrade to Holdfast 0.3.0")
+                }
                 guard error.isPassing || error.code == .compacted else { throw error }
                 if error.code == .compacted, !error.isOfOtherHistory {
                     lostAt = copy.complete

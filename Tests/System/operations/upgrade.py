@@ -5,7 +5,7 @@ Mirrors, relays and migrations reject older clusters, and continue the positions
 
 import re
 
-from second_site import TIMEOUT, at_second, holdfast, mirror, wait_for_revision
+from second_site import TIMEOUT, holdfast, mirror, wait_for_revision
 
 from harness import Cluster, Lab, Member, Server, attempt, expect, programs, run, wait_until
 from harness.writer import FAILOVER_SECONDS, Baseline, Writer
@@ -204,6 +204,13 @@ def test_copies_reject_a_cluster_below_level_6(lab: Lab) -> None:
     etcd.put("still open")
 
 
+def upgrade_alone(lab: Lab, member: Member) -> None:
+    member.stop()
+    member.server = programs.holdfast()
+    finish = [lab.holdfast, "upgrade", "finish", "--endpoints", member.launch().endpoint]
+    wait_until("its level rises", lambda: attempt(*finish).returncode == 0)
+
+
 def test_positions_from_level_5_continue(lab: Lab) -> None:
     older = programs.released("681333c0")
     first, second, other = (member_of_0_2_0(lab) for _ in range(3))
@@ -214,14 +221,12 @@ def test_positions_from_level_5_continue(lab: Lab) -> None:
               lab.start("mirror", older, "mirror", "start", "--from", first.url, "--to", second.url)]
     run(older, *line, "--wait-for", run(older, "topic", "publish", "t", "early", *at).strip())
     revision = first.put("early")
-    wait_until("it is mirrored", lambda: int(second.call("/holdfast/v1/migration/status").get("revision", 0)) >= revision)
+    status = "/holdfast/v1/migration/status"
+    wait_until("it is mirrored", lambda: int(second.call(status).get("revision", 0)) >= revision)
     for copy in copies:
         copy.stop()
     for member in [first, second, other]:
-        member.stop()
-        member.server = programs.holdfast()
-        member.launch()
-    wait_until("the second site has risen", lambda: at_second(second, "status").returncode == 0)
+        upgrade_alone(lab, member)
     offset = holdfast(first, "topic publish t late").strip()
     lab.start("new relay", lab.holdfast, *line, *TIMEOUT)
     run(lab.holdfast, *line, "--wait-for", offset, *TIMEOUT)

@@ -32,7 +32,7 @@ extension HoldfastClient {
         guard try await timeAndHistory()?.bookmark.isEmpty == true else { return }
         // A new cluster has no bookmark yet either.
         do throws(HoldfastError) { _ = try await migrationStatus() } catch {
-            throw error.code == .unsupported ? Self.clusterIsTooOld : error
+            throw error.code == .unsupported ? clusterIsTooOld : error
         }
     }
 
@@ -44,15 +44,20 @@ extension HoldfastClient {
             _ = try await timeAndHistory()
             status = try await ask(.migrationStatus, MigrationStatusRequest())
         }
-        guard status.featureLevel >= Self.levelMin else { throw Self.clusterIsTooOld }
+        guard status.featureLevel >= Self.levelMin else { throw clusterIsTooOld }
         return status
     }
 
     private static let levelMin: UInt64 = 6
-    private static let clusterIsTooOld = HoldfastError(
-        .failedPrecondition, .notApplied,
-        "the cluster is below feature level \(levelMin): run release 0.3.0 or later on all its members, and then `holdfast upgrade finish`"
-    )
+
+    private var clusterIsTooOld: HoldfastError {
+        var error = HoldfastError(
+            .failedPrecondition, .notApplied,
+            "the cluster is below feature level \(Self.levelMin): run release 0.3.0 or later on all its members, and then `holdfast upgrade finish`"
+        )
+        error.clusterRole = configuration.clusterRole
+        return error
+    }
 }
 
 extension TimeResponse {
