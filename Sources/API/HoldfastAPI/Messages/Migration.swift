@@ -77,11 +77,11 @@ public struct MigrationResponse: DescribedMessage {
     public var featureLevel: UInt64 = 0
     /// Whether a takeover would enable the users of the first site.
     public var mirrorsUsers = false
-    /// The time since the mirror last reported, which it does only while it reaches the source. At least 1; 0 from an earlier release.
+    /// The time since the mirror last reported, which it does only while it reaches the source. At least 1.
     public var silentMilliseconds: UInt64 = 0
     /// As in the response of Time. It is set in every state.
     public var history: UInt64 = 0
-    /// That of the mirror's last report; empty if a site is below feature level 6.
+    /// That of the mirror's last report; empty for etcd.
     public var sourceBookmark = ""
 
     public init() {}
