@@ -33,7 +33,7 @@ package struct RequestReport: Sendable {
 }
 
 extension RequestReport {
-    fileprivate init(_ response: OutcomeResponse) {
+    fileprivate init(_ response: OutcomeResponse) throws(HoldfastError) {
         guard response.state == .applied else {
             self.init(outcome: response.state == .notApplied ? .notApplied : .forgotten)
             return
@@ -44,9 +44,9 @@ extension RequestReport {
         }
         self.init(outcome: .applied(Revision(response.revision)), result: response.result)
         // That is also the type for a change of a registry whose transaction has failed.
-        guard response.responseType == "etcdserverpb.TxnResponse",
-            let transaction = try? TxnResponse(decoding: response.result, limits: .response), transaction.hasFailed
-        else { return }
+        guard response.responseType == "etcdserverpb.TxnResponse" else { return }
+        let transaction = try TxnResponse(attached: response.result)
+        guard transaction.hasFailed else { return }
         #if Mutations
             if hasMutation(.failedComparisonCountsAsApplied) { return }
         #endif
@@ -78,12 +78,13 @@ extension HoldfastClient {
 
     /// The same with the details.
     package func report(on request: RequestID) async throws(HoldfastError) -> RequestReport {
-        guard request.isNamed else { return RequestReport(try await outcome(ofText: request.text)) }
+        guard request.isNamed else { return try RequestReport(await outcome(ofText: request.text)) }
         guard !request.isTooOld else { return RequestReport(outcome: .forgotten) }
         return try await withEachExpiry(of: request, orElse: RequestReport(outcome: .forgotten)) {
             id throws(HoldfastError) in
             let response = try await outcome(ofText: id.textWithExpiry)
-            return response.state == .unknown ? nil : RequestReport(response)
+            guard response.state != .unknown else { return nil }
+            return try RequestReport(response)
         }
     }
 

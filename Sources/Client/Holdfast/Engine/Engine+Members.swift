@@ -139,7 +139,12 @@ extension Engine {
         }
         let name = configuration.certificateName(of: text)
         // Use a renewed certificate for new connections. If it is not valid, the old one stays in use.
-        _ = try? tls?.refresh()
+        do {
+            _ = try tls?.refresh()
+        } catch {
+            configuration.log(
+                .warning, "cannot reload TLS certificates, still using the previous ones", ["error": "\(error)"])
+        }
         let tls = configuration.isSecure(text) ? tls : nil
         var options = DestinationAttempt.Options(within: configuration.connectTimeout)
         options.makeSession = { tls?.connect(to: name) }

@@ -74,7 +74,10 @@ struct Login {
         isPasswordRejected = false
         switch result {
         case .success(let response):
-            let token = (try? AuthenticateResponse(decoding: response.message))?.token ?? ""
+            guard let token = try? AuthenticateResponse(decoding: response.message).token else {
+                return responded(
+                    .failure(HoldfastError(.failed, .notApplied, "invalid response from the member to a login")))
+            }
             (state, self.token) = token.isEmpty ? (.unneeded, nil) : (.known, token)
             return waiting.map { ($0, nil) }
         case .failure(let error) where error.etcdError == .authNotEnabled:

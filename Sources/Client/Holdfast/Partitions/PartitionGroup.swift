@@ -23,7 +23,7 @@ public struct PartitionGroup: Sendable {
         var request = ConfigurePartitionsRequest()
         (request.group, request.settings, request.transaction) = (name, settings.message, condition)
         let response: PartitionsResponse = try await client.write(.partitionsConfigure, request)
-        return (try? TxnResponse(decoding: response.transaction))?.succeeded == true
+        return try TxnResponse(attached: response.transaction).succeeded
     }
 
     /// The same with this number of partitions, which cannot be changed later.
@@ -221,7 +221,7 @@ extension PartitionGroup {
         condition.when(table.map { .unchanged(key, since: $0.revision) } ?? .revision(key, equals: Revision(0)))
         (request.group, request.settings, request.transaction) = (name, settings, condition.request.encoded())
         let response: PartitionsResponse = try await client.write(.partitionsConfigure, request)
-        return (try? TxnResponse(decoding: response.transaction))?.succeeded == true
+        return try TxnResponse(attached: response.transaction).succeeded
     }
 
     /// Deletes the group. Fails with ``HoldfastError/Code/taken`` while it has members.

@@ -70,12 +70,18 @@ extension Session {
 
     /// Adds a successor that is away. If that fails, the partitions go to the other members at once.
     private func keepPartitions(of member: Int64, _ joining: JoinPartitionsRequest, for time: Duration) async {
-        try? await HoldfastClient.finishingRequests { () throws(HoldfastError) in
-            var request = joining.ifPresent(member)
-            request.lease = try await client.grantLease(timeToLive: time).id.number
-            request.wait = true
-            request.member?.isAway = true
-            _ = try await client.write(.partitionsJoin, request)
+        do throws(HoldfastError) {
+            try await HoldfastClient.finishingRequests { () throws(HoldfastError) in
+                var request = joining.ifPresent(member)
+                request.lease = try await client.grantLease(timeToLive: time).id.number
+                request.wait = true
+                request.member?.isAway = true
+                _ = try await client.write(.partitionsJoin, request)
+            }
+        } catch {
+            client.configuration.log(
+                .warning, "cannot keep the partitions for a restart: they go to the other members",
+                ["group": joining.group, "error": error.message])
         }
     }
 

@@ -210,10 +210,17 @@ public final class QueueItem: Sendable {
         #endif
         guard attempt <= Self.attemptsTakenBackMax else { return }
         for step in 0..<attempt {
-            let isDone = try? await Self.change(keys, mark, client, if: step == 0 ? nil : isUnchanged, isFinal: true) {
-                if step == 0 { $0.delete(.key(keys.attempts)) } else { $0.put(keys.attempts, "") }
+            do {
+                let isDone = try await Self.change(keys, mark, client, if: step == 0 ? nil : isUnchanged, isFinal: true)
+                {
+                    if step == 0 { $0.delete(.key(keys.attempts)) } else { $0.put(keys.attempts, "") }
+                }
+                guard isDone else { return }
+            } catch {
+                return client.configuration.log(
+                    .warning, "cannot take back the attempt of an item, so its count of attempts may be wrong",
+                    ["item": "\(id)", "error": "\(error)"])
             }
-            guard isDone == true else { return }
         }
     }
 

@@ -62,8 +62,15 @@ public struct WorkQueue: Sendable {
             return UInt64(clamping: (try await client.write(.leaseGrant, request, id: id) as LeaseGrantResponse).id)
         } catch {
             guard error.code == .requestMismatch else { throw error }
-            guard let first = try? LeaseGrantResponse(decoding: try await client.report(on: id).result), first.id > 0
-            else {
+            let result: [UInt8]
+            do throws(HoldfastError) {
+                result = try await client.report(on: id).result
+            } catch var failure {
+                // The ID was used before.
+                failure.outcome = .unknown
+                throw failure
+            }
+            guard let first = try? LeaseGrantResponse(decoding: result), first.id > 0 else {
                 throw HoldfastError(
                     .unavailable, .unknown, "cannot read when this request ID was first used; retry later")
             }

@@ -115,7 +115,7 @@ struct WorkerLine {
             await entry.leave()
             return nil
         }
-        guard case .txn(var result)? = (try? TxnResponse(decoding: response.transaction))?.responses.first?.response
+        guard case .txn(var result)? = try TxnResponse(attached: response.transaction).responses.first?.response
         else {
             throw HoldfastError(.failed, .unknown, "invalid response from the member")
         }

@@ -188,7 +188,13 @@ extension Topic {
         let committer = OffsetCommitter(self, consumer, backlog, token: token)
         let result = await client.run({ try await body(committer) }, until: { await committer.run() })
         if case .failure(let error) = result {
-            try? await committer.finish()
+            do {
+                try await committer.finish()
+            } catch let failure {
+                client.configuration.log(
+                    .warning, "cannot commit the last position of a consumer: its last messages may be delivered again",
+                    ["consumer": consumer, "error": "\(failure)"])
+            }
             throw error
         }
         try await committer.finish()

@@ -83,7 +83,9 @@ public struct Topic: Sendable {
                     messages: limits.messages ?? old.messages, bytes: limits.bytes ?? old.bytes,
                     age: limits.age ?? old.age))
             request.transaction = Self.condition(recordKey, isStill: record)
-            if Self.hasHeld(try await client.write(.topicsConfigure, request).transaction) { return request }
+            if try TxnResponse(attached: await client.write(.topicsConfigure, request).transaction).succeeded {
+                return request
+            }
         }
     }
 
@@ -96,10 +98,6 @@ public struct Topic: Sendable {
         var condition = Transaction()
         condition.when(.revision(key, equals: read?.modified ?? Revision(0)))
         return condition.request.encoded()
-    }
-
-    private static func hasHeld(_ response: [UInt8]) -> Bool {
-        (try? TxnResponse(decoding: response))?.succeeded == true
     }
 
     private func configuring(_ retention: Retention) throws(HoldfastError) -> ConfigureTopicRequest {
@@ -179,7 +177,7 @@ public struct Topic: Sendable {
                     "consumer \(request.consumer) was reset, or the cluster was restored: start it again")
             }
             request.transaction = Self.condition(key, isStill: record)
-        } while !Self.hasHeld(try await client.write(.topicsCommit, request).transaction)
+        } while try !TxnResponse(attached: await client.write(.topicsCommit, request).transaction).succeeded
     }
 
     /// Deletes the topic with its messages and consumers.
