@@ -17,19 +17,19 @@ package enum ErrorClass: String, Sendable, CaseIterable {
     case diskFull = "wait/disk"
     case noSpace = "wait/space"
     case corrupt = "wait/corrupt"
-    /// A smaller request or response may get its memory now.
+    /// A smaller response may get its memory now.
     case noMemory = "wait/memory"
     case quota = "wait/quota"
     case writeRate = "wait/rate"
 
-    /// The request has too many parts, or its response is too large.
+    /// The request has too many parts, or it or its response takes too much memory.
     case split
     /// The request has too many bytes.
     case tooLarge = "split/bytes"
 
     /// The same request gets the same error, unless the data or the settings change.
     case giveUp = "give-up"
-    /// The cluster's feature level is too low, or the member's release too old.
+    /// The cluster's feature level is too low, or the member does not know the method.
     case featureLevel = "give-up/level"
     /// The cluster's data does not continue what the client has read.
     case otherHistory = "give-up/history"

@@ -7,6 +7,10 @@ public struct JSONAPIError: Error, Hashable, Sendable {
     public var message: String
     /// The value of the trailer `holdfast-outcome`.
     public var outcome: String?
+    /// The value of the trailer `holdfast-class`.
+    public var errorClass: String?
+    /// Whether the error has the trailer `holdfast-attempt`.
+    public var rejectsAttempt = false
 
     public init(code: Int, message: String) {
         self.code = code

@@ -14,33 +14,39 @@ extension CallCheck {
         "TAKEN", "EXPIRED", "NOT_OWNER", "QUARANTINED", "OPID_ABANDONED", "OPID_FORGOTTEN",
     ]
 
-    func checkError(_ code: String, _ message: String, mayBeApplied: Bool) throws {
+    /// A member finds these before it changes anything.
+    private static let rejections: Set<ErrorClass> = [.split, .tooLarge, .quota, .writeRate, .noSpace]
+
+    func check(_ error: ObservedCall.Failure) throws {
         guard let history = window.history else { return }
-        if !mayBeApplied, let requestID, requestID.hasPrefix("c/") {
-            checker.notApplied.append((requestID, call.user ?? "", history))
+        if let requestID, requestID.hasPrefix("c/") {
+            if !error.mayBeApplied { checker.notApplied.append((requestID, call.user ?? "", history)) }
+            try require(
+                !(error.mayBeApplied && error.isOnlyAttempt && Self.rejections.contains(error.errorClass)), .k9,
+                "was rejected at its only attempt, but is said to be perhaps applied: \(error.message)")
         }
         try require(
-            isJustified(code, message, history), .k9,
-            "fails with \(code): \(message); the request is \(try? operation().map(brief) ?? call.message.text, default: "")"
+            isJustified(error, history), .k9,
+            "fails with \(error.code) (\(error.errorClass.rawValue)): \(error.message); the request is \(try? operation().map(brief) ?? call.message.text, default: "")"
         )
     }
 
-    private func isJustified(_ code: String, _ message: String, _ history: CommittedHistory) -> Bool {
-        if let error = [EtcdError.compacted, .futureRevision, .leaseNotFound, .keyNotFound].first(where: {
-            $0.message == message
-        }) {
-            return (try? isJustified(error, history)) == true
+    private func isJustified(_ error: ObservedCall.Failure, _ history: CommittedHistory) -> Bool {
+        if let known = error.etcdError, [.compacted, .futureRevision, .leaseNotFound, .keyNotFound].contains(known) {
+            return (try? isJustified(known, history)) == true
         }
+        let code = error.code
         let isInLog = window.applied.contains { $0.outcome.rejection?.code.name == code }
         switch code {
         case "unavailable", "timed out": return isOutageJustified(code)
-        case "exhausted", "LIMIT": return isInLog || isLimitJustified(message, history)
+        case "exhausted", "LIMIT": return isInLog || isLimitJustified(error, history)
         case "denied": return (try? isDenialJustified(history)) == true
         case "STALE_TOKEN", "NOT_FOUND", "OFFSET_GONE":
             return isInLog || (try? isMissingJustified(code, history)) == true
         case "OPID_MISMATCH": return isInLog || requestID.map(history.requests.hasOtherExpiry(of:)) == true
         // Invalid responses, and errors inside a member. etcd has no better code for those of its locks and of MoveLeader.
-        case "failed": return call.method == .moveLeader || (try? isEtcdLockErrorJustified(message, history)) == true
+        case "failed":
+            return call.method == .moveLeader || (try? isEtcdLockErrorJustified(error.etcdError, history)) == true
         default: return isInLog || !Self.codesOfEntries.contains(code)
         }
     }
@@ -60,24 +66,24 @@ extension CallCheck {
         }
     }
 
-    private func isEtcdLockErrorJustified(_ message: String, _ history: CommittedHistory) throws -> Bool {
+    private func isEtcdLockErrorJustified(_ error: EtcdError?, _ history: CommittedHistory) throws -> Bool {
         func isDeleted(_ name: [UInt8], _ lease: Int64) -> Bool {
             let key = EtcdLockQueue(name).key(of: LeaseID(lease))
             return window.revisions.dropFirst().contains {
                 history.keys[key, at: $0 - 1] != nil && history.keys[key, at: $0] == nil
             }
         }
-        switch (call.method, message) {
-        case (.lock, EtcdError.sessionExpired.message):
+        switch (call.method, error) {
+        case (.lock, .sessionExpired):
             let request: EtcdAPI.LockRequest = try decode(call.message)
             return isDeleted(request.name, request.lease)
-        case (.electionCampaign, EtcdError.electionNotLeader.message):
+        case (.electionCampaign, .electionNotLeader):
             let request: CampaignRequest = try decode(call.message)
             return isDeleted(request.name, request.lease)
-        case (.electionProclaim, EtcdError.electionNotLeader.message):
+        case (.electionProclaim, .electionNotLeader):
             guard let leader = try (decode(call.message) as ProclaimRequest).leader else { return false }
             return window.revisions.contains { history.keys[leader.key, at: $0]?.created.number != leader.revision }
-        case (.electionLeader, EtcdError.electionNoLeader.message):
+        case (.electionLeader, .electionNoLeader):
             let queue = EtcdLockQueue(try (decode(call.message) as LeaderRequest).name)
             return window.revisions.contains { history.keys.list(queue.range, at: $0).isEmpty }
         default: return false
@@ -93,20 +99,22 @@ extension CallCheck {
         return waits || run.hasHadShortage || (code == "timed out" && run.elapsed - beganAt < .seconds(1))
     }
 
-    private func isLimitJustified(_ message: String, _ history: CommittedHistory) -> Bool {
-        func says(_ text: String) -> Bool { message.utf8.firstRange(of: text.utf8) != nil }
-        if says("the quota of ") {
+    private func isLimitJustified(_ error: ObservedCall.Failure, _ history: CommittedHistory) -> Bool {
+        if error.errorClass == .quota || error.errorClass == .writeRate {
             return history.moments.contains { moment in
-                guard case .policy(.quota(let quota)) = moment.command, says(quota.description) else { return false }
-                return says(" per second") ? quota.writesPerSecond > 0 : says(" watchers") && quota.watchers > 0
+                guard case .policy(.quota(let quota)) = moment.command else { return false }
+                let isNamed = error.message.utf8.firstRange(of: quota.description.utf8) != nil
+                return isNamed
+                    && (error.errorClass == .writeRate
+                        ? quota.writesPerSecond > 0 : call.method == .watch && quota.watchers > 0)
             } || history.keys.first > 1
         }
-        if message == EtcdError.noSpace.message, window.moments.contains(where: { history.moments[$0].hasNoSpace }) {
+        if error.etcdError == .noSpace, window.moments.contains(where: { history.moments[$0].hasNoSpace }) {
             return true
         }
         // The moves of a new policy must fit into a request.
         if call.method == .uniqueDefine, checker.run?.hasSmallRequests == true { return true }
-        return says("larger than max") || checker.run?.hasHadShortage == true
+        return (error.errorClass == .tooLarge && call.message.count > 512 << 10) || checker.run?.hasHadShortage == true
     }
 
     private func isDenialJustified(_ history: CommittedHistory) throws -> Bool {

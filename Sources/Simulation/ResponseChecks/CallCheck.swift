@@ -60,8 +60,7 @@ final class CallCheck: CallObservation {
             if try isSerializable() || requestID?.hasPrefix("u/") == true { window.isOpenEnded = true }
             switch end {
             case .response(let message, let isShortened): try check(message, isShortened: isShortened)
-            case .error(let code, let message, let mayBeApplied):
-                try checkError(code, message, mayBeApplied: mayBeApplied)
+            case .error(let failure): try check(failure)
             }
         }
     }

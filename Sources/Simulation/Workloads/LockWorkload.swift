@@ -49,7 +49,7 @@ package final class LockWorkload: Workload {
             }
         } catch let error as HoldfastError {
             guard left > .milliseconds(500), pauses == worker.host.pausesOfCaller, !worker.host.isCallerDead,
-                error.message.contains("may have expired")
+                error.cause == .unconfirmedLease
             else { throw error }
             return worker.host.violate(.goesOn, "the release of \(name) has failed finished work: \(error)")
         }

@@ -1,5 +1,6 @@
 import EtcdAPI
 import GRPC
+import HoldfastAPI
 import Testing
 
 @testable import ClientCore
@@ -27,6 +28,41 @@ import Testing
     @Test func `with a request ID unknown covers all attempts, and a rejected one was not applied`() {
         #expect(Self.end(.noLeader, expectedText: "unknown", hasID: true) == .declined(.unable))
         #expect(Self.end(.timeout, expectedText: "unknown", hasID: true) == .failed(isPassing: true, .unknown))
+    }
+
+    @Test func `a member states the class and the outcome of an attempt, whatever the text`() {
+        var trailers = Metadata()
+        trailers.append("holdfast-outcome", "unknown")
+        trailers.append("holdfast-class", "retry/unable")
+        let status = Status(.unavailable, "new words")
+        #expect(CallEnd(status, .unknown, trailers: trailers, hasID: true) == .failed(isPassing: true, .unknown))
+        trailers.append("holdfast-attempt", "not-applied")
+        #expect(CallEnd(status, .unknown, trailers: trailers, hasID: true) == .declined(.unable))
+    }
+
+    @Test func `of a class with an unknown cause the first word counts`() {
+        #expect(ErrorClass(text: "wait/new") == .wait && ErrorClass(text: "new") == .giveUp)
+        #expect(Set(ErrorClass.allCases.map(\.action)) == [.retry, .wait, .split, .giveUp])
+    }
+
+    @Test(arguments: [
+        ("grpc: received message larger than max (9 vs. 8)", ErrorClass.tooLarge, true),
+        ("grpc: trying to send message larger than max (9 vs. 8)", .split, false),
+        ("holdfast: LIMIT: the quota of user \"a\" allows 5 writes per second", .writeRate, true),
+        ("holdfast: LIMIT: the quota of user \" writes per second\" allows 5 keys", .quota, true),
+        ("holdfast: LIMIT: the topic has its maximum number of consumers", .giveUp, true),
+        ("holdfast: this member has no memory for so large a request now; retry later, or split it", .split, true),
+        ("holdfast: the write was applied at revision 7, but there is no memory; retry later", .giveUp, false),
+    ])
+    func `without trailers the table of fixed texts decides`(text: String, expected: ErrorClass, isRejection: Bool) {
+        let error = ErrorMeaning(Status(.resourceExhausted, text))
+        #expect(error.errorClass == expected && error.isRejection == isRejection)
+    }
+
+    @Test func `the reason of a canceled watch is recognised in both of etcd's forms`() {
+        for reason in [EtcdError.permissionDenied.rpcText, EtcdError.permissionDenied.message] {
+            #expect(ErrorMeaning(reason: reason).etcdError == .permissionDenied)
+        }
     }
 
     @Test func `what a learner does not do another member may`() {

@@ -24,7 +24,7 @@ final class ServerHarness {
     ) {
         connection = ServerConnection(
             methods: Self.methods, limits: limits, decompression: decompression,
-            rejectionTrailers: { _ in rejectionTrailers },
+            rejectionTrailers: { _, _, _ in rejectionTrailers },
             servesPlainHTTP: servesPlainHTTP, now: now)
     }
 

@@ -109,7 +109,12 @@ def test_outcome_header(lab: Lab) -> None:
     request = {"Holdfast-Fence": "held/none=1"}
     connection = http.client.HTTPConnection(lab.member().start().endpoint)
     connection.request("POST", "/v3/kv/put", '{"key": "YQ=="}', request)
-    expect("a JSON error has its outcome", connection.getresponse().getheader("Holdfast-Outcome"), "not-applied")
+    response = connection.getresponse()
+    expect("a JSON error has its outcome", response.getheader("Holdfast-Outcome"), "not-applied")
+    expect("and its class", response.getheader("Holdfast-Class"), "give-up")
+    headers = {"holdfast-class": "retry/slow", "holdfast-outcome": "unknown", "holdfast-attempt": "not-applied"}
+    error = client._wire.error({"code": 9, "message": "new words"}, headers)
+    expect("the class decides, not the text", (type(error), error.outcome), (client.Unavailable, Outcome.NOT_APPLIED))
 
 
 def test_locks(lab: Lab) -> None:

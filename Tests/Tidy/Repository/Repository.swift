@@ -16,6 +16,8 @@ struct Repository {
     var pages: [String: String]
     /// All pages of the manual and of DocC, and the README, by path.
     var articles: [String: String] = [:]
+    /// The Python files of `Sources`, by path.
+    var python: [String: String] = [:]
 
     var sources: [SourceFile] { files.filter { $0.module != nil } }
     /// The modules that are written in Swift.
@@ -47,6 +49,8 @@ struct Repository {
                 if path.hasSuffix(".swift") {
                     files.append(
                         SourceFile(path: "\(folder)/\(path)", text: try String(contentsOf: url, encoding: .utf8)))
+                } else if folder == "Sources", path.hasSuffix(".py") {
+                    python["\(folder)/\(path)"] = try String(contentsOf: url, encoding: .utf8)
                 } else if path.hasSuffix(".md") {
                     let parts = [folder] + path.split(separator: "/").map(String.init)
                     let module = SourceFile.module(in: parts.dropLast())

@@ -107,6 +107,8 @@ public struct BatchResult: DescribedMessage {
     public var outcome = ""
     public var replay = ""
     public var details: [UInt8] = []
+    public var errorClass = ""
+    public var attempt = ""
 
     public init() {}
 
@@ -114,7 +116,7 @@ public struct BatchResult: DescribedMessage {
     public static let fields: MessageFields<Self> = [
         .uint32(1, "call", \.call), .bytes(2, "message", \.message), .uint32(3, "code", \.code),
         .string(4, "error", \.error), .string(5, "outcome", \.outcome), .string(6, "replay", \.replay),
-        .bytes(7, "details", \.details),
+        .bytes(7, "details", \.details), .string(8, "error_class", \.errorClass), .string(9, "attempt", \.attempt),
     ]
 
     /// Appends the result of a call that was executed and has succeeded, as one element of ``BatchResponse/results``.

@@ -1,4 +1,5 @@
 package import EtcdAPI
+package import HoldfastAPI
 
 /// Sees all calls of clients, with their messages. The simulation checks responses with it.
 package protocol CallObserver: Sendable {
@@ -20,8 +21,26 @@ package struct ObservedCall: Sendable {
     package enum End: Sendable {
         /// `isShortened`: it is a stored result without the keys and values that the write read.
         case response([UInt8], isShortened: Bool)
-        /// `code` is the name of a code of the client library.
-        case error(code: String, message: String, mayBeApplied: Bool)
+        case error(Failure)
+    }
+
+    package struct Failure: Sendable {
+        /// The name of a code of the client library.
+        package let code: String
+        package let message: String
+        package let errorClass: ErrorClass
+        package let etcdError: EtcdError?
+        package let mayBeApplied: Bool
+        /// Whether no other attempt of the call has reached a member.
+        package let isOnlyAttempt: Bool
+
+        package init(
+            code: String, message: String, _ errorClass: ErrorClass, _ etcdError: EtcdError?, mayBeApplied: Bool,
+            isOnlyAttempt: Bool
+        ) {
+            (self.code, self.message, self.errorClass, self.etcdError) = (code, message, errorClass, etcdError)
+            (self.mayBeApplied, self.isOnlyAttempt) = (mayBeApplied, isOnlyAttempt)
+        }
     }
 
     package let method: AnyMethod

@@ -80,6 +80,8 @@ final class CallBatch {
             guard let call = remove(at: Int(result.call)) else { return }
             var trailers = Metadata()
             if !result.outcome.isEmpty { trailers.append("holdfast-outcome", result.outcome) }
+            if !result.errorClass.isEmpty { trailers.append(ErrorClass.field, result.errorClass) }
+            if !result.attempt.isEmpty { trailers.append(AttemptOutcome.field, result.attempt) }
             if !result.replay.isEmpty { trailers.append("holdfast-replay", result.replay) }
             if !result.details.isEmpty { trailers.append("grpc-status-details-bin", result.details) }
             if result.code == 0 { call.result = result.message }

@@ -91,7 +91,9 @@ extension Engine {
             return end(
                 call,
                 .failure(
-                    HoldfastError(.sessionExpired, outcome, "the session that this request belongs to may have expired")
+                    HoldfastError(
+                        .sessionExpired, outcome, "the session that this request belongs to may have expired",
+                        cause: .unconfirmedLease)
                 ))
         }
         (call.token, call.patience) = (login.token(for: call.request.method), patience)

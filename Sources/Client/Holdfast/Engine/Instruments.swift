@@ -33,9 +33,10 @@ extension PendingCall {
             case .success(let response):
                 observation.ended(.response(response.message, isShortened: response.isShortened), requestID: idText)
             case .failure(let error):
-                observation.ended(
-                    .error(code: error.code.name, message: error.message, mayBeApplied: error.outcome == .unknown),
-                    requestID: idText)
+                let failure = ObservedCall.Failure(
+                    code: error.code.name, message: error.message, error.errorClass, error.etcdError,
+                    mayBeApplied: error.outcome == .unknown, isOnlyAttempt: attempts == 1)
+                observation.ended(.error(failure), requestID: idText)
             }
         }
         deliver(result)

@@ -104,9 +104,10 @@ final class LeaseKeeper {
         guard !isOver else { return }
         switch result {
         case .success(let response):
-            guard let renewed = try? LeaseKeepAliveResponse(decoding: response.message), renewed.ttl > 0 else {
-                return lose("lease \(session.lease) expired or was revoked")
+            guard let renewed = try? LeaseKeepAliveResponse(decoding: response.message) else {
+                return lose("invalid response from the member to a renewal of lease \(session.lease)")
             }
+            guard renewed.ttl > 0 else { return lose("lease \(session.lease) expired or was revoked") }
             session.clock.noteRejection(nil)
             session.clock.renewed(sentAt: response.sentAt, timeToLive: min(session.timeToLive, .seconds(renewed.ttl)))
             #if Mutations
@@ -127,13 +128,13 @@ final class LeaseKeeper {
     private func loseForLackOfTime() {
         let now = engine.configuration.time.now
         let pause = session.pauseText(lateBy: .nanoseconds(Int64(clamping: now - min(now, dueAt))))
-        lose("lease \(session.lease) may have expired: \(pause ?? trouble)")
+        lose("lease \(session.lease) may have expired: \(pause ?? trouble)", cause: .unconfirmedLease)
     }
 
-    private func lose(_ reason: String) {
+    private func lose(_ reason: String, cause: HoldfastError.Cause? = nil) {
         engine.states.loseSession()
         engine.configuration.log(.warning, "lost a session", ["lease": "\(session.lease)", "reason": reason])
-        end(HoldfastError(.sessionExpired, .unknown, reason))
+        end(HoldfastError(.sessionExpired, .unknown, reason, cause: cause))
     }
 
     /// Stops the renewals. Without a reason, the session ended normally.

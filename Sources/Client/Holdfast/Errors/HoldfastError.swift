@@ -12,6 +12,12 @@ public struct HoldfastError: Error, Sendable {
         case unknown
     }
 
+    /// Tells apart errors that the client finds itself, and that have the same code.
+    package enum Cause: Sendable {
+        /// No renewal of a lease was confirmed in time. The lease may still exist.
+        case unconfirmedLease
+    }
+
     public var code: Code
     /// Whether the write was applied. It has no meaning for reads.
     public var outcome: Outcome
@@ -28,6 +34,7 @@ public struct HoldfastError: Error, Sendable {
     package var errorClass = ErrorClass.giveUp
     /// Set if the error is one of etcd's.
     package var etcdError: EtcdError?
+    package var cause: Cause?
 
     /// Set for ``Code/lockTimeout``: the clients that held the lock.
     public var holders: [LockRequest] = []
@@ -43,6 +50,11 @@ public struct HoldfastError: Error, Sendable {
         self.outcome = outcome
         self.message = message
         if kind == .unavailable { errorClass = .retry }
+    }
+
+    init(_ code: Code, _ outcome: Outcome, _ message: String, cause: Cause?) {
+        self.init(code, outcome, message)
+        self.cause = cause
     }
 }
 

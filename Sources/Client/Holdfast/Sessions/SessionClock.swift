@@ -29,7 +29,8 @@ final class SessionClock: Sendable {
         throw loss.withLock { $0.reason }
             ?? HoldfastError(
                 .sessionExpired, .unknown,
-                "the lease may have expired: this process was paused, or had no response from the cluster in time")
+                "the lease may have expired: this process was paused, or had no response from the cluster in time",
+                cause: .unconfirmedLease)
     }
 
     /// How long the session stays valid if no further renewal succeeds.

@@ -226,7 +226,7 @@ class Cluster:
             call.may_be_applied = was_in_doubt
             raise InvalidRequest("the request is too large")
         if response.status != 200:
-            failure = _wire.error(message)
+            failure = _wire.error(message, response.headers)
             # The header covers all attempts with this request ID.
             if response.headers.get("holdfast-outcome") == "not-applied" and call.request_id:
                 call.may_be_applied = False
@@ -430,7 +430,7 @@ class Cluster:
             try:
                 return str((await self.call(call)).get("token", ""))
             except HoldfastError as error:
-                if "authentication is not enabled" not in error.message:
+                if error._class != "give-up/no-auth":
                     raise
                 return ""
 
@@ -449,7 +449,7 @@ class Cluster:
         return cluster_id == await self._once(self.state, f"comparison with cluster {cluster_id}", deadline, check, ask)
 
     def may_log_in_again(self, error: HoldfastError, login: str | None) -> bool:
-        if not _wire.is_stale_login(error.message):
+        if error._class != "retry/login":
             return False
         if not self.configuration.user:
             raise PermissionDenied("authentication is enabled: set HOLDFAST_USER and HOLDFAST_PASSWORD")

@@ -324,7 +324,7 @@ class Sessions:
                 return await self._cluster.call(call)
             except NotFound as error:
                 is_in_session = any(isinstance(hold, Session) for hold in holds)
-                if not (is_in_session and error.message.endswith("requested lease not found")):
+                if not (is_in_session and error._class == "give-up/lease"):
                     raise
                 raise LockLost(f"the session of this write is lost: {error.message}", error.outcome) from None
             except LockLost as error:

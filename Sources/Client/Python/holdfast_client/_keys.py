@@ -13,7 +13,7 @@ from ._holds import Session, Sessions
 from ._streams import Stream
 from ._turns import end_lasting
 from ._wire import JSON, Bytes
-from .errors import HistoryGone, HoldfastError, InvalidRequest, LimitReached, Outcome, PermissionDenied
+from .errors import HistoryGone, HoldfastError, InvalidRequest, LimitReached, Outcome
 
 _PAGE_KEYS = 1_000
 _LISTINGS_MAX = 5
@@ -195,15 +195,7 @@ class _Watch(Reader[Event]):
                 f"revision {self._after + 1} was compacted, and the oldest is {oldest}: read the keys again"
             )
         if response.get("canceled"):
-            reason = response.get("cancel_reason", "")
-            kind = (
-                PermissionDenied
-                if "permission denied" in reason
-                else LimitReached
-                if "quota" in reason
-                else HoldfastError
-            )
-            return await self._stream.resume(kind(f"the watch has ended: {reason}"))
+            return await self._stream.resume(_wire.watch_error(response.get("cancel_reason", "")))
         for event in response.get("events", []):
             changed = _key_value(event["kv"])
             value = None if event.get("type") == "DELETE" else changed.value
@@ -252,7 +244,7 @@ class Keys(Sessions):
                 # A healthy member may wait for memory before it rejects a large page.
                 page = await self._cluster.call(Call("/v3/kv/range", request, silence=math.inf))
             except LimitReached as error:
-                if "read less at once" not in error.message or request["limit"] == 1:
+                if error._class not in ("split", "wait/memory") or request["limit"] == 1:
                     raise
                 request["limit"] = max(1, request["limit"] // 8)
                 continue

@@ -364,10 +364,10 @@ class Locks(Keys):
                         continue
                 return hold._lose("its entry was deleted, or its lease has ended")
             except PermissionDenied as error:
-                if "authentication failed" in error.message:
+                if error._class == "give-up/password":
                     return hold._lose("the password has changed, so the deletion of its entry would go unnoticed")
                 # Only the read decides, because a member that lags may deny a watch.
-                if response is None and "permission denied" in error.message:
+                if response is None and error._class == "give-up/permission":
                     return hold._lose("the user may no longer read its entry: grant readwrite for it again")
                 await backoff.pause()
             except HoldfastError:

@@ -410,6 +410,6 @@ class Partitions(Keys):
             return int((await self._write(f"{_PARTITIONS}/join", {**request, "wait": True}))["member"])
         except (Conflict, NotFound) as error:
             # The lease may have expired meanwhile.
-            if error.code == "NOT_FOUND" or "lease" not in error.message:
+            if error.code not in ("EXPIRED", "TAKEN") and error._class != "give-up/lease":
                 raise
             raise Unavailable(error.message) from None

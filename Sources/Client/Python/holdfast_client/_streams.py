@@ -15,7 +15,6 @@ from .errors import HistoryGone, HoldfastError, Unavailable
 _RAISED_REVISIONS_MIN = 1 << 50
 _CHECKS_WITHOUT_HISTORY_MAX = 30
 _READS_AHEAD_MAX = 128
-OTHER_HISTORY = "the cluster was rebuilt or set back"
 
 
 def _continues(now: JSON, earlier: JSON) -> bool:
@@ -154,7 +153,9 @@ class Stream:
                 self._checks_without_history += 1
                 raise Unavailable("the member does not name its history yet")
             if not _continues(now, self._history):
-                raise HistoryGone(f"{OTHER_HISTORY}, and does not continue this stream: read again")
+                gone = HistoryGone("the cluster was rebuilt or set back, and does not continue this stream: read again")
+                gone._class = "give-up/history"
+                raise gone
         self._history, self._overtaken, self._checks_without_history = now, {}, 0
         if not now.get("bookmark"):
             self._asked_in_term = _wire.number(now.get("header", {}), "raft_term")
@@ -179,7 +180,9 @@ class Stream:
         response = exchange.response
         while not (line := response.next_line() if response.status == 200 else None):
             if response.is_complete:
-                raise Unavailable("the stream has ended") if response.status == 200 else _wire.error(response.message())
+                if response.status == 200:
+                    raise Unavailable("the stream has ended")
+                raise _wire.error(response.message(), response.headers)
             if not await self._cluster.listen(exchange, until, self._check, probes=True):
                 return None
         self._heard = self._cluster.runtime.now()

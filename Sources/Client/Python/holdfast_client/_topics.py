@@ -13,7 +13,6 @@ from ._holds import PASSING, Hold
 from ._keys import Reader
 from ._locks import Locks
 from ._runtime import Backoff
-from ._streams import OTHER_HISTORY
 from ._wire import JSON, Bytes
 from .errors import Conflict, HistoryGone, LockLost
 
@@ -111,7 +110,7 @@ class Consumer(_Subscription):
             try:
                 message = await super().next(min(until, self._look_at) - self._runtime.now())
             except HistoryGone as error:
-                if OTHER_HISTORY in error.message:
+                if error._class == "give-up/history":
                     raise
                 token = self._token
                 if not await self._retry(self._follow_reset, until):

@@ -1,6 +1,7 @@
 """The JSON API as bytes: HTTP/1.1 messages, fields and errors."""
 
 import base64
+import fnmatch
 import json
 import re
 from typing import Any
@@ -176,40 +177,73 @@ _BY_STATUS: dict[int, type[errors.HoldfastError]] = {
     15: errors.Unavailable,
     16: errors.PermissionDenied,
 }
-_STALE_LOGINS = ("invalid auth token", "revision of auth store is old", "user name is empty",
-                 "needs a token from /v3/auth/authenticate")
-# Another member, or the same one a moment later, may accept these requests.
-_DECLINED = (
-    "etcdserver: no leader",
-    "etcdserver: too many requests",
-    "etcdserver: rpc not supported for learner",
-    "holdfast: this member cannot serve now: ",
-    "holdfast: this member is slow: ",
-    "holdfast: no space left on this",
-)
+# The only place where the client reads the text of an error: the fixed texts of etcd, of gRPC and of members of 0.3.0.
+# `*` stands for any text, and the first row that matches counts. All of them reject their attempt.
+_ETCD_ERRORS = {
+    "etcdserver: no leader": "retry/unable",
+    "etcdserver: too many requests": "retry",
+    "etcdserver: rpc not supported for learner": "retry",
+    "etcdserver: invalid auth token": "retry/login",
+    "etcdserver: revision of auth store is old": "retry/login",
+    "etcdserver: user name is empty": "retry/login",
+    "etcdserver: authentication failed, *": "give-up/password",
+    "auth: authentication failed, *": "give-up/password",
+    "etcdserver: authentication is not enabled": "give-up/no-auth",
+    "etcdserver: permission denied": "give-up/permission",
+    "etcdserver: requested lease not found": "give-up/lease",
+    "etcdserver: mvcc: required revision has been compacted": "give-up/compacted",
+    "grpc: received message *larger than max*": "split/bytes",
+}
+# For an error without a class: from 0.3.0, at the end of a stream, or of a canceled watch.
+_MEMBER_ERRORS = {
+    "holdfast: * the JSON API needs a token from /v3/auth/authenticate": "retry/login",
+    "holdfast: this member cannot serve now: *": "retry/unable",
+    "holdfast: this member is slow: *": "retry/slow",
+    "holdfast: no space left on this member's disk": "wait/disk",
+    "holdfast: more than * password checks wait on this *": "retry",
+    "holdfast: the quota of *": "wait/quota",
+    "holdfast: this member has no memory for so large a response *": "wait/memory",
+    "holdfast: the response would take *": "split",
+    "holdfast: this needs feature level *": "give-up/level",
+    "holdfast: OFFSET_GONE: the cluster was rebuilt or set back*": "give-up/history",
+}
+_BY_CLASS: dict[str, type[errors.HoldfastError]] = {
+    **dict.fromkeys(["retry/unable", "retry/slow", "wait/disk"], errors.Unavailable),
+    **dict.fromkeys(["retry/login", "give-up/password", "give-up/permission"], errors.PermissionDenied),
+    "wait/quota": errors.LimitReached,
+    "split/bytes": errors.InvalidRequest,
+    "give-up/compacted": errors.HistoryGone,
+}
 
 
-def is_stale_login(message: str) -> bool:
-    return message.endswith(_STALE_LOGINS)
+def _find(message: str, table: dict[str, str]) -> str:
+    return next((found for pattern, found in table.items() if fnmatch.fnmatchcase(message, pattern)), "")
 
 
-def error(status: JSON) -> errors.HoldfastError:
+def error(status: JSON, headers: dict[str, str] | None = None) -> errors.HoldfastError:
     """The error in a response. Its outcome is that of this one attempt."""
-    code, message = status.get("code", 2), str(status.get("message", "invalid response"))
-    # After a restart all clients log in at once.
-    if message.startswith(_DECLINED) or (code == 8 and " password checks wait on this " in message):
-        return errors.Unavailable(message)
+    code, message, headers = status.get("code", 2), str(status.get("message", "invalid response")), headers or {}
+    stated = headers.get("holdfast-class", "")
+    fixed = _find(message, _ETCD_ERRORS) or ("" if stated else _find(message, _MEMBER_ERRORS))
+    error_class = fixed or stated or "give-up"
     found = re.match(r"holdfast: ([A-Z_]+): ", message)
     name = found[1] if found else ""
-    kind = _BY_NAME.get(name) or _BY_STATUS.get(code, errors.HoldfastError)
-    # The text after a name can quote the user's data.
-    text = "" if name else message
-    if is_stale_login(text) or "authentication failed" in text:
-        kind = errors.PermissionDenied
-    elif code == 8 and "larger than" in text:
-        kind = errors.InvalidRequest
-    elif "has been compacted" in text:
-        kind = errors.HistoryGone
-    is_full = code == 8 and "was applied" not in message
-    is_rejected = code in (3, 5, 6, 7, 9, 11, 12, 16) or is_full or name == "BUSY"
-    return kind(message, errors.Outcome.NOT_APPLIED if is_rejected else errors.Outcome.UNKNOWN, name)
+    kind = _BY_CLASS.get(error_class) or _BY_NAME.get(name) or _BY_STATUS.get(code, errors.HoldfastError)
+    # A fault of a member is not hidden by retries.
+    if error_class == "retry" and code != 13:
+        kind = errors.Unavailable
+    is_full = code == 8 and not stated and not message.startswith("holdfast: the write was applied ")
+    is_rejected = code in (3, 5, 6, 7, 9, 11, 12, 16) or is_full or bool(fixed) or name == "BUSY"
+    if "not-applied" in (headers.get("holdfast-outcome"), headers.get("holdfast-attempt")):
+        is_rejected = True
+    failure = kind(message, errors.Outcome.NOT_APPLIED if is_rejected else errors.Outcome.UNKNOWN, name)
+    failure._class = error_class
+    return failure
+
+
+def watch_error(reason: str) -> errors.HoldfastError:
+    """The error of a canceled watch. etcd's reasons have the form in which gRPC libraries print an error."""
+    failure = error({"message": re.sub(r"^rpc error: code = \w+ desc = ", "", reason)})
+    failure.message, failure.outcome = f"the watch has ended: {reason}", errors.Outcome.NOT_APPLIED
+    failure.args = (failure.message,)
+    return failure

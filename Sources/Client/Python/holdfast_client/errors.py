@@ -14,6 +14,8 @@ class HoldfastError(Exception):
 
     #: False for a loss that the client has noticed by itself.
     is_of_request = True
+    #: What the client does about it, as in the header Holdfast-Class.
+    _class = "give-up"
 
     def __init__(self, message: str, outcome: Outcome = Outcome.NOT_APPLIED, code: str = "") -> None:
         super().__init__(message)

@@ -72,4 +72,7 @@ public struct RegistryError: Error, Hashable, Sendable {
         self.reason = reason
         self.current = current
     }
+
+    /// Whether the write would exceed a quota of keys or bytes.
+    public var isOverQuota: Bool { code == .limit && reason.hasPrefix("the quota of ") }
 }

@@ -1,6 +1,7 @@
 internal import Bytes
 internal import GRPC
 internal import HPACK
+internal import HoldfastAPI
 internal import Services
 
 /// The metadata of a call that the member reads.
@@ -139,9 +140,12 @@ struct CallMetadata {
 }
 
 extension Metadata {
-    /// The trailer that says whether a failed request may have been applied.
-    init(outcome: RequestError.Outcome) {
+    /// The trailers of a failed call.
+    init(_ error: RequestError) {
         self.init()
-        append("holdfast-outcome", outcome.rawValue)
+        append("holdfast-outcome", error.outcome.rawValue)
+        append(ErrorClass.field, error.errorClass.rawValue)
+        if error.rejectsAttempt { append(AttemptOutcome.field, RequestError.Outcome.notApplied.rawValue) }
+        if let details = error.details { append("grpc-status-details-bin", details) }
     }
 }

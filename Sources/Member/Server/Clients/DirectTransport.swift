@@ -1,6 +1,7 @@
 internal import GRPC
 internal import HPACK
 internal import HTTP2
+internal import HoldfastAPI
 internal import LinuxSystem
 internal import Reactor
 internal import Services
@@ -23,13 +24,22 @@ final class DirectTransport: CallTransport {
         limits.transport.outputBytesKept = min(limits.transport.outputBytesKept, carrier.outputBytesKept)
         (rejectsMessages, limits.transport.rejectsData) = (limits.transport.rejectsData, false)
         server = ServerConnection(
-            methods: methods, limits: limits, decompression: .system, rejectionTrailers: Self.outcome,
+            methods: methods, limits: limits, decompression: .system, rejectionTrailers: Self.trailers,
             servesPlainHTTP: true, now: now)
     }
 
     /// Trailers for errors of requests that never arrived completely. Another attempt with the same request ID may have.
-    private static func outcome(of request: HeaderList) -> Metadata {
-        Metadata(outcome: request.requestID == .absent ? .notApplied : .unknown)
+    private static func trailers(of request: HeaderList, _ code: StatusCode, isTooLarge: Bool) -> Metadata {
+        let errorClass: ErrorClass =
+            switch code {
+            case .resourceExhausted: isTooLarge ? .tooLarge : .wait
+            case .unimplemented: .featureLevel
+            case .internal: .giveUp
+            default: ErrorClass(statusCode: code.rawValue)
+            }
+        var error = RequestError(code, "", errorClass)
+        if request.requestID != .absent { (error.rejectsAttempt, error.outcome) = (true, .unknown) }
+        return Metadata(error)
     }
 
     var peer: SocketAddress { carrier.peer }

@@ -152,6 +152,7 @@ extension GRPCSession {
         }
         let text =
             "holdfast: the client reads its responses too slowly, and this member needs their memory; continue after the last response"
-        transport.cutShort(call, Status(.unavailable, text), trailing: Metadata(outcome: .unknown))
+        transport.cutShort(
+            call, Status(.unavailable, text), trailing: Metadata(RequestError(.unavailable, text, outcome: .unknown)))
     }
 }

@@ -4,6 +4,7 @@ internal import Determinism
 internal import GRPC
 internal import HPACK
 internal import HTTP2
+internal import HoldfastAPI
 internal import LinuxSystem
 internal import Reactor
 internal import Services
@@ -178,9 +179,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     }
 
     func reject(_ call: CallID, _ rejection: RequestError) {
-        var trailing = Metadata(outcome: rejection.outcome)
-        if let details = rejection.details { trailing.append("grpc-status-details-bin", details) }
-        finish(call, Status(rejection.code, rejection.message), trailing: trailing)
+        finish(call, Status(rejection.code, rejection.message), trailing: Metadata(rejection))
     }
 
     func finish(_ call: CallID) { finish(call, .ok, trailing: Metadata()) }
@@ -409,7 +408,8 @@ final class GRPCSession: ConnectionHandler, CallConnection {
                 member.host.cancelled(Call(self, call))
                 endStream(
                     call,
-                    RequestError(.resourceExhausted, "holdfast: a message of the response is too large for gRPC")
+                    RequestError(
+                        .resourceExhausted, "holdfast: a message of the response is too large for gRPC", .split)
                 )
             case .gone: streams[call] = nil
             }

@@ -1,6 +1,7 @@
 internal import Determinism
 internal import EtcdAPI
 internal import HTTP1
+internal import HoldfastAPI
 internal import JSONAPI
 internal import LinuxSystem
 internal import Reactor
@@ -229,8 +230,14 @@ final class HTTPSession: ConnectionHandler, JSONClient {
     }
 
     func respond(_ rejection: JSONAPIError) {
-        let outcome = rejection.outcome.map { [HTTP1Field(HTTP1Field.outcomeName, $0)] } ?? []
-        respond(HTTP1Response(status: rejection.httpStatus, fields: [.json] + outcome, body: rejection.body))
+        var fields = [HTTP1Field.json]
+        if let outcome = rejection.outcome { fields.append(HTTP1Field(HTTP1Field.outcomeName, outcome)) }
+        fields.append(
+            HTTP1Field("Holdfast-Class", rejection.errorClass ?? ErrorClass(statusCode: rejection.code).rawValue))
+        if rejection.rejectsAttempt {
+            fields.append(HTTP1Field("Holdfast-Attempt", RequestError.Outcome.notApplied.rawValue))
+        }
+        respond(HTTP1Response(status: rejection.httpStatus, fields: fields, body: rejection.body))
     }
 
     func beginStream() { beginStream(.json) }

@@ -4,6 +4,7 @@ internal import EtcdAPI
 internal import GRPC
 internal import HTTP1
 internal import HTTP2
+internal import HoldfastAPI
 internal import JSONAPI
 internal import LinuxSystem
 internal import Reactor
@@ -137,6 +138,7 @@ final class JSONLink {
     private func reject(_ request: JSONRequest, _ code: StatusCode, _ message: String) {
         var rejection = JSONAPIError(code: code.rawValue, message: message)
         rejection.outcome = request.outcomeIfRejected.rawValue
+        rejection.rejectsAttempt = request.outcomeIfRejected == .unknown
         owner?.respond(rejection)
     }
 
@@ -295,7 +297,7 @@ final class JSONLink {
         switch event {
         case .message(let call, let message): received(message, call)
         case .finished(let call, let status, _):
-            finished(status, call, outcome: status.code == .ok ? nil : client.received.first("holdfast-outcome"))
+            finished(status, call, trailers: status.code == .ok ? Metadata() : client.received)
         case .closed:
             session?.jsonClientIsGone()
             session = nil
@@ -340,12 +342,16 @@ final class JSONLink {
         owner?.beginStream()
     }
 
-    private func finished(_ status: Status, _ call: CallID, outcome: [UInt8]? = nil) {
+    private func finished(_ status: Status, _ call: CallID, trailers: Metadata = Metadata()) {
         guard let exchange = current, exchange.call == call else { return }
         let needsToken = exchange.hasOnlyCertificate && status.message == EtcdError.userEmpty.message
         var rejection = JSONAPIError(code: status.code.rawValue, message: needsToken ? Self.needsToken : status.message)
         // The call has begun, so only the member can say that it was not applied.
-        rejection.outcome = outcome.map { String(decoding: $0, as: UTF8.self) } ?? RequestError.Outcome.unknown.rawValue
+        func trailer(_ name: String) -> String? { trailers.first(name).map { String(decoding: $0, as: UTF8.self) } }
+        rejection.outcome = trailer("holdfast-outcome") ?? RequestError.Outcome.unknown.rawValue
+        (rejection.errorClass, rejection.rejectsAttempt) = (
+            trailer(ErrorClass.field), trailer(AttemptOutcome.field) != nil
+        )
         let isStream = exchange.method.streaming != .unary
         if status.code == .ok, isStream { begin() }
         let hasBegun = current?.hasBegun == true

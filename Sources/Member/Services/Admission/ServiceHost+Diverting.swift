@@ -42,7 +42,7 @@ extension ServiceHost {
 extension RequestError {
     /// For a read that could only time out.
     static var memberIsLeftBehind: RequestError {
-        RequestError(.unavailable, Failover.unablePrefix + Impairment.diskFull.text)
+        RequestError(.unavailable, Failover.unablePrefix + Impairment.diskFull.text, .memberUnable)
     }
 }
 

@@ -28,7 +28,8 @@ extension ServiceHost {
         guard isMigrating, call.hasConditions, call.number(of: Self.failoverField) == 1 else {
             return RequestError(error)
         }
-        return RequestError(.unavailable, Failover.unablePrefix + "its cluster serves no clients yet: \(error.message)")
+        return RequestError(
+            .unavailable, Failover.unablePrefix + "its cluster serves no clients yet: \(error.message)", .memberUnable)
     }
 
     @inline(never)
@@ -37,10 +38,11 @@ extension ServiceHost {
             let cause =
                 condition.isJoining
                 ? MemberCondition.joiningText : condition.isStarting ? "it is still starting" : "it has a CORRUPT alarm"
-            return RequestError(.unavailable, Failover.unablePrefix + cause)
+            return RequestError(.unavailable, Failover.unablePrefix + cause, .memberUnable)
         }
         return RequestError(
-            .unavailable, (impairment.isOnlySlow ? Failover.slowPrefix : Failover.unablePrefix) + impairment.text)
+            .unavailable, (impairment.isOnlySlow ? Failover.slowPrefix : Failover.unablePrefix) + impairment.text,
+            impairment.isOnlySlow ? .memberSlow : .memberUnable)
     }
 }
 

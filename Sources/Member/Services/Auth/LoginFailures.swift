@@ -1,5 +1,6 @@
 internal import Determinism
 internal import GRPC
+internal import HoldfastAPI
 internal import LinuxSystem
 
 /// Counts wrong passwords for each client address. An address has some free attempts, which are restored over time.
@@ -19,7 +20,8 @@ struct LoginFailures {
 
     static let rejection = RequestError(
         .resourceExhausted,
-        "holdfast: too many failed logins from this address; after \(freeCount) failures it is limited to 5 attempts per second; retry later"
+        "holdfast: too many failed logins from this address; after \(freeCount) failures it is limited to 5 attempts per second; retry later",
+        .wait
     )
 
     mutating func note(_ host: SocketAddress.Host, now: Instant) {

@@ -1,4 +1,5 @@
 internal import GRPC
+internal import HoldfastAPI
 internal import Replica
 
 /// Passwords that wait for the thread that checks them, one at a time. Each takes 50 ms or more.
@@ -30,12 +31,13 @@ struct PasswordQueue {
         if own >= Self.jobsPerSessionMax {
             return RequestError(
                 .resourceExhausted,
-                "holdfast: more than \(Self.jobsPerSessionMax) password checks wait on this connection; retry later")
+                "holdfast: more than \(Self.jobsPerSessionMax) password checks wait on this connection; retry later",
+                .retry)
         }
         if count >= Self.jobsMax {
             return RequestError(
                 .resourceExhausted,
-                "holdfast: more than \(Self.jobsMax) password checks wait on this member; retry later")
+                "holdfast: more than \(Self.jobsMax) password checks wait on this member; retry later", .retry)
         }
         waiting.append(job)
         return nil

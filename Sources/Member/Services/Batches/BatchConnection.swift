@@ -177,6 +177,8 @@ final class BatchConnection: CallConnection {
             var result = BatchResult()
             (result.call, result.code, result.error) = (place, UInt32(error.code.rawValue), error.message)
             (result.outcome, result.details) = (error.outcome.rawValue, error.details ?? [])
+            result.errorClass = error.errorClass.rawValue
+            if error.rejectsAttempt { result.attempt = RequestError.Outcome.notApplied.rawValue }
             results.appendElement(1, result)
         }
     }

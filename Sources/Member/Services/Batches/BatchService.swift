@@ -53,10 +53,10 @@ final class BatchService: Service {
                 if calls.count <= BatchRequest.callsMax { calls.append(try BatchCall.Borrowed(element)) }
             }
         } catch {
-            throw RequestError(.internal, "grpc: error unmarshalling request: \(error)")
+            throw RequestError(error)
         }
         guard calls.count <= BatchRequest.callsMax else {
-            throw RequestError(.invalidArgument, "holdfast: a batch has at most \(BatchRequest.callsMax) calls")
+            throw RequestError(.invalidArgument, "holdfast: a batch has at most \(BatchRequest.callsMax) calls", .split)
         }
         guard calls.allSatisfy({ methodIndexes.indices.contains(Int($0.method.rawValue) - 1) }) else {
             throw RequestError(.unimplemented, "holdfast: a call of the batch has an unknown method")

@@ -95,7 +95,7 @@ public struct Call: Hashable {
                     return failAllAttempts(error)
                 }
             #endif
-            error.outcome = .unknown
+            (error.rejectsAttempt, error.outcome) = (error.outcome == .notApplied, .unknown)
         }
         connection.reject(id, error)
     }

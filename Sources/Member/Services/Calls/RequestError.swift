@@ -1,12 +1,13 @@
 internal import Coordination
 internal import EtcdAPI
 public import GRPC
-internal import HoldfastAPI
+package import HoldfastAPI
 internal import MVCC
+internal import Protobuf
 internal import Raft
 public import Replica
 
-/// The error that a client gets: a gRPC status, and whether the request may have been applied.
+/// The error that a client gets: a gRPC status, whether the request may have been applied, and what to do about it.
 public struct RequestError: Error, Hashable {
     /// What the error means for the data. Sent in the trailer `holdfast-outcome`.
     public enum Outcome: String, Sendable, Hashable {
@@ -17,6 +18,10 @@ public struct RequestError: Error, Hashable {
     public var code: StatusCode
     public var message: String
     public var outcome: Outcome
+    /// Set if only another attempt with the same request ID may have been applied. Sent in the trailer `holdfast-attempt`.
+    package var rejectsAttempt = false
+    /// Sent in the trailer `holdfast-class`.
+    package var errorClass: ErrorClass
     /// Reasons for programs. Each is sent as a `google.rpc.ErrorInfo`.
     var reasons: [Reason] = []
 
@@ -31,10 +36,31 @@ public struct RequestError: Error, Hashable {
         self.code = code
         self.message = message
         self.outcome = outcome
+        errorClass = ErrorClass(statusCode: code.rawValue)
+    }
+
+    /// For an error whose class does not follow from its code.
+    package init(_ code: StatusCode, _ message: String, _ errorClass: ErrorClass, outcome: Outcome = .notApplied) {
+        self.init(code, message, outcome: outcome)
+        self.errorClass = errorClass
+    }
+
+    /// A request that cannot be decoded.
+    init(_ error: ProtobufError) {
+        switch error {
+        case .tooDeep: self.init(.invalidArgument, "holdfast: transactions nest at most 15 deep")
+        case .tooManyElements:
+            let most = ProtobufLimits.request.elementsMax
+            self.init(.invalidArgument, "holdfast: the lists of a request have at most \(most) elements in all", .split)
+        // As in all gRPC libraries. No client that uses one sends such bytes.
+        default: self.init(.internal, "grpc: error unmarshalling request: \(error)", .giveUp)
+        }
     }
 
     init(_ error: EtcdError, outcome: Outcome = .notApplied) {
-        self.init(StatusCode(rawValue: Int(error.code.rawValue)) ?? .unknown, error.message, outcome: outcome)
+        self.init(
+            StatusCode(rawValue: Int(error.code.rawValue)) ?? .unknown, error.message, ErrorClass(error),
+            outcome: outcome)
     }
 
     /// An error of the store. The request was not applied.
@@ -68,7 +94,7 @@ public struct RequestError: Error, Hashable {
         case .tooManyRequests: self.init(.tooManyRequests, outcome: outcome)
         case .tooLarge: self.init(.requestTooLarge, outcome: outcome)
         case .diskFull:
-            self.init(.resourceExhausted, Failover.diskFull, outcome: outcome)
+            self.init(.resourceExhausted, Failover.diskFull, .diskFull, outcome: outcome)
         case .membership(let reason): self.init(reason)
         case .featureLevel(let needed, let members):
             let names = members.map(\.description).joined(separator: ", ")
@@ -76,7 +102,9 @@ public struct RequestError: Error, Hashable {
                 members.isEmpty
                 ? "the upgrade of the cluster is not finished; run `holdfast upgrade finish`"
                 : "every member must have started with a release that supports it; start or upgrade: \(names)"
-            self.init(.failedPrecondition, "holdfast: this needs feature level \(needed): \(remedy)", outcome: outcome)
+            self.init(
+                .failedPrecondition, "holdfast: this needs feature level \(needed): \(remedy)", .featureLevel,
+                outcome: outcome)
         case .stopping: self.init(.stopped, outcome: outcome)
         }
     }
@@ -105,9 +133,10 @@ extension RequestError {
         case .noVoters: self.init(.failedPrecondition, "holdfast: the cluster would have no voting member left")
         case .tooManyMembers: self.init(.failedPrecondition, "holdfast: the cluster has its maximum number of members")
         case .changeInProgress:
-            self.init(.failedPrecondition, "holdfast: another membership change is in progress; retry later")
+            self.init(.failedPrecondition, "holdfast: another membership change is in progress; retry later", .wait)
         case .transferInProgress:
-            self.init(.failedPrecondition, "holdfast: leadership is being transferred to another member; retry later")
+            self.init(
+                .failedPrecondition, "holdfast: leadership is being transferred to another member; retry later", .wait)
         }
     }
 }
@@ -140,7 +169,8 @@ extension RequestError {
         case .tooManyTokens:
             self.init(
                 .resourceExhausted,
-                "holdfast: the cluster has its maximum of \(AuthLimits.tokensMax) auth tokens; retry when some have expired"
+                "holdfast: the cluster has its maximum of \(AuthLimits.tokensMax) auth tokens; retry when some have expired",
+                .wait
             )
         case .tooManyRoles:
             self.init(.resourceExhausted, "holdfast: a user has at most \(AuthLimits.rolesPerUserMax) roles")
@@ -150,10 +180,10 @@ extension RequestError {
         }
     }
 
-    /// etcd's own message if a password is given for a user who has none. etcd has no status code for it.
     static let memberIsStarting = RequestError(
         .unavailable, "holdfast: this member is still starting; retry later, or use another member")
 
+    /// etcd's own message if a password is given for a user who has none. etcd has no status code for it.
     static let passwordForNoPasswordUser = RequestError(
         .unknown, "auth: authentication failed, password was given for no password user")
 

@@ -1,4 +1,5 @@
 internal import Coordination
+internal import HoldfastAPI
 
 /// How the reasons of a ``RegistryError`` are shown to users.
 ///
@@ -20,6 +21,17 @@ struct StoredReason {
         for entry in all { if let text = entry.text(of: reason) { return text } }
         return reason
     }
+
+    /// A stored error has no class, so its text must stand for it.
+    static func errorClass(ofLimit error: RegistryError) -> ErrorClass {
+        error.isOverQuota ? .quota : passingLimits.contains(error.reason) ? .wait : .giveUp
+    }
+
+    private static let passingLimits = [
+        "the answers to earlier operations take as much room as they may",
+        "as many named operations are remembered as may be", "as many clients have an id as may have one",
+        "too many request IDs were removed within a day; retry when they have expired",
+    ]
 
     private func text(of reason: String) -> String? {
         guard let first = stored.first, let last = stored.last, reason.hasPrefix(first), reason.hasSuffix(last) else {

@@ -2,6 +2,7 @@ internal import Bytes
 internal import Coordination
 internal import EtcdAPI
 internal import GRPC
+internal import HoldfastAPI
 internal import LinuxSystem
 internal import MVCC
 internal import Protobuf
@@ -132,7 +133,8 @@ final class EtcdLocksService: Service {
         else {
             throw RequestError(
                 .resourceExhausted,
-                "holdfast: the calls that wait with long names or values have their share of this member's memory; retry later"
+                "holdfast: the calls that wait with long names or values have their share of this member's memory; retry later",
+                .wait
             )
         }
         let waiting = QueueCall(task, call, user: user, phase: phase)

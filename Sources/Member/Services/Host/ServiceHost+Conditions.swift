@@ -6,6 +6,7 @@ internal import Bytes
 internal import Coordination
 internal import EtcdAPI
 internal import GRPC
+internal import HoldfastAPI
 internal import MVCC
 internal import Protobuf
 internal import Reactor
@@ -129,6 +130,13 @@ extension RequestError {
         let all = [rejection] + rejection.others
         self.init(status, "holdfast: \(Self.text(of: all))", outcome: outcome)
         reasons = all.map { Reason(code: $0.code.name, current: $0.current, part: $0.part) }
+        if rejection.code == .limit { errorClass = StoredReason.errorClass(ofLimit: rejection) }
+    }
+
+    /// The same for an error that the member finds itself, and that is not stored.
+    init(_ rejection: RegistryError, _ errorClass: ErrorClass) {
+        self.init(rejection)
+        self.errorClass = errorClass
     }
 
     /// Maximum size of the message. Trailers contain it twice, in addition to all codes, and clients reject more than 8 KiB of trailers.

@@ -94,10 +94,8 @@ extension ServiceHost {
         defer { swap(&arrays, &reader.arrays) }
         do throws(ProtobufError) {
             try message.merge(from: &reader)
-        } catch .tooDeep {
-            throw RequestError(.invalidArgument, "holdfast: transactions nest at most 15 deep")
         } catch {
-            throw RequestError(.internal, "grpc: error unmarshalling request: \(error)")
+            throw RequestError(error)
         }
     }
 

@@ -48,6 +48,7 @@ extension ServiceHost {
         do throws(ProtobufError) {
             request = try TxnRequest(decoding: bytes)
         } catch {
+            if error == .tooDeep || error == .tooManyElements { throw RequestError(error) }
             throw RequestError(
                 .invalidArgument, "holdfast: transaction must be an encoded etcdserverpb.TxnRequest")
         }

@@ -119,7 +119,7 @@ extension MaintenanceService {
         guard call.memberFacts.backupsBeingSent < Self.backupsMax else {
             throw RequestError(
                 .resourceExhausted,
-                "holdfast: this member already sends its maximum of \(Self.backupsMax) snapshots; retry later")
+                "holdfast: this member already sends its maximum of \(Self.backupsMax) snapshots; retry later", .wait)
         }
         call.stream(BackupStreaming(state, clusterID: member.clusterID))
     }

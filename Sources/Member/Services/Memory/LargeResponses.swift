@@ -2,6 +2,7 @@ internal import Bytes
 internal import Coordination
 internal import Determinism
 internal import GRPC
+internal import HoldfastAPI
 internal import MVCC
 internal import Reactor
 internal import Replica
@@ -79,7 +80,7 @@ final class LargeResponses {
         let progress = lines[call.connectionNumber] == nil ? step(response) : .blocked
         guard progress != .done else { return }
         let held = parts.memoryBytes
-        guard member.memory.mayHold(held) else { return fail(response, .unavailable, Self.noMemoryNow) }
+        guard member.memory.mayHold(held) else { return fail(response, .retry, Self.noMemoryNow) }
         member.memory.add(held)
         if let line = lines[call.connectionNumber] { return line.responses.append(response) }
         let line = Line(call.connectionNumber)
@@ -126,10 +127,10 @@ final class LargeResponses {
         for id in byCall.keys.sorted() {
             guard let response = byCall[id], response.reserved == nil else { continue }
             if memory.isCritical {
-                if response.since + Self.patience <= limit { fail(response, .unavailable, Self.noMemoryNow) }
+                if response.since + Self.patience <= limit { fail(response, .retry, Self.noMemoryNow) }
             } else if !othersHoldMemory, let since = response.waitsForMemorySince, since + Self.patienceAlone <= limit {
                 fail(
-                    response, .resourceExhausted,
+                    response, .noMemory,
                     "this member has no memory for so large a response now, so read less at once if you can; retry later"
                 )
             }
@@ -173,7 +174,7 @@ final class LargeResponses {
         guard needed <= most else {
             let text =
                 "the response would take \((needed >> 20) + 1) MiB of memory, and this member has \(most >> 20) MiB for it; read less at once, with a limit"
-            fail(response, .resourceExhausted, text)
+            fail(response, .split, text)
             return .done
         }
         let isNext = response.call.hasRoom(forResponseOf: size)
@@ -192,10 +193,11 @@ final class LargeResponses {
         waitingForMemory += waitsForMemory ? 1 : -1
     }
 
-    private func fail(_ response: Response, _ code: StatusCode, _ reason: String) {
+    private func fail(_ response: Response, _ errorClass: ErrorClass, _ reason: String) {
         end(response)
         guard let revision = response.appliedAt else {
-            return response.call.fail(RequestError(code, "holdfast: \(reason)"))
+            let code: StatusCode = errorClass == .retry ? .unavailable : .resourceExhausted
+            return response.call.fail(RequestError(code, "holdfast: \(reason)", errorClass))
         }
         // Clients know two outcomes, and only this one keeps them from sending the write again without a request ID.
         var error = RequestError(

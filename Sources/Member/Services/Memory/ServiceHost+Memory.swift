@@ -1,6 +1,7 @@
 internal import Coordination
 internal import EtcdAPI
 internal import GRPC
+internal import HoldfastAPI
 internal import MVCC
 internal import Observability
 internal import Raft
@@ -93,10 +94,11 @@ extension ServiceHost {
     func holdMemory(_ bytes: Int) throws(RequestError) {
         guard bytes > 4 << 10 else { return }
         guard memory.mayHold(bytes) else {
-            // By the end of the text, clients decide between waiting and splitting.
+            // Clients of 0.3.0 wait only if the text ends in "retry later".
             let rest =
                 bytes > 1 << 20 ? "so large a request now; retry later, or split it" : "the request now; retry later"
-            throw RequestError(.resourceExhausted, "holdfast: this member has no memory for \(rest)")
+            throw RequestError(
+                .resourceExhausted, "holdfast: this member has no memory for \(rest)", bytes > 1 << 20 ? .split : .wait)
         }
         memory.add(bytes)
     }

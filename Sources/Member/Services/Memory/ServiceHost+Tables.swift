@@ -41,7 +41,7 @@ extension ServiceHost {
             RegistryError(
                 .limit,
                 "this user has its share of the request IDs that the cluster remembers; retry when some have expired, or let them expire sooner",
-                current: Int64((own ?? table.total).names)))
+                current: Int64((own ?? table.total).names)), .wait)
     }
 
     /// Proposes the removal of idle client IDs if they take too much memory.

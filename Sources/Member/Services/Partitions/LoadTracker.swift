@@ -61,7 +61,8 @@ final class LoadTracker {
         let name = Array(request.group.utf8)
         guard groups[name]?.bytes ?? 0 < Self.bytesPerSecondMax, hasRoom(for: name) else {
             throw RequestError(
-                .resourceExhausted, "holdfast: too many reports of load for this group, or memory is short; retry later"
+                .resourceExhausted,
+                "holdfast: too many reports of load for this group, or memory is short; retry later", .wait
             )
         }
         guard take(request) else {

@@ -181,10 +181,10 @@ final class QuotasService: Service {
     }
 
     private static func rateError(_ quota: Quota) -> RequestError {
-        RequestError(
-            RegistryError(
-                .limit, "\(quota) allows \(quota.writesPerSecond) writes per second",
-                current: Int64(clamping: quota.writesPerSecond)))
+        let error = RegistryError(
+            .limit, "\(quota) allows \(quota.writesPerSecond) writes per second",
+            current: Int64(clamping: quota.writesPerSecond))
+        return RequestError(error, .writeRate)
     }
 
     private func releaseDue() {
@@ -217,7 +217,8 @@ final class QuotasService: Service {
         }
         if let exceeded = firstExceeded() {
             usage[exceeded.subject]?.rejected += 1
-            return RequestError(.resourceExhausted, "holdfast: \(exceeded) allows \(exceeded.watchers) watchers")
+            return RequestError(
+                .resourceExhausted, "holdfast: \(exceeded) allows \(exceeded.watchers) watchers", .quota)
         }
         for quota in limited { usage[quota.subject]?.watchersAtMost? += 1 }
         return nil

@@ -25,7 +25,7 @@ final class ReflectionService: Service {
                     RequestError(.resourceExhausted, "holdfast: the client does not read its responses"))
             }
         } catch {
-            call.fail(RequestError(.internal, "grpc: error unmarshalling request: \(error)"))
+            call.fail(RequestError(error))
         }
     }
 

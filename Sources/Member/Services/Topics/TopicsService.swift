@@ -42,7 +42,7 @@ final class TopicsService: Service {
                 member.read(call) { [unowned self] () throws(RequestError) in
                     guard try !lacks(request.seen) else {
                         throw RequestError(
-                            RegistryError(.offsetGone, TimeRequest.otherHistoryMessage))
+                            RegistryError(.offsetGone, TimeRequest.otherHistoryMessage), .otherHistory)
                     }
                     try write(command, with: request.transaction, call)
                 }

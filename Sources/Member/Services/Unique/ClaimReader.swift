@@ -26,7 +26,8 @@ struct ClaimReader {
 
     func find(_ request: FindClaimsRequest) throws(RequestError) -> ClaimsResponse {
         guard request.values.count <= Self.claimsMax else {
-            throw RequestError(.invalidArgument, "holdfast: a request can look up at most \(Self.claimsMax) values")
+            throw RequestError(
+                .invalidArgument, "holdfast: a request can look up at most \(Self.claimsMax) values", .split)
         }
         let namespace = try self.namespace(request.namespace)
         var response = ClaimsResponse()

@@ -2,6 +2,7 @@ internal import Coordination
 internal import Determinism
 internal import EtcdAPI
 internal import GRPC
+internal import HoldfastAPI
 internal import MVCC
 internal import Raft
 internal import Reactor
@@ -41,7 +42,7 @@ extension WatchService {
         }
         let text =
             "holdfast: the events of revision \(revision.number) are too large for one response; set fragment in the watch request"
-        endWatch(stream, RequestError(.resourceExhausted, text))
+        endWatch(stream, RequestError(.resourceExhausted, text, .split))
     }
 
     // MARK: Periodic work

@@ -108,7 +108,7 @@ extension ServerConnection {
 
     private mutating func rejectTooLarge(_ slot: Int, _ claimed: UInt32) {
         let text = "grpc: received message larger than max (\(claimed) vs. \(limits.messageBytesMax))"
-        abort(slot, Status(.resourceExhausted, text + consequence(slot)))
+        abort(slot, Status(.resourceExhausted, text + consequence(slot)), isTooLarge: true)
     }
 
     /// Decompresses a message; ends the call and returns nil if that fails.
@@ -120,7 +120,7 @@ extension ServerConnection {
             return buffer
         case .tooLarge:
             let text = "grpc: received message after decompression larger than max (\(limits.messageBytesMax))"
-            abort(slot, Status(.resourceExhausted, text + consequence(slot)))
+            abort(slot, Status(.resourceExhausted, text + consequence(slot)), isTooLarge: true)
         case .malformed:
             abort(slot, Status(.internal, "grpc: failed to decompress the received message" + consequence(slot)))
         }

@@ -122,7 +122,7 @@ extension ServerConnection {
     }
 
     /// Ends a call because of a client error or a timeout. Also sends the owner a `cancelled` event if it knows the call.
-    mutating func abort(_ slot: Int, _ status: Status, trailing: HeaderList = HeaderList()) {
+    mutating func abort(_ slot: Int, _ status: Status, trailing: HeaderList = HeaderList(), isTooLarge: Bool = false) {
         let call = CallID(number: calls[slot].number)
         guard calls[slot].kind.hasOneRequest else {
             finish(call, status, trailing: Metadata(unchecked: trailing))
@@ -130,19 +130,20 @@ extension ServerConnection {
         }
         let request = calls[slot].fields
         removeCall(slot)
-        reject(call.stream, status, trailing, request: request)
+        reject(call.stream, status, trailing, request: request, isTooLarge: isTooLarge)
     }
 
     /// Ends a call with an error before the owner has received its request.
     ///
     /// - Parameter request: the fields of the request, unless they are the last ones that were read.
     mutating func reject(
-        _ stream: StreamID, _ status: Status, _ trailing: HeaderList = HeaderList(), request: HeaderList? = nil
+        _ stream: StreamID, _ status: Status, _ trailing: HeaderList = HeaderList(), request: HeaderList? = nil,
+        isTooLarge: Bool = false
     ) {
         var fields = Self.responseFields
         fields.append(status)
         fields.append(Metadata(unchecked: trailing))
-        fields.append(rejectionTrailers(request ?? http.fields))
+        fields.append(rejectionTrailers(request ?? http.fields, status.code, isTooLarge))
         http.sendHeaders(stream, fields, endStream: true)
     }
 }

@@ -12,9 +12,11 @@ internal import HTTP2
 /// ``markWritten(_:now:)`` and ``checkDeadlines(now:)``. Write ``withOutput(_:)`` once per turn of the event loop. Read the socket only while
 /// ``wantsInput``. Close it when ``isFinished``. The memory of the input must stay valid until ``poll(_:now:)`` has returned nil.
 public struct ServerConnection: ~Copyable {
+    public typealias RejectionTrailers = (_ request: HeaderList, StatusCode, _ isTooLarge: Bool) -> Metadata
+
     public let methods: MethodTable
     public let limits: Limits
-    let rejectionTrailers: (_ request: HeaderList) -> Metadata
+    let rejectionTrailers: RejectionTrailers
     let decompression: Decompression
     /// Whether requests that are not gRPC are passed to the owner instead of rejected here.
     let servesPlainHTTP: Bool
@@ -60,7 +62,7 @@ public struct ServerConnection: ~Copyable {
     ///   - servesPlainHTTP: whether requests that are not gRPC are passed to the owner as ``ServerEvent/plainRequest(_:endStream:)``.
     public init(
         methods: MethodTable, limits: Limits = Limits(), decompression: Decompression = .none,
-        rejectionTrailers: @escaping (_ request: HeaderList) -> Metadata = { _ in Metadata() },
+        rejectionTrailers: @escaping RejectionTrailers = { _, _, _ in Metadata() },
         servesPlainHTTP: Bool = false, now: UInt64
     ) {
         self.decompression = decompression

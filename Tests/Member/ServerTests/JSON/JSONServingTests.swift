@@ -99,6 +99,20 @@ struct JSONServingTests {
         }
     }
 
+    @Test("a request with too long a list is the client's fault, and can be split", arguments: [true, false])
+    func longList(hasID: Bool) throws {
+        try ServedMember.with { member in
+            var web = try WebCaller(member.address)
+            let body = #"{"topic":"t","payloads":[\#(Array(repeating: "\"\"", count: 70_000).joined(separator: ","))]}"#
+            let fields = hasID ? ["Holdfast-Request-ID: c/1/1"] : []
+            let rejected = try web.call("/holdfast/v1/topics/publish", body, fields: fields)
+            #expect(rejected.status == 400 && rejected.body.contains("at most 65536 elements"))
+            #expect(rejected.fields["holdfast-class"] == "split")
+            #expect(rejected.fields["holdfast-outcome"] == (hasID ? "unknown" : "not-applied"))
+            #expect(rejected.fields["holdfast-attempt"] == (hasID ? "not-applied" : nil))
+        }
+    }
+
     @Test("a web page of another origin may send a request ID and read the outcome, also of an early rejection")
     func outcomeForPages() throws {
         try ServedMember.with(adjusting: { $0.origins = .only(["http://example.test"]) }) { member in
@@ -109,7 +123,9 @@ struct JSONServingTests {
             try web.send("POST /v3/kv/put HTTP/1.1\r\nHost: test\r\nContent-Length: 999999999\r\n\(origin)\r\n\r\n")
             let rejected = try web.respond()
             #expect(rejected.status == 413 && rejected.fields["access-control-allow-origin"] == "http://example.test")
-            #expect(rejected.fields["access-control-expose-headers"] == "holdfast-outcome")
+            #expect(
+                rejected.fields["access-control-expose-headers"] == "holdfast-outcome, holdfast-class, holdfast-attempt"
+            )
         }
     }
 

@@ -20,7 +20,7 @@ extension Outcome {
         if case .success(.rejected(let rejection)) = result { rejection } else { nil }
     }
 
-    var isOverQuota: Bool { rejection?.code == .limit && rejection?.reason.hasPrefix("the quota of ") == true }
+    var isOverQuota: Bool { rejection?.isOverQuota == true }
 
     /// Whether the request ID decided it: by a stored result, or because the ID cannot be used.
     var isDecidedByID: Bool {
