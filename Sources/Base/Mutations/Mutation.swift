@@ -336,6 +336,9 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case showsHiddenOwners = 497
     case topicCoversNestedTopics = 498
     case clearsCorruptAlarm = 499
+    case largeRequestMayBeApplied = 510
+    case longListIsInternalError = 511
+    case writeRateSaysGiveUp = 512
     case disarmsCorruptUnasked = 530
 
     /// The name: `Z` and at least two digits.

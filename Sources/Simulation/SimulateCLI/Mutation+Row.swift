@@ -307,6 +307,12 @@
             case .exitCodeDependsOnFormat:
                 Row("`cas -w json` exits with 0 for a key that differs", whole: "commands", seeds: 40)
             case .exportOmitsBlocks: Row("`unique export` leaves out the blocks", whole: "commands", seeds: 60)
+            case .largeRequestMayBeApplied:
+                Row("a request that is too large is said to be perhaps applied", whole: "unequal-limits", seeds: 40)
+            case .longListIsInternalError:
+                Row("a member reports too long a list as a fault of its own", whole: "unequal-limits", seeds: 40)
+            case .writeRateSaysGiveUp:
+                Row("a member tells clients to give up at a write rate", whole: "audit", seeds: 40)
             case .marksOutgrowQuota: Row("marks of replaced items fill a tenant's prefix", whole: "tenant", seeds: 40)
             case .restoreKeepsAuthRevision:
                 Row("a restored cluster accepts old tokens", whole: "register,backup", seeds: 40)

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 package import EtcdAPI
 package import GRPC
 package import HoldfastAPI
@@ -16,6 +20,12 @@ package struct ErrorMeaning: Sendable {
         let stated = trailers.first(ErrorClass.field).map { ErrorClass(text: String(decoding: $0, as: UTF8.self)) }
         let fixed = FixedErrors.find(status)
         (self.status, etcdError, errorClass) = (fixed.status, fixed.etcdError, stated ?? fixed.errorClass)
+        #if Mutations
+            if errorClass == .tooLarge, hasMutation(.largeRequestMayBeApplied) {
+                isRejection = false
+                return
+            }
+        #endif
         isRejection = fixed.isRejection || trailers.first(AttemptOutcome.field) == Array("not-applied".utf8)
     }
 

@@ -49,8 +49,7 @@ struct UpgradeCommand: ClientCommand {
                 isCertain
                 ? "Nothing was changed."
                 : "The level may have been raised, or may still be: run the command again, and take no member back."
-            let code = error.message.contains("\(error.code):") ? "" : "\(error.code): "
-            throw CommandError("\(code)\(error.message)\n\(effect)")
+            throw CommandError("\(error.codeAndMessage)\n\(effect)")
         }
         // A member of the older release finishes at its own level.
         if finishes, response.members.contains(where: { $0.featureLevel > response.featureLevel }) {

@@ -1,4 +1,5 @@
 internal import Coordination
+internal import EtcdAPI
 internal import Holdfast
 internal import HoldfastAPI
 internal import LinuxSystem
@@ -167,7 +168,7 @@ struct NameImport {
             try await names.makeAll(changes)
             return changes.map { _ in nil }
         } catch {
-            let lacksLease = error.code == .notFound && error.message.contains("lease not found")
+            let lacksLease = error.etcdError == .leaseNotFound
             let isAboutName =
                 [.taken, .quarantined, .policyRejected, .notOwner].contains(error.code)
                 || error.code == .limit && error.current != nil && !error.isPassing

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Coordination
 internal import EtcdAPI
 public import GRPC
@@ -52,6 +56,9 @@ public struct RequestError: Error, Hashable {
         case .tooManyElements:
             let most = ProtobufLimits.request.elementsMax
             self.init(.invalidArgument, "holdfast: the lists of a request have at most \(most) elements in all", .split)
+            #if Mutations
+                if hasMutation(.longListIsInternalError) { code = .internal }
+            #endif
         // As in all gRPC libraries. No client that uses one sends such bytes.
         default: self.init(.internal, "grpc: error unmarshalling request: \(error)", .giveUp)
         }
