@@ -316,7 +316,8 @@ let tools: [Target] = [
         "chaos",
         [
             "CFaultInjection", "EtcdAPI", "FaultyNetwork", "Holdfast", "LinuxSystem", "LocalCluster", "Server",
-            "Arguments", "ChaosCore", "Determinism", "ServerConfiguration", "Workloads", mutations,
+            "Arguments", "ChaosCore", "ClientCore", "Determinism", "HoldfastAPI", "Protobuf", "ServerConfiguration",
+            "Workloads", mutations,
         ],
         path: "chaos/Program"),
 ]

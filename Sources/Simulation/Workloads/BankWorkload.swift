@@ -14,7 +14,14 @@ package final class BankWorkload: Workload {
     }
 
     package func work(_ worker: Worker) async throws {
-        try await worker.takeTurns(every: .milliseconds(500)) {
+        try await together([
+            { try await self.takeTurns(worker) },
+            { if self.host.stress != nil { try await worker.keep("a watch") { try await self.watch(worker) } } },
+        ])
+    }
+
+    private func takeTurns(_ worker: Worker) async throws {
+        try await worker.takeTurns(every: host.period(usually: .milliseconds(500))) {
             do {
                 try await worker.draw(below: 2) == 0 ? transfer(worker) : book(worker)
             } catch let error as HoldfastError where error.code == .conflict {
@@ -49,6 +56,27 @@ package final class BankWorkload: Workload {
         }
         if count > 1 { host.violate(.linearizable, "the seat has \(count) bookings") }
         host.log("read the bookings")
+    }
+
+    /// Checks the total at every revision.
+    private func watch(_ worker: Worker) async throws {
+        while true {
+            do {
+                try await worker.client.withListAndWatch(of: Self.accounts) { snapshot, changes in
+                    var accounts = snapshot.content
+                    for try await batch in changes {
+                        for (event, next) in zip(batch.events, batch.events.dropFirst().map(\.revision) + [Revision(0)])
+                        {
+                            accounts.removeAll { $0.key == event.key }
+                            if case .put(let put, _) = event { accounts.append(put) }
+                            if next != event.revision { check(Self.sum(accounts)) }
+                        }
+                    }
+                }
+            } catch let error as HoldfastError where error.code == .compacted {
+                host.log("a watch begins again: \(error)")
+            }
+        }
     }
 
     package func unfinished(_ client: HoldfastClient) async throws -> (Promise, String)? {

@@ -11,9 +11,9 @@ package final class CacheWorkload: Workload {
     package init(_ host: WorkloadHost) { self.host = host }
 
     package func work(_ worker: Worker) async throws {
-        let client = worker.client.withPrefix("app/")
+        let (client, period) = (worker.client.withPrefix("app/"), host.period(usually: .seconds(1)))
         try await together([
-            { try await worker.takeTurns(every: .seconds(1)) { try await self.change(client, worker) } },
+            { try await worker.takeTurns(every: period) { try await self.change(client, worker) } },
             {
                 try await worker.keep("a registration") {
                     try await client.withRegistration(of: Key(worker.name), as: "up", timeToLive: worker.timeToLive) {
@@ -59,9 +59,12 @@ package final class CacheWorkload: Workload {
         let number = lastNumber.next()
         caches.change { $0[number] = (worker.name, cache) }
         defer { caches.change { $0[number] = nil } }
-        try await worker.takeTurns(every: .seconds(1)) {
+        var earlier = cache.revision
+        try await worker.takeTurns(every: host.period(usually: .seconds(1))) {
             let checkedAt = host.now - cache.age
             let (revision, keys) = (cache.revision, cache.all)
+            if revision < earlier { host.violate(.derivedState, "a cache has revision \(revision) after \(earlier)") }
+            earlier = revision
             if let write = writes.value.last(where: { $0.at < checkedAt }), write.revision > revision {
                 host.violate(.derivedState, "a cache lacks revision \(write.revision), which is older than its age")
             }

@@ -10,6 +10,11 @@ package final class ElectionWorkload: Workload {
     package func work(_ worker: Worker) async throws {
         try await together([
             { try await self.campaign(worker) }, { try await self.observe(worker) }, { try await self.depose(worker) },
+            {
+                try await self.holders.probe(["election"], worker) { _ in
+                    try await worker.client.leader(of: "election")?.token
+                }
+            },
         ])
     }
 

@@ -9,18 +9,20 @@ final class Holders: Sendable {
         var running: [Int64] = []
         /// Until when the session of each is certainly valid, in true time.
         var sureUntil: [Int64: Duration] = [:]
-        /// The highest token with which a write was acknowledged, and its revision.
-        var written: (token: Int64, revision: Revision)?
     }
 
     private let host: WorkloadHost
     private let resources = Guarded<[String: Resource]>([:])
+    private let writes = FencedWrites()
 
     /// The tokens whose entries an operator has tried to delete, and whether they are certainly gone.
     private let evictions = Guarded<[Int64: Bool]>([:])
     private let hasOperator: Bool
 
-    init(_ host: WorkloadHost) { (self.host, hasOperator) = (host, host.choose(below: 2) == 0) }
+    init(_ host: WorkloadHost) {
+        // Only its token keeps an evicted holder from writing.
+        (self.host, hasOperator) = (host, host.choose(below: 2) == 0 && host.stress?.checksTokens != false)
+    }
 
     func evictNowAndThen(_ worker: Worker, _ step: () async throws -> Void) async throws {
         if hasOperator { try await worker.takeTurns(every: .seconds(20), step) }
@@ -46,15 +48,34 @@ final class Holders: Sendable {
         resources.value[resource]?.running.contains { token == nil || $0 == token } ?? false
     }
 
+    /// Under stress, looks up holders, and writes with tokens that were lost.
+    ///
+    /// - Parameter lookUp: returns the token of the holder of the resource at this index.
+    func probe(_ names: [String], _ worker: Worker, _ lookUp: (Int) async throws -> Int64?) async throws {
+        guard let stress = host.stress else { return }
+        async let late: Void = writes.writeLate(worker)
+        try await worker.takeTurns(every: stress.period) {
+            let index = worker.draw(below: names.count)
+            let (before, found) = (sureToken(of: names[index]), try await lookUp(index))
+            guard let before, before == sureToken(of: names[index]), found != before else { return }
+            host.violate(.linearizable, "a lookup of \(names[index]) found token \(found ?? 0) while \(before) held it")
+        }
+        try await late
+    }
+
+    private func sureToken(of resource: String) -> Int64? {
+        resources.value[resource]?.sureUntil.filter { $0.value > host.now && evictions.value[$0.key] == nil }.keys.max()
+    }
+
     /// The body of a holder. It writes with its token, and takes some time to stop when it is cancelled.
     ///
     /// - Parameters:
     ///   - steps: how many writes it makes.
     ///   - session: as long as it has time left, the holder is sure of its resource.
-    func hold(_ resource: String, _ token: FencingToken, in session: Session, steps: Int = .max, _ worker: Worker)
+    func hold(_ resource: String, _ fence: FencingToken, in session: Session, steps: Int = .max, _ worker: Worker)
         async throws
     {
-        let token = token.number
+        let token = fence.number
         let isSure = { session.remaining > .zero && !self.host.isCallerDead && self.evictions.value[token] == nil }
         let earlier = resources.change { resources in
             var entry = resources[resource] ?? Resource()
@@ -85,8 +106,8 @@ final class Holders: Sendable {
             while left > 0 || evictions.value[token] == true {
                 left -= 1
                 checkAlone()
-                await write(resource, token, worker)
-                try await worker.pause(upTo: .seconds(2))
+                await writes.write(resource, fence, worker)
+                try await worker.pause(upTo: host.period(usually: .seconds(1)) * 2)
                 checkAlone()
             }
         } catch {
@@ -113,19 +134,5 @@ final class Holders: Sendable {
             let end = host.now + session.remaining * 0.97
             resources.change { $0[resource]?.sureUntil[token] = end }
         } while (try? await worker.client.clock.sleep(for: .milliseconds(400))) != nil
-    }
-
-    private func write(_ resource: String, _ token: Int64, _ worker: Worker) async {
-        guard let revision = try? await worker.client.put(Key("held/\(resource)"), Value("\(token)")) else { return }
-        let other = resources.change { resources in
-            let other = resources[resource]?.written
-            if token >= other?.token ?? 0 { resources[resource]?.written = (token, revision) }
-            return other
-        }
-        guard let other, other.token != token, (other.token < token) != (other.revision < revision) else { return }
-        host.violate(
-            .fencing,
-            "\(resource) was written with token \(token) in revision \(revision), and with \(other.token) in \(other.revision)"
-        )
     }
 }

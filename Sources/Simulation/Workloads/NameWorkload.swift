@@ -3,8 +3,8 @@ package import Holdfast
 /// Reserves, confirms and releases a few names, in any order.
 package final class NameWorkload: Workload {
     private struct Name {
-        /// Its owner has confirmed it, and has not tried to release it since.
-        var confirmed: Claim?
+        /// Its owner has confirmed or reserved it until this time, and has not tried to release it since.
+        var held: (claim: Claim, until: Duration)?
         /// Owners with a release that may still be applied.
         var releasing: [String] = []
         var latest: Claim?
@@ -14,6 +14,7 @@ package final class NameWorkload: Workload {
     package static let needsNewestLevel = true
     private let host: WorkloadHost
     private let names = Guarded<[String: Name]>([:])
+    private let writes = FencedWrites()
 
     package init(_ host: WorkloadHost) { self.host = host }
 
@@ -24,33 +25,39 @@ package final class NameWorkload: Workload {
     }
 
     package func work(_ worker: Worker) async throws {
-        try await worker.takeTurns(every: .milliseconds(300)) {
+        async let late: Void = writes.writeLate(worker)
+        try await worker.takeTurns(every: host.period(usually: .milliseconds(300))) {
             do {
                 try await step(Self.values[worker.draw(below: Self.values.count)], worker)
             } catch let error as HoldfastError where error.kind == .conflict || error.kind == .notFound {
                 host.log("rejected: \(error)")
             }
         }
+        try await late
     }
 
     private func step(_ value: String, _ worker: Worker) async throws {
         let (users, owner, before) = (worker.client.uniqueNames(in: "users"), worker.name, names.value[value] ?? Name())
         switch worker.draw(below: 12) {
         case 0..<5:
-            let typed = worker.draw(below: 2) == 0 ? value : value.uppercased()
+            let (typed, sent) = (worker.draw(below: 2) == 0 ? value : value.uppercased(), host.now)
             guard case .granted(let claim) = try await users.claim(typed, for: owner, lasting: .seconds(1)) else {
                 return
             }
             check(claim, of: value, before)
+            guard host.stress != nil else { return }
+            // Clocks may be a percent fast.
+            note(claim, of: value, until: sent + .milliseconds(980))
+            await withFencingTokens([claim.token]) { await writes.write(value, claim.token, worker) }
         case 5..<9:
             let claim = try await users.confirm(value, of: owner)
             check(claim, of: value, before)
-            names.change { if $0[value]?.releasing.contains(owner) == false { $0[value]?.confirmed = claim } }
+            if let claim { note(claim, of: value, until: .seconds(Int32.max)) }
         case 9..<11: check(try await users.find(value), of: value, before)
         default:
             names.change { names in
                 names[value, default: Name()].releasing.append(owner)
-                if names[value]?.confirmed?.owner == owner { names[value]?.confirmed = nil }
+                if names[value]?.held?.claim.owner == owner { names[value]?.held = nil }
             }
             var isOver = true
             defer {
@@ -68,11 +75,21 @@ package final class NameWorkload: Workload {
         }
     }
 
+    private func note(_ claim: Claim, of value: String, until end: Duration) {
+        names.change { names in
+            guard let name = names[value], !name.releasing.contains(claim.owner),
+                name.held.map({ ($0.claim.token.number, $0.until) < (claim.token.number, end) }) ?? true
+            else { return }
+            names[value]?.held = (claim, end)
+        }
+    }
+
     /// - Parameter before: what was known when the request was sent.
     private func check(_ claim: Claim?, of value: String, _ before: Name) {
-        if let confirmed = before.confirmed, names.value[value]?.confirmed == confirmed, claim?.token != confirmed.token
+        if let (held, end) = before.held, host.now < end, names.value[value]?.held?.claim.token == held.token,
+            claim?.token != held.token
         {
-            host.violate(.oneOwner, "\(confirmed.owner) has confirmed \(value), and \(claim?.owner ?? "nobody") has it")
+            host.violate(.oneOwner, "\(held.owner) owns \(value), and \(claim?.owner ?? "nobody") has it")
         }
         guard let claim else { return }
         if let latest = before.latest,

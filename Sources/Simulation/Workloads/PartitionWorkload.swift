@@ -19,8 +19,15 @@ package final class PartitionWorkload: Workload {
         try await together([
             { try await self.takeShifts(worker) }, { try await self.releaseLate(worker) },
             { if self.hasOperator { try await self.operate(worker) } },
-            { if self.hasOperator { try await self.observe(worker) } },
+            { if self.hasOperator { try await self.observe(worker) } }, { try await self.probe(worker) },
         ])
+    }
+
+    private func probe(_ worker: Worker) async throws {
+        try await holders.probe((0..<Self.count).map { "partition-\($0)" }, worker) { number in
+            let place = try await worker.client.partitions(of: "group").table()[number]
+            return place.owner == nil ? nil : place.epoch
+        }
     }
 
     private func operate(_ worker: Worker) async throws {

@@ -9,8 +9,10 @@ package final class RegisterWorkload: Workload {
         var floor = Revision(0)
         /// For each key, the highest revision that is known to have changed it.
         var changed: [Key: Revision] = [:]
-        var notApplied: Set<Value> = []
-        var revisions: [Value: Revision] = [:]
+        /// Values may be long, so they are kept by their numbers and their hashes.
+        var notApplied: Set<String> = []
+        var revisions: [String: Revision] = [:]
+        var hashes: [Revision: Int] = [:]
         /// For each watch, up to which revision it has all events.
         var watched: [Int: (range: KeyRange, revision: Revision)] = [:]
     }
@@ -22,8 +24,9 @@ package final class RegisterWorkload: Workload {
     package init(_ host: WorkloadHost) { self.host = host }
 
     package func work(_ worker: Worker) async throws {
+        let period = host.period(usually: .milliseconds(200))
         try await together([
-            { try await worker.takeTurns(every: .milliseconds(200)) { try await self.step(worker) } },
+            { try await worker.takeTurns(every: period) { try await self.step(worker) } },
             { try await worker.keep("a watch") { while true { try await self.watch(worker) } } },
         ])
     }
@@ -83,7 +86,7 @@ package final class RegisterWorkload: Workload {
 
     /// Writes if none of the keys has changed since a revision at which one is known to have changed.
     private func compareAll(_ client: HoldfastClient) async throws {
-        guard let last = state.value.changed.values.max() else { return }
+        guard let last = state.change({ $0.changed.values.max() }) else { return }
         var (request, compare) = (TxnRequest(), Compare())
         (compare.key, compare.rangeEnd) = KeyRange.prefix("r/").bounds
         (compare.result, compare.target, compare.operand) = (.less, .mod, .modRevision(last.number))
@@ -104,7 +107,9 @@ package final class RegisterWorkload: Workload {
             return state.lastValue
         }
         // Some values need several frames, and a long entry in the log.
-        let value = Value("\(number)" + String(repeating: ".", count: worker.draw(below: 50) == 0 ? 20_000 : 0))
+        let value =
+            host.stress.map { Value($0.pad("\(number)")) }
+            ?? Value("\(number)" + String(repeating: ".", count: worker.draw(below: 50) == 0 ? 20_000 : 0))
         do {
             guard let revision = try await request(value) else { return noteNotApplied(value) }
             if revision <= floor {
@@ -114,43 +119,42 @@ package final class RegisterWorkload: Workload {
             note(key, value, at: revision)
             host.log("wrote \(key) = \(number) at revision \(revision)")
         } catch let error as HoldfastError {
-            if error.outcome == .notApplied {
-                noteNotApplied(value)
-            } else if let id = error.request {
-                switch try await worker.client.outcome(of: id) {
-                case .notApplied: noteNotApplied(value)
-                case .applied, .forgotten: break
-                }
-            }
+            if try await worker.isNotApplied(after: error) { noteNotApplied(value) }
             throw error
         }
     }
 
     private func note(_ key: Key, _ value: Value, at revision: Revision) {
-        let (isNotApplied, earlier) = state.change { state in
+        let (name, hash) = (Self.name(of: value), value.hashValue)
+        let (isNotApplied, earlier, otherHash) = state.change { state in
             state.floor = max(state.floor, revision)
             state.changed[key] = max(state.changed[key] ?? revision, revision)
-            return (state.notApplied.contains(value), state.revisions.updateValue(revision, forKey: value))
+            return (
+                state.notApplied.contains(name), state.revisions.updateValue(revision, forKey: name),
+                state.hashes.updateValue(hash, forKey: revision)
+            )
         }
-        if isNotApplied {
-            host.violate(.notApplied, "\(Self.text(value)) was called not applied, and is in revision \(revision)")
-        }
+        if isNotApplied { host.violate(.notApplied, "\(name) was called not applied, and is in revision \(revision)") }
         if let earlier, earlier != revision {
-            host.violate(.once, "\(Self.text(value)) was written in revisions \(earlier) and \(revision)")
+            host.violate(.once, "\(name) was written in revisions \(earlier) and \(revision)")
+        }
+        if let otherHash, otherHash != hash {
+            host.violate(.noLostWrite, "revision \(revision) has \(name), and had another value before")
         }
     }
 
     private func noteNotApplied(_ value: Value) {
+        let name = Self.name(of: value)
         let revision = state.change { state in
-            state.notApplied.insert(value)
-            return state.revisions[value]
+            state.notApplied.insert(name)
+            return state.revisions[name]
         }
-        if let revision {
-            host.violate(.notApplied, "\(Self.text(value)) is in revision \(revision), and was called not applied")
-        }
+        if let revision { host.violate(.notApplied, "\(name) is in revision \(revision), and was called not applied") }
     }
 
-    private static func text(_ value: Value) -> String { "value \(value.description.prefix { $0 != "." })" }
+    private static func name(of value: Value) -> String {
+        "value \(Value(Array(value.bytes.prefix { $0 != UInt8(ascii: ".") })))"
+    }
 
     /// Watches one key or all, until the history is compacted.
     private func watch(_ worker: Worker) async throws {
@@ -162,7 +166,7 @@ package final class RegisterWorkload: Workload {
         do {
             try await worker.client.withListAndWatch(of: range) { snapshot, changes in
                 var versions = Dictionary(uniqueKeysWithValues: snapshot.content.map { ($0.key, $0.version) })
-                var last = snapshot.revision
+                var (last, rested) = (snapshot.revision, host.now)
                 state.change { $0.watched[number] = (range, last) }
                 for try await batch in changes {
                     for event in batch.events {
@@ -180,6 +184,10 @@ package final class RegisterWorkload: Workload {
                         note(put.key, put.value, at: put.modified)
                     }
                     state.change { $0.watched[number] = (range, last) }
+                    // Long values fill the stream of a watcher that stops reading.
+                    guard host.stress != nil, !host.isStopping, host.now - rested > .seconds(8) else { continue }
+                    try await worker.client.clock.sleep(for: .seconds(3))
+                    rested = host.now
                 }
             }
         } catch let error as HoldfastError where error.code == .compacted {

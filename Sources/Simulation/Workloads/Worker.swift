@@ -84,6 +84,13 @@ package struct Worker: Sendable {
         }
     }
 
+    /// Whether a write that has failed certainly has no effect. Asks the cluster if the error leaves that open.
+    func isNotApplied(after error: HoldfastError) async throws -> Bool {
+        guard error.outcome != .notApplied else { return true }
+        guard let id = error.request, case .notApplied = try await client.outcome(of: id) else { return false }
+        return true
+    }
+
     var timeToLive: Duration { .seconds([2, 3, 5][draw(below: 3)]) }
 
     /// Runs a call that the manual says goes on until it is cancelled.

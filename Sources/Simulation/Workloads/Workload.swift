@@ -87,6 +87,7 @@ package enum Promise: String, CaseIterable, Sendable {
     case fencing = "L5"
     case oneHolder = "L6"
     case leaseLasts = "L1"
+    case leaseEnds = "L2"
     case freshSession = "L7"
     case outageDoesNotCount = "L8"
     case delay = "L9"

@@ -33,6 +33,8 @@ package protocol WorkloadSite: Sendable {
     var lastClearOfTokens: Duration? { get }
     /// A user who may use all keys and registries, and nothing else; nil if there is none.
     var restrictedUser: HoldfastClient.Configuration.User? { get }
+    /// Nil unless `chaos` runs one workload alone.
+    var stress: Stress? { get }
 
     /// Whether the promises of such a workload hold now. If not, it runs for the other checks of the site.
     func keepsPromises(of type: any Workload.Type) -> Bool
@@ -54,6 +56,7 @@ extension WorkloadSite {
 
     package var lastClearOfTokens: Duration? { nil }
     package var restrictedUser: HoldfastClient.Configuration.User? { nil }
+    package var stress: Stress? { nil }
 
     package func keepsPromises(of type: any Workload.Type) -> Bool { true }
 }
@@ -79,6 +82,9 @@ package struct WorkloadHost: Sendable {
     package func choose(below bound: Int) -> Int { random.change { $0.draw(below: bound) } }
 
     func healthyPhase(at time: Duration) -> ClosedRange<Duration>? { site.healthyPhase(at: time) }
+
+    /// The mean time between two steps of a client's main loop.
+    func period(usually usual: Duration) -> Duration { site.stress?.period ?? usual }
 
     var hasOnlySlowNetwork: Bool { site.hasOnlySlowNetwork }
 

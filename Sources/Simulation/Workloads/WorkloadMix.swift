@@ -12,8 +12,10 @@ package struct WorkloadMix: Sendable {
         workloads = zip(kinds, hosts).map { $0.type.init($1) }
     }
 
-    package init(forRealProcesses site: any WorkloadSite) {
-        self.init(of: WorkloadKind.all.filter { !$0.isSimulatedOnly && !$0.type.needsAuthentication }, site)
+    /// - Parameter names: none for all workloads that can run against real processes.
+    package init(named names: [String], forRealProcesses site: any WorkloadSite) {
+        let kinds = WorkloadKind.all.filter { !$0.isSimulatedOnly && !$0.type.needsAuthentication }
+        self.init(of: kinds.filter { names.isEmpty || names.contains($0.name) }, site)
     }
 
     package func prepare(_ client: HoldfastClient) async throws {

@@ -45,6 +45,22 @@ def test_features(lab: Lab) -> None:
     chaos("features --nemesis kill,pause,partition --time 60 --seed 7")
 
 
+def test_shared_workloads(lab: Lab) -> None:
+    for workload in ["watch", "bank", "lease", "topic", "unique", "partition", "election", "mirror"]:
+        chaos(f"{workload} --nemesis kill --time 15 --seed 8")
+
+
+def test_shared_workloads_detect_bugs(lab: Lab) -> None:
+    for arguments, invariant in [
+        ("unique --nemesis none --break fencing", "L5"),
+        ("partition --nemesis none --break fencing", "L5"),
+        ("election --nemesis none --break fencing", "L5"),
+        ("lease --nemesis none --break renewals", "L1"),
+    ]:
+        output = chaos(f"{arguments} --time 15 --seed 9", exit_code=1)
+        expect(f"{arguments} violates {invariant}", f"violated invariant: {invariant}:" in output)
+
+
 def test_missing_fencing_is_detected(lab: Lab) -> None:
     output = chaos("lock --nemesis none --break fencing --time 40 --seed 4", exit_code=1)
     expect("the checker names the anomaly", bool(re.search("^(lost update|stale write)", output, re.MULTILINE)))

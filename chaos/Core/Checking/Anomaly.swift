@@ -27,22 +27,10 @@ public struct Anomaly: Hashable, Sendable {
         case twoHolders = "two holders"
         /// A client wrote a value based on a read, although another client had written in between.
         case lostUpdate = "lost update"
-        /// A watch did not deliver all events in order.
-        case skippedChange = "skipped change"
-        /// A copy that is updated by a watch differs from the store.
-        case wrongCopy = "wrong copy"
-        /// An object is gone although no client deleted it.
-        case vanished = "vanished object"
-        /// The sum of all accounts changed.
-        case wrongSum = "wrong sum"
         /// A client wrote after a later holder of the lock had written.
         case staleWrite = "stale write"
         /// A holder has a fencing token that is not higher than those of earlier holders.
         case fallingToken = "falling token"
-        /// A lease expired before the end of its TTL.
-        case earlyEnd = "early end"
-        /// A lease still existed long after its TTL, without a renewal.
-        case lateEnd = "late end"
         /// Only a part of a transaction's changes exists.
         case halfTransaction = "half a transaction"
         /// A transaction read a value of another transaction that had no effect.
@@ -57,7 +45,7 @@ public struct Anomaly: Hashable, Sendable {
         case writeSkew = "write skew (G2)"
         /// The transactions have a valid order, but it contradicts real time.
         case circleInTime = "order against real time"
-        /// A check of the workload `features` has failed.
+        /// A check of a shared workload has failed.
         case invariant = "violated invariant"
         /// The program of `--check` has exited with an error.
         case failedCheck = "failed check"
@@ -70,16 +58,11 @@ public struct Anomaly: Hashable, Sendable {
             case .revisionReuse: "duplicate revision"
             case .timeTravel: "revision went backwards"
             case .brokenHistory: "inconsistent history"
-            case .skippedChange: "missing or reordered event"
-            case .vanished: "lost object"
-            case .wrongSum: "wrong total"
             case .fallingToken: "fencing token did not increase"
-            case .earlyEnd: "lease expired too early"
-            case .lateEnd: "lease expired too late"
             case .halfTransaction: "partly applied transaction"
             case .circleInTime: "order contradicts real time"
             case .lostWrite, .duplicatedWrite, .staleRead, .wrongRead, .wrongComparison, .divergence, .twoHolders,
-                .lostUpdate, .wrongCopy, .staleWrite, .abortedRead, .dirtyWrite, .circularInformation, .readSkew,
+                .lostUpdate, .staleWrite, .abortedRead, .dirtyWrite, .circularInformation, .readSkew,
                 .writeSkew, .invariant, .failedCheck:
                 rawValue
             }

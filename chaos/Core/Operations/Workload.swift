@@ -4,31 +4,36 @@ public enum Workload: String, Hashable, Sendable, CaseIterable {
     case register
     /// See ``LockGenerator``.
     case lock
-    /// See ``WatchGenerator``.
     case watch
-    /// See ``BankGenerator``.
     case bank
     /// See ``ListGenerator``.
     case append
     /// See ``SetGenerator``.
     case set
-    /// See ``LeaseGenerator``.
     case lease
-    /// See ``TopicGenerator``.
     case topic
-    /// See ``OwnershipGenerator``, also for the next two.
     case unique
     case partition
     case election
-    /// See ``MirrorGenerator`` and ``NotifierGenerator``.
     case mirror
-    /// The workloads of whole simulations, which have their own checks.
     case features
     /// Copies of the user's program. See ``ProgramChecker``.
     case program
 
     /// Those that need nothing from the user.
     public static let builtIn = allCases.filter { $0 != .program }
+
+    /// The workloads of whole simulations that it runs, with their own checks: empty for all of them, nil if `chaos` has a checker for it.
+    public var sharedNames: [String]? {
+        switch self {
+        case .register, .lock, .append, .set, .program: nil
+        case .bank, .lease, .topic, .partition, .election: [rawValue]
+        case .watch: ["register"]
+        case .unique: ["name"]
+        case .mirror: ["cache", "register"]
+        case .features: []
+        }
+    }
 
     public var explanation: String {
         switch self {
@@ -49,8 +54,8 @@ public enum Workload: String, Hashable, Sendable, CaseIterable {
         case .partition: "partitions of a group of workers; each may have one owner at a time"
         case .election: "elections; each may have one leader at a time"
         case .mirror:
-            "objects that are created, changed and deleted if their revision matches, and clients that keep a copy by"
-                + " list and watch; each copy must equal the store at its revision"
+            "keys that are created, changed and deleted, and clients that keep a copy by list and watch; each copy must"
+                + " equal the store at its revision"
         case .features:
             "locks, elections, partitions, queues, topics, feeds, names, leases, transactions, request IDs, quotas and the"
                 + " audit log at once, with the checks of simulate --profile whole"
@@ -77,29 +82,20 @@ public enum Workload: String, Hashable, Sendable, CaseIterable {
         switch self {
         case .register: RegisterWorkload.keyPrefix
         case .lock: LockGenerator.countKey
-        case .watch: WatchGenerator.keyPrefix
-        case .bank: BankGenerator.keyPrefix
         case .append: ListGenerator.keyPrefix
         case .set: SetGenerator.keyPrefix
-        case .lease: LeaseGenerator.keyPrefix
-        case .topic: TopicGenerator.keyPrefix
-        case .unique, .partition, .election: OwnershipGenerator.keyPrefix
-        case .mirror: MirrorGenerator.keyPrefix
-        case .features: "held/"
+        case .watch: "r/"
+        case .bank: "bank/"
+        case .lease: "leased/"
+        case .mirror: "app/"
+        case .unique, .partition, .election, .features: "held/"
         // No key is read.
-        case .program: "chaos/none/"
+        case .topic, .program: "chaos/none/"
         }
     }
 
     /// Whether no client changes or deletes an existing key.
-    public var writesKeysOnce: Bool {
-        switch self {
-        case .set, .topic: true
-        case .register, .lock, .watch, .bank, .append, .lease, .unique, .partition, .election, .mirror, .features,
-            .program:
-            false
-        }
-    }
+    public var writesKeysOnce: Bool { self == .set }
 
     /// Whether the workload can run on etcd.
     var isForEtcd: Bool {

@@ -10,6 +10,7 @@ final class HistoryRecorder: Sendable {
         var remarks: [String] = []
         var isStopping = false
         var isClosed = false
+        var healthySince: UInt64?
     }
 
     private let origin: UInt64
@@ -22,41 +23,36 @@ final class HistoryRecorder: Sendable {
     var count: Int { state.withLock { $0.workloadEvents.count } }
     var isStopping: Bool { state.withLock { $0.isStopping } }
     var isClosed: Bool { state.withLock { $0.isClosed } }
+    /// The start of the current phase; nil if it has faults.
+    var healthySince: UInt64? { state.withLock { $0.healthySince } }
     var pages: (workloadEvents: [WorkloadEvent], remarks: [String]) {
         state.withLock { ($0.workloadEvents, $0.remarks) }
     }
 
+    func begin(_ phase: Phase) { state.withLock { $0.healthySince = [.healthy, .settle].contains(phase) ? now : nil } }
     func stop() { state.withLock { $0.isStopping = true } }
     func close() { state.withLock { $0.isClosed = true } }
     func remark(_ text: String) { state.withLock { $0.remarks.append(text) } }
 
     /// Records an operation that has just ended.
     func note(_ client: Int, since start: UInt64, _ kind: WorkloadEvent.Kind) {
-        note(client, from: start, through: now, kind)
-    }
-
-    func note(_ client: Int, from start: UInt64, through end: UInt64, _ kind: WorkloadEvent.Kind) {
-        let event = WorkloadEvent(client: client, start: start, end: end, kind)
+        let event = WorkloadEvent(client: client, start: start, end: now, kind)
         state.withLock { $0.workloadEvents.append(event) }
     }
 
     /// Executes a write, looks up its outcome if that is unknown, and records it.
     ///
-    /// - Parameters:
-    ///   - isConditional: whether the write may have been executed without writing anything.
-    ///   - body: returns the revision; nil if there was nothing to write.
+    /// - Parameter body: returns the revision.
     func write(
-        _ number: Int, _ client: HoldfastClient, _ key: String, _ value: String, isConditional: Bool = false,
-        _ body: () async throws -> Revision?
+        _ number: Int, _ client: HoldfastClient, _ key: String, _ value: String, _ body: () async throws -> Revision
     ) async {
         let start = now
         do {
-            guard let revision = try await body() else { return }
+            let revision = try await body()
             note(number, since: start, .wrote(key: key, value: value, revision: revision.number))
         } catch {
             let kind: WorkloadEvent.Kind =
                 switch await fate(of: error, client) {
-                case .applied where isConditional: .writeUnknown(key: key, value: value, reason: Self.executed)
                 case .applied(let revision): .wrote(key: key, value: value, revision: revision.number)
                 case .notApplied(let reason): .rejected(key: key, value: value, reason: reason)
                 case .unknown(let reason): .writeUnknown(key: key, value: value, reason: reason)

@@ -20,18 +20,12 @@ final class LibraryClients: WorkloadRunner {
         self.recorder = recorder
         work = Task.detached {
             do {
-                switch options.workload {
-                case .bank: try await BankClients(context: context).run()
-                case .append: try await ListClients(context: context).run()
-                case .set: try await SetClients(context: context).run()
-                case .lease: try await LeaseClients(context: context).run()
-                case .topic: try await TopicClients(context: context).run()
-                case .unique: try await NameClients(context: context).run()
-                case .partition: try await PartitionClients(context: context).run()
-                case .election: try await ElectionClients(context: context).run()
-                case .mirror: try await MirrorClients(context: context).run()
-                case .features: try await FeatureClients(context).run()
-                case .watch, .register, .lock, .program: try await WatchClients(context: context).run()
+                if let names = options.workload.sharedNames {
+                    try await SharedClients(context, names: names).run()
+                } else if options.workload == .append {
+                    try await ListClients(context: context).run()
+                } else {
+                    try await SetClients(context: context).run()
                 }
             } catch {
                 recorder.remark("the clients failed: \(error)")
@@ -43,6 +37,8 @@ final class LibraryClients: WorkloadRunner {
     var text: String { "\(recorder.count) events" }
 
     func tick() {}
+
+    func begin(_ phase: Phase) { recorder.begin(phase) }
 
     func stop(reporting history: inout History) {
         recorder.stop()
@@ -88,86 +84,5 @@ struct SetClients {
         let elements = found.content.map { String($0.key.description.dropFirst(prefix.count)) }
         context.recorder.note(number, since: start, .listed(set: set, elements, revision: found.revision.number))
         return elements.count
-    }
-}
-
-/// Clients that take part in elections and look up the leaders.
-struct ElectionClients {
-    let context: WorkloadContext
-
-    func run() async throws { try await context.each(context.numbers, serve) }
-
-    private func serve(_ number: Int, _ client: HoldfastClient) async throws {
-        let recorder = context.recorder
-        var plan = OwnershipGenerator(.election, seed: context.seed, client: number)
-        try await context.takeTurns {
-            switch plan.next() {
-            case .look(let election):
-                let name = "office\(election)"
-                let start = recorder.now
-                guard let leader = try? await client.leader(of: Key(name)) else { return }
-                recorder.note(number, since: start, .found(name, token: leader.token))
-            case .take(let election, let writes, let isLate):
-                guard let ownership = await lead("office\(election)", writes, number, client), isLate else { return }
-                await ownership.writeLate()
-            }
-        }
-    }
-
-    /// Returns nil if the client was not elected or lost its session.
-    private func lead(_ election: String, _ writes: Int, _ number: Int, _ client: HoldfastClient) async
-        -> OwnershipPeriod?
-    {
-        try? await client.withSession(timeToLive: OwnershipGenerator.timeToLive) { session in
-            try await session.withLeadership(of: Key(election), announcing: "c\(number)") { leadership in
-                let ownership = OwnershipPeriod(
-                    context: context, number: number, client: client, thing: election, token: leadership.token)
-                await ownership.use(writes: writes) { _ in session.remaining > .zero }
-                return ownership
-            }
-        }
-    }
-}
-
-/// Clients that claim unique names and look up their owners.
-struct NameClients {
-    /// Claims expire after this time, so that none stays forever if its response was lost.
-    private static let claimTime = Duration.seconds(1)
-
-    let context: WorkloadContext
-
-    func run() async throws {
-        try await HoldfastClient.connected(to: context.endpoints) { try await $0.uniqueNames(in: "chaos").define() }
-        try await context.each(context.numbers, serve)
-    }
-
-    private func serve(_ number: Int, _ client: HoldfastClient) async throws {
-        let (recorder, names) = (context.recorder, client.uniqueNames(in: "chaos"))
-        var plan = OwnershipGenerator(.unique, seed: context.seed, client: number)
-        try await context.takeTurns {
-            let start = recorder.now
-            switch plan.next() {
-            case .look(let place):
-                let name = "name\(place)"
-                guard let state = try? await names.state(of: name) else { return }
-                let token: Int64 = if case .taken(let claim) = state { claim.token.number } else { 0 }
-                recorder.note(number, since: start, .found(name, token: token))
-            case .take(let place, let writes, let isLate):
-                let (name, owner) = ("name\(place)", "c\(number)")
-                let outcome = try? await names.claim(name, for: owner, lasting: Self.claimTime)
-                guard case .granted(let claim)? = outcome else { return }
-                let end = start + UInt64(Self.claimTime.components.seconds) * 1_000_000_000
-                let ownership = OwnershipPeriod(
-                    context: context, number: number, client: client, thing: name, token: claim.token)
-                await withFencingTokens([claim.token]) { await ownership.use(writes: writes) { $0 < end } }
-                if isLate {
-                    // If the client does not release the name, it keeps it until the claim expires.
-                    try await Task.sleep(for: Self.claimTime)
-                    await ownership.writeLate()
-                } else {
-                    try? await names.release(name, of: owner)
-                }
-            }
-        }
     }
 }

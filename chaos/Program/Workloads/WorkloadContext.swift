@@ -18,9 +18,13 @@ struct WorkloadContext: Sendable {
         try await withThrowingTaskGroup(of: Void.self) { group in
             for number in numbers {
                 group.addTask {
-                    var configuration = try HoldfastClient.Configuration(endpoints: endpoints)
-                    // The checks of `features` require that watches outlast an outage, as they do in applications.
-                    configuration.waitsForMembers = options.workload == .features
+                    let isShared = options.workload.sharedNames != nil
+                    let observer = isShared ? CallRecorder(client: number, context: self) : nil
+                    var configuration = try Instruments.$current.withValue(Instruments(observer: observer)) {
+                        try HoldfastClient.Configuration(endpoints: endpoints)
+                    }
+                    // The shared workloads require that watches outlast an outage, as they do in applications.
+                    configuration.waitsForMembers = isShared
                     configuration.usesIdempotentWrites = options.injectedBug != .ids
                     try await HoldfastClient.connected(with: configuration) { try await body(number, $0) }
                 }
@@ -30,13 +34,9 @@ struct WorkloadContext: Sendable {
     }
 
     /// Calls `turn` repeatedly, no faster than the run's rate allows, until the run stops.
-    ///
-    /// - Parameter places: how many such loops the client runs at the same time.
-    func takeTurns(
-        among places: Int = 1, isolation: isolated (any Actor)? = #isolation, _ turn: () async throws -> Void
-    ) async throws {
+    func takeTurns(isolation: isolated (any Actor)? = #isolation, _ turn: () async throws -> Void) async throws {
         while !recorder.isStopping {
-            let due = ContinuousClock.now + options.period * places
+            let due = ContinuousClock.now + options.period
             try await turn()
             try await Task.sleep(until: due)
         }

@@ -2,19 +2,38 @@ internal import ChaosCore
 internal import Holdfast
 internal import Workloads
 
-/// Runs the workloads of whole simulations against real members, and records what their checks report.
-final class FeatureClients: WorkloadSite {
+/// Runs workloads of whole simulations against real members, and records what their checks report.
+final class SharedClients: WorkloadSite {
     /// The number of the client whose task runs.
     @TaskLocal private static var caller = 1
     /// Less than ``LibraryClients`` waits.
     private static let finishingTimeMax = Duration.seconds(50)
 
     private let context: WorkloadContext
+    private let names: [String]
+    let stress: Stress?
 
-    init(_ context: WorkloadContext) { self.context = context }
+    /// - Parameter names: those of the workloads; none for all at once, at their own pace.
+    init(_ context: WorkloadContext, names: [String]) {
+        let options = context.options
+        let bug: Stress.Bug? =
+            switch options.injectedBug {
+            case .fencing: .sendsNoTokens
+            case .renewals: .skipsRenewals
+            case .ids: .retriesWithoutID
+            default: nil
+            }
+        (self.context, self.names) = (context, names)
+        stress =
+            names.isEmpty
+            ? nil
+            : Stress(period: options.period * names.count, bug: bug, checksTokens: options.etcd == nil) {
+                options.padding.padded($0)
+            }
+    }
 
     func run() async throws {
-        let mix = WorkloadMix(forRealProcesses: self)
+        let mix = WorkloadMix(named: names, forRealProcesses: self)
         try await HoldfastClient.connected(to: context.endpoints) { client in
             try await mix.prepare(client)
             try await withThrowingTaskGroup(of: Void.self) { [context] group in
@@ -55,7 +74,11 @@ final class FeatureClients: WorkloadSite {
     var calmSince: Duration? { nil }
     var timeWithoutQuorum: Duration { .zero }
     var hasOnlySlowNetwork: Bool { false }
-    func healthyPhase(at time: Duration) -> ClosedRange<Duration>? { nil }
+
+    func healthyPhase(at time: Duration) -> ClosedRange<Duration>? {
+        guard let start = context.recorder.healthySince.map(Duration.nanoseconds), start <= time else { return nil }
+        return start...now
+    }
 
     /// The members' histories are compared at the end.
     var allowsCompaction: Bool { false }
@@ -66,7 +89,7 @@ final class FeatureClients: WorkloadSite {
         record(.violated(invariant: promise.rawValue, finding: finding))
     }
 
-    func log(_ text: @autoclosure () -> String) { record(.checked(text(), succeeded: true)) }
+    func log(_ text: @autoclosure () -> String) { record(.noted(text())) }
 
-    func logFailure(_ error: any Error) { record(.checked("\(error)", succeeded: false)) }
+    func logFailure(_ error: any Error) { record(.noted("failed: \(error)")) }
 }
