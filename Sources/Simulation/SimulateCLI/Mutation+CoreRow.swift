@@ -77,10 +77,6 @@
                 )
             case .snapshotLacksRequestTable: Row("a snapshot lacks what was executed under an id", seeds: 100)
             case .snapshotLacksLeases: Row("a snapshot lacks the leases", seeds: 100)
-            case .snapshotLacksRegistries:
-                Row(
-                    "a snapshot lacks the keys of registries: locks, values that belong to one owner, and all that",
-                    seeds: 100)
             case .snapshotHasCurrentTerm:
                 Row("a snapshot carries the current term instead of that of its last entry", seeds: 1_000)
             case .readsWithoutLeadershipCheck:
@@ -106,10 +102,6 @@
             case .dropsEventsOfFullStream: Row("a watcher whose stream is full misses what does not fit", seeds: 100)
             case .startsAtCompactionFloor:
                 Row("a watch that begins in compacted history begins at its end, in silence", seeds: 100)
-            case .grantsLockToRemovedWaiter:
-                Row(
-                    "a lock is granted after waiting without a look at whether the place in the queue is still there",
-                    seeds: 100)
             case .expiresLeasesByLocalClock:
                 Row(
                     "whether a lease is due is checked by each member's own clock when the expiry is applied",
@@ -120,13 +112,6 @@
                 Row("a leader responds to renewals before they are committed", seeds: 1_000)
             case .restartsLeasesOnLeaderChange: Row("a new leader gives leases their whole time again", seeds: 100)
             case .snapshotResetsFencingTokens: Row("a snapshot resets the tokens of leases", seeds: 100)
-            case .checksUniquenessOnProposal:
-                Row(
-                    "whether a value is taken is checked when a claim is proposed, and not when it is applied",
-                    seeds: 100)
-            case .releasesNamesOfOthers: Row("a name is released by a client that does not own it", seeds: 100)
-            case .assignsPartitionBeforeRelease:
-                Row("a partition gets its new owner before the old one has given it up", seeds: 1_000)
             case .appliesConfigurationOnCommit:
                 Row("a configuration takes effect when it is committed, not when it is appended", seeds: 100)
             case .changesMembershipBeforeFirstCommit:
@@ -229,6 +214,19 @@
             case .keepsRevokedPermission:
                 Row("a permission that was checked stays valid after a change of users or roles", seeds: 1_000)
             case .chunksLoseLastChange: Row("watchers do not get the last revision of a snapshot in chunks", seeds: 100)
+            case .snapshotLacksRegistries: Row("a snapshot lacks the keys of registries", whole: "lock", seeds: 40)
+            case .grantsLockToRemovedWaiter:
+                Row(
+                    "a lock is granted without a check that its entry is still in the queue", whole: "registry-calls",
+                    seeds: 40)
+            case .checksUniquenessOnProposal:
+                Row(
+                    "whether a value is taken is checked when a claim is proposed, and not when it is applied",
+                    whole: "name", seeds: 40)
+            case .releasesNamesOfOthers:
+                Row("a name is released by a client that does not own it", whole: "name", seeds: 40)
+            case .assignsPartitionBeforeRelease:
+                Row("a partition gets its new owner before the old one has given it up", whole: "partition", seeds: 40)
             default: nil
             }
         }

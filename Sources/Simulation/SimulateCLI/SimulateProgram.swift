@@ -36,18 +36,8 @@ enum SimulateProgram {
         case .shrink(let options): return try ShrinkCommand.run(options)
         case .mutations(let options): return try MutationsCommand.run(options)
         case .scope(let request): return try ScopeCommand.run(request)
-        case .leases(let options): return LeasesCommand.run(options)
         case .work(let order, let parent): return try WorkCommand.run(order, parent: parent)
         }
-    }
-}
-
-/// `simulate leases`: measures how exactly leases expire while their leader is killed repeatedly. Runs in this process.
-enum LeasesCommand {
-    static func run(_ options: LeaseBenchmarkOptions) -> Int32 {
-        let report = LeaseBenchmark.run(options)
-        for line in report.lines { Terminal.write(line + "\n", to: .output) }
-        return report.isGood ? 0 : CommandError.failureCode
     }
 }
 

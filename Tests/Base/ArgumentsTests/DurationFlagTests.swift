@@ -39,7 +39,7 @@ import Testing
         "chaos": ChaosCore.RunOptions.flags + MatrixOptions.flags + CorruptionOptions.flags,
         "simulate": [
             SimulateFlags.ofRuns, SimulateFlags.ofShrink, SimulateFlags.ofMutations, SimulateFlags.ofModelCheck,
-            SimulateFlags.ofLeases, SimulateFlags.ofWorker,
+            SimulateFlags.ofWorker,
         ].flatMap(\.self),
     ]
 

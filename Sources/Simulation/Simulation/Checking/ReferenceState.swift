@@ -63,9 +63,7 @@ struct ReferenceState {
         changes[revision] = outcome.changes
         var seen: UInt64 = 0
         for change in outcome.changes {
-            // Skips values that registries write and account balances: they contain no request number.
-            let key = change.current.key
-            guard case .put = change.kind, !SystemKeyspace.contains(key), !Transfers.owns(key) else { continue }
+            guard case .put = change.kind else { continue }
             let number = Self.number(of: change.current.value)
             // A request that writes two keys counts as one execution.
             if number != seen { executions[number, default: []].append(revision) }

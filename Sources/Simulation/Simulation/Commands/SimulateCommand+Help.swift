@@ -14,7 +14,6 @@ extension SimulateCommand {
           simulate model-check NAME   search every state of one scope, or stop at the first violation and print the fewest
                                       steps that lead to it
           simulate model-check --all  search all scopes, one after the other, but for the one that is too large
-          simulate leases             measure how late leases expire while their leader is killed again and again
           simulate help               print this text
 
         Flags for one seed or a range
@@ -53,15 +52,6 @@ extension SimulateCommand {
           --consequences    do not compare each step with the reference implementation of Raft, so that the search finds what
                             a wrong step leads to
           --mutation ID, --unmasked
-
-        Flags for leases
-          --leases N        number of leases, 1 to 1000000 (default: 10000)
-          --seconds N       simulated seconds, 1 to 100000 (default: 600)
-          --kill-every MS   time between two kills of the leader in milliseconds; 0 for none (default: 1000)
-          --down MS         time until a killed member restarts in milliseconds (default: 300)
-          --election MS     election timeout in milliseconds, 20 to 50000 (default: 1000)
-          --drift PPM       maximum clock drift in parts per million, 0 to 50000 (default: 0)
-          --seed N          (default: 0)
 
         A time may also have a unit, such as 500ms, 10s or 1h30m.
 

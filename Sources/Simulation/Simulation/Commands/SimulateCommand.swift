@@ -12,8 +12,6 @@ public enum SimulateCommand: Hashable, Sendable {
     case mutations(MutationOptions)
     /// Visit every state of small clusters.
     case scope(ScopeRequest)
-    /// Measure leases while leaders are killed.
-    case leases(LeaseBenchmarkOptions)
     /// Run as a worker. Hidden: the program starts itself with this command. The worker ends with the process `parent`.
     case work(WorkerOrder, parent: Int32)
 
@@ -37,11 +35,10 @@ public enum SimulateCommand: Hashable, Sendable {
         case "mutations": self = .mutations(try Self.mutations(rest))
         case "shrink": self = .shrink(try Self.shrink(rest))
         case "model-check": self = .scope(try ScopeRequest(rest))
-        case "leases": self = .leases(try LeaseBenchmarkOptions(rest))
         case Self.workName: self = try Self.work(rest)
         case let first? where first.hasPrefix("-"): self = try Self.runs(arguments)
         case let unknown?:
-            let commands = "--seed N, --seeds A..<B, mutations, shrink, model-check, leases or help"
+            let commands = "--seed N, --seeds A..<B, mutations, shrink, model-check or help"
             throw UsageError("unknown command \(unknown); use \(commands)")
         }
     }

@@ -42,13 +42,6 @@ enum SimulateFlags {
     static let isAll = Flag("all")
     static let seeksConsequences = Flag("consequences")
 
-    static let leases = Flag<Int>("leases", .number(in: 1...1_000_000))
-    static let seconds = Flag<Int>("seconds", .time(.seconds, in: 1...100_000))
-    static let killInterval = Flag<UInt64>("kill-every", .time(.milliseconds, in: 0...1_000_000))
-    static let downTime = Flag<UInt64>("down", .time(.milliseconds, in: 1...1_000_000))
-    static let electionTimeout = Flag<UInt64>("election", .time(.milliseconds, in: 20...50_000))
-    static let drift = Flag<Int>("drift", .number(in: 0...50_000))
-
     static let parent = Flag<Int32>("parent", .number(in: 1...Int32.max))
     static let (first, end, stride) = (number("from"), number("below"), number("stride"))
     static let stops = Flag("stop")
@@ -61,9 +54,6 @@ enum SimulateFlags {
     static let ofShrink: [any FlagDescription] = [seed, profile, focus, mutation, svg, isUnmasked] + ofCut
     static let ofMutations: [any FlagDescription] = [row, most, profile, jobs, isFast]
     static let ofModelCheck: [any FlagDescription] = [states, mutation, isAll, seeksConsequences, isUnmasked]
-    static let ofLeases: [any FlagDescription] = [
-        seed, leases, seconds, killInterval, downTime, electionTimeout, drift,
-    ]
     static let ofWorker: [any FlagDescription] =
         [parent, first, end, stride, profile, focus, mutation, stops, records, hasCanary, isUnmasked] + ofCut
 

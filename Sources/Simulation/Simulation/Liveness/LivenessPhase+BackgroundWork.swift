@@ -49,10 +49,8 @@ extension LivenessPhase {
     ///
     /// Requires that all members have the same state and that clients have sent no requests since.
     func checkLeaseExpiry(of level: [SimulatedMember]) {
-        guard world.workloads.all.contains(where: { $0.usesLeases }) else { return }
-        let longest =
-            max(world.options.lease.milliseconds.upperBound, world.options.registries.milliseconds.upperBound)
-            * 1_000_000
+        guard world.options.lease.holders > 0 else { return }
+        let longest = world.options.lease.milliseconds.upperBound * 1_000_000
         let late = max(longest / 10, 2 * world.options.electionNanoseconds)
         // Clocks may be slow by two hundredths each, and an expiry takes several ticks and a log entry.
         let bound = longest + longest / 20 + late + 4 * world.options.electionNanoseconds + Self.leaseGrace

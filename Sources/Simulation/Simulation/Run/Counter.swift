@@ -21,14 +21,6 @@ public enum Counter: UInt8, CaseIterable, Hashable, Sendable {
     case watches, watchesCompacted, watchEvents
     /// Lease requests, acknowledged renewals, and leases that expired or were revoked.
     case leaseRequests, leasesRenewed, leasesExpired, leasesRevoked
-    /// Registry requests, and writes with fencing tokens: applied, and rejected because of a stale token.
-    case registryRequests, writtenUnderFences, fencedOff
-    /// New owners of unique values and of partitions.
-    case valuesClaimed, partitionsGranted
-    /// Messages published to topics, and messages delivered to subscribers.
-    case messagesPublished, messagesDelivered
-    /// Money transfers completed in both partitions.
-    case transfersDone
     /// Completed comparisons of the members' states.
     case stateComparisons
     /// Committed entries with several commands.

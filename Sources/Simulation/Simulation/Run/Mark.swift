@@ -69,9 +69,6 @@ public enum Mark: UInt8, CaseIterable, Hashable, Sendable {
     case answeredAgain
     /// A request came after its ID had been removed to make room.
     case requestIDRemoved
-    // Registries.
-    /// A client wrote with the fencing token of a lock that it had lost, and was rejected.
-    case fencedOff
     // Permissions.
     /// A client requested something without permission.
     case accessDenied

@@ -36,8 +36,6 @@ extension SplitMix64 {
         case retries = 33
         case retryOptions = 34
         case leaderLeases = 31
-        case registries = 35
-        case registryOptions = 36
         case leaseScenarios = 37
         case sessions = 38
         case earlierDisks = 39

@@ -22,7 +22,6 @@ public struct RunOptions: Sendable {
     var watch: WatchWorkloadOptions
     var lease: LeaseWorkloadOptions
     var permissions: PermissionWorkloadOptions
-    var registries: RegistryWorkloadOptions
     /// Whether clients retry writes with request IDs until they have a result.
     var retriesWrites: Bool
     /// Whether client IDs and request IDs are removed meanwhile, as when memory is short or an operator empties a table.
@@ -58,8 +57,6 @@ public struct RunOptions: Sendable {
         // The clients have to use the commands that only the newer release has.
         lease = LeaseWorkloadOptions(profile: profile, seed: seed, isWanted: upgrade != nil)
         permissions = PermissionWorkloadOptions(profile: profile, seed: seed, leases: lease)
-        registries = RegistryWorkloadOptions(
-            profile: profile, seed: seed, permissions: permissions, electionNanoseconds: electionNanoseconds)
         var retries = SplitMix64.stream(.retryOptions, of: seed)
         retriesWrites = profile != .light && retries.draw(below: 5) == 0
         replica.resultsKept = retries.pick([2, 2, 8, ClientRequestLimits.sequencesMax])

@@ -25,23 +25,19 @@ protocol Workload: EventHandler, SendableMetatype {
 
     /// Whether only this workload changes the key. The key-value checker accepts such changes without a request.
     func reserves(_ key: [UInt8]) -> Bool
-
-    /// Whether its clients hold leases, which must expire in the liveness phase.
-    var usesLeases: Bool { get }
 }
 
 extension Workload {
     func checkLiveness(of members: [SimulatedMember]) {}
     func replay(_ entry: CommittedEntry, _ reference: ReferenceState) {}
     func reserves(_ key: [UInt8]) -> Bool { false }
-    var usesLeases: Bool { false }
 }
 
 /// The workloads of a run.
 final class Workloads {
     /// Workloads begin and are checked in this order.
     static let types: [any Workload.Type] = [
-        KeyValueWorkload.self, WatchWorkload.self, LeaseWorkload.self, PermissionWorkload.self, RegistryWorkload.self,
+        KeyValueWorkload.self, WatchWorkload.self, LeaseWorkload.self, PermissionWorkload.self,
     ]
 
     let all: [any Workload]

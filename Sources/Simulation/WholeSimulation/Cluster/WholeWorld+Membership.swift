@@ -18,7 +18,7 @@ extension WholeWorld {
         operate { [self, name = member.machine.name] client in
             guard let id = try await client.members().first(where: { $0.name == name })?.id else { return }
             _ = try await client.change(.moveLeader, MoveLeaderRequest(targetID: id.number))
-            count(.transfersDone)
+            count(.transfers)
         }
     }
 

@@ -6,8 +6,10 @@ import Testing
 
 /// The models must detect errors of registries. The entries are real, but some of the results passed to the models are false.
 @Suite struct RegistryModelTests {
-    private static let lock = LockUser.Lock.exclusive.queue
-    private static let value = ClaimUser.names[0]
+    private static let lock = FencedLockQueue(Array("lock".utf8))!
+    private static let namespace = Array("names".utf8)
+    private static let value = ClaimName(namespace, Array("a".utf8))
+    private static let group = Array("group".utf8)
 
     // MARK: Locks
 
@@ -35,24 +37,6 @@ import Testing
         log.add(.revokeLease(LeaseID(1)))
         log.add(write, returning: isWritten ? .stamp : nil)
         #expect(log.model.finding?.invariant == (isWritten ? .l5 : nil))
-        #expect(log.model.counters[.writtenUnderFences] == (isWritten ? 2 : 1))
-    }
-
-    @Test("a store outside that takes an older holder's write after a newer one's is found")
-    func outside() {
-        var log = Log()
-        log.grant(1, 2)
-        for lease in [1, 2] as [Int64] {
-            log.add(.registry(.hold(.acquire(FencedLockRequest(Self.lock, .exclusive, lease: LeaseID(lease)))), nil))
-        }
-        let (old, new) = (log.state.revision.number - 1, log.state.revision.number)
-        func check(_ writes: [(Int64, Bool)]) -> Invariant? {
-            let writes = writes.map { ExternalStore.Write(client: 0, token: $0.0, isAccepted: $0.1) }
-            return log.model.locks.check(writes, under: Self.lock)?.invariant
-        }
-        #expect(check([(old, true), (new, true), (old, false), (new, true)]) == nil)
-        #expect(check([(new, true), (old, true)]) == .l5)
-        #expect(check([(old, true), (new, false)]) == .l5)
     }
 
     // MARK: Values
@@ -97,11 +81,11 @@ import Testing
     func limit(_ isFull: Bool) {
         var log = Log()
         let namespace = UniqueNamespace(claimsMax: isFull ? 1 : 2)
-        log.add(.registry(.unique(.define(UniqueDefinition(ClaimUser.namespace, namespace))), nil))
+        log.add(.registry(.unique(.define(UniqueDefinition(Self.namespace, namespace))), nil))
         log.add(Self.change("a", Self.claim()))
+        let second = ClaimName(Self.namespace, Array("b".utf8))
         let step = ClaimStep(
-            ClaimUser.names[1], policy: 1, owner: Array("b".utf8),
-            .claim(original: ClaimUser.names[1].value, .init(), metadata: []))
+            second, policy: 1, owner: Array("b".utf8), .claim(original: second.value, .init(), metadata: []))
         let wrong: CommandResult =
             isFull ? .registry(RegistryResult(.unique(.claims([])))) : .rejected(RegistryError(.limit, "full"))
         var other = log
@@ -130,15 +114,15 @@ import Testing
     func partitions(_ isHidden: Bool) throws {
         var log = Log()
         log.grant(1, 2)
-        log.partition(.configure(PartitionSettings(partitions: PartitionUser.partitions)))
+        log.partition(.configure(PartitionSettings(partitions: 13)))
         for lease in [1, 2] as [Int64] {
             log.partition(.join(PartitionMember(name: Array("\(lease)".utf8)), LeaseID(lease)))
         }
-        let group = try #require(PartitionGroup(PartitionUser.group, in: log.state.view))
+        let group = try #require(PartitionGroup(Self.group, in: log.state.view))
         let recalled = group.partitions.indices.filter { group.partitions[$0].isRecalled }.map {
             PartitionGrant($0, epoch: group.partitions[$0].epoch)
         }
-        #expect(recalled.count == PartitionUser.partitions / 2)
+        #expect(recalled.count == 6)
         log.partition(.release(member: group.members[0].number, recalled), isHidden: isHidden)
         log.partition(.join(PartitionMember(name: Array("1".utf8)), LeaseID(1)))
         #expect(log.model.finding?.invariant == (isHidden ? .a3 : nil))
@@ -171,11 +155,11 @@ import Testing
         }
 
         mutating func define() {
-            add(.registry(.unique(.define(UniqueDefinition(ClaimUser.namespace, UniqueNamespace()))), nil))
+            add(.registry(.unique(.define(UniqueDefinition(RegistryModelTests.namespace, UniqueNamespace()))), nil))
         }
 
         mutating func partition(_ action: PartitionCommand.Action, isHidden: Bool = false) {
-            guard let command = PartitionCommand(PartitionUser.group, action) else { return }
+            guard let command = PartitionCommand(RegistryModelTests.group, action) else { return }
             add(.registry(.partitions(command), nil), isHidden: isHidden)
         }
     }

@@ -9,7 +9,6 @@ import Testing
         options.watch.clients = 1
         options.lease.holders = 1
         options.permissions.users = 1
-        options.registries.users = [.locks]
 
         var references: [WeakReference] = []
         do {

@@ -38,7 +38,6 @@ enum TestProgramTarget {
         "--seeds 0..<1000 --jobs 2 --minutes 3 --twice all --canary", "shrink --seed 1 --svg a.svg",
         "--seed 1 --mutation Z21 --unmasked", "mutations --row Z21 --most 10",
         "model-check figure8 --states 100 --consequences",
-        "leases --leases 10 --seconds 5 --kill-every 100 --down 30 --election 200 --drift 50",
         "work --parent 1 --from 0 --below 10 --stride 2 --profile full --stop --record",
     ]
 }

@@ -100,9 +100,7 @@ final class KeyValueWorkload: Workload {
 
     private func removal() -> Reclaim {
         let ofClients: [Reclaim] = [.clear(.clientIDs, of: nil), .clientIDs(bytesKept: retryRandom.draw(below: 1_000))]
-        // Clients of registries rely on a result for each of their named requests.
-        let ofNames: [Reclaim] = world.options.registries.users.isEmpty ? [.clear(.requestIDs, of: nil)] : []
-        return retryRandom.pick(ofClients + ofNames + [.expiredRequestIDs])
+        return retryRandom.pick(ofClients + [.clear(.requestIDs, of: nil), .expiredRequestIDs])
     }
 
     private func maybeSwitchMember(_ index: Int) {

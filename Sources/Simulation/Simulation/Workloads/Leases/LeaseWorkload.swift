@@ -44,8 +44,6 @@ final class LeaseWorkload: Workload {
         random = .stream(.leases, of: world.options.seed)
     }
 
-    var usesLeases: Bool { true }
-
     func reserves(_ key: [UInt8]) -> Bool { key.starts(with: LeasingClient.keyPrefix) }
 
     func begin() {

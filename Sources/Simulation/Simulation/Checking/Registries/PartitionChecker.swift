@@ -4,8 +4,6 @@ internal import MVCC
 /// Checks a group of partitions after each committed entry: no member gets a partition that another one has, and few partitions move.
 struct PartitionChecker {
     private var groups: [[UInt8]: PartitionGroup] = [:]
-    /// How often a partition got another owner.
-    private(set) var grants = 0
 
     /// Whether the cluster has ``Feature/replacementByLoad``.
     var replacesByLoad = false
@@ -58,7 +56,7 @@ struct PartitionChecker {
     }
 
     /// Checks A1 to A4.
-    private mutating func checkOwners(
+    private func checkOwners(
         _ last: PartitionGroup, _ group: PartitionGroup, _ action: PartitionCommand.Action?
     ) -> RegistryModel.Finding? {
         let living = Set(group.members.map(\.number))
@@ -71,7 +69,6 @@ struct PartitionChecker {
             if new.owner != .zero, new.epoch == old.epoch { return (.a1, "gives partition \(index) away in its epoch") }
             if new.epoch < old.epoch { return (.a2, "takes the epoch of partition \(index) back") }
             guard new.owner != .zero else { continue }
-            grants += 1
             guard old.owner != .zero, living.contains(old.owner), !away.contains(old.owner),
                 action?.gives(index, of: old) != true
             else {

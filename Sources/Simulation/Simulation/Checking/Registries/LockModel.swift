@@ -22,8 +22,8 @@ struct LockModel {
 
     private struct Queue {
         var places: [Place] = []
-        /// All tokens that were ever issued, in order.
-        var tokens: [Int64] = []
+        /// The last token that was issued.
+        var lastToken: Int64?
         var delays: [Delay] = []
         /// The keys of etcd's lock with this name that a move from etcd has brought along.
         var inherited: Set<[UInt8]> = []
@@ -34,8 +34,16 @@ struct LockModel {
             let former = delays.filter { delay in delay.end > time && !places.contains { $0.token == delay.token } }
                 .map(\.mode)
             var count = 0
-            while count < places.count, HeldResource.fit(former + places[...count].map(\.mode)) { count += 1 }
+            while count < places.count, Self.fit(former + places[...count].map(\.mode)) { count += 1 }
             return places[..<count].map(\.token)
+        }
+
+        private static func fit(_ modes: [FencedLockEntry.Mode]) -> Bool {
+            switch modes[0] {
+            case .exclusive: modes.count == 1
+            case .shared: modes.allSatisfy { $0 == .shared }
+            case .permit(let count): modes.count <= count && modes.allSatisfy { $0 == modes[0] }
+            }
         }
 
         mutating func delay(
@@ -169,10 +177,10 @@ struct LockModel {
         if let own = queue.places.first(where: { $0.lease == request.lease }) {
             guard own.token == token else { return (.l6, "gives token \(token) to the lease of token \(own.token)") }
         } else {
-            if let last = queue.tokens.last, token <= last { return (.l4, "gives token \(token) after \(last)") }
+            if let last = queue.lastToken, token <= last { return (.l4, "gives token \(token) after \(last)") }
             queue.places.append(
                 Place(token: token, mode: request.mode, lease: request.lease, delay: request.delayMilliseconds))
-            queue.tokens.append(token)
+            queue.lastToken = token
             queue.shortenMinimumTimes(epoch: epoch, at: time)
             queues[request.queue] = queue
             fronts.formUnion(queue.holders(at: .max))
@@ -247,24 +255,5 @@ struct LockModel {
     /// Whether the token holds the lock at this point of the log.
     func holds(_ token: Int64, of queue: FencedLockQueue, at time: UInt64) -> Bool {
         queues[queue]?.holders(at: time).contains(token) ?? false
-    }
-
-    /// Checks which writes an external store accepted. It compares tokens by the order in which they were issued, not by their values.
-    func check(_ writes: [ExternalStore.Write], under queue: FencedLockQueue) -> RegistryModel.Finding? {
-        var places: [Int64: Int] = [:]
-        for (place, token) in (queues[queue]?.tokens ?? []).enumerated() { places[token] = place }
-        var latest = 0
-        for write in writes {
-            guard let place = places[write.token] else {
-                return (.l5, "client \(write.client + 1) writes with token \(write.token), which was never issued")
-            }
-            guard write.isAccepted == (place >= latest) else {
-                let decision =
-                    write.isAccepted ? "accepted after a newer one" : "rejected, although no newer token was used"
-                return (.l5, "a write outside with token \(write.token) is \(decision)")
-            }
-            latest = max(latest, place)
-        }
-        return nil
     }
 }

@@ -8,9 +8,6 @@ struct RegistryModel {
 
     /// The first violation.
     private(set) var finding: Finding?
-    /// The result of each call.
-    private(set) var outcomes: [Int: Outcome] = [:]
-    private var writes = Counters()
     private(set) var locks = LockModel()
     private var claims = ClaimModel()
     private var partitions = PartitionChecker()
@@ -35,14 +32,6 @@ struct RegistryModel {
         (grants, hasNestedLockNames, time) = (state.leases.grants, state.allows(.nestedLockNames), state.time)
     }
 
-    /// Counters of the changes.
-    var counters: Counters {
-        var counters = writes
-        counters[.valuesClaimed] = claims.grants
-        counters[.partitionsGranted] = partitions.grants
-        return counters
-    }
-
     /// Records the stamp of any entry, including those without a command.
     mutating func passed(stamp: UInt64) { time = max(time, stamp) }
 
@@ -62,14 +51,8 @@ struct RegistryModel {
         _ parts: CommandParts, _ outcome: Outcome, _ view: StoreView, _ before: (KeyRange) -> [KeyValue]
     ) -> Finding? {
         guard outcome.isFinal, !outcome.isDecidedByID else { return nil }
-        if let call = RegistryCall.number(of: parts.conditions.operation), !outcome.leavesIDFree,
-            outcomes.updateValue(outcome, forKey: call) != nil
-        {
-            return (.k6, "executes registry request \(call) again")
-        }
         // L5: a write with fencing tokens is applied if and only if they are valid. A registry has tokens of its own.
         let (fences, isRejected) = (parts.conditions.fences, outcome.rejection?.code == .staleToken)
-        writes[isRejected ? .fencedOff : .writtenUnderFences] += fences.count
         if let stale = fences.first(where: { !isGranted($0, before) }) {
             return isRejected
                 ? nil
@@ -154,6 +137,16 @@ struct RegistryModel {
             let skipsData = claims.level >= Feature.dataBelowLocks.level
             return oldest.created.number == fence.token
                 || (skipsData && entries.map(\.created.number).min() == fence.token)
+        }
+    }
+}
+
+extension Outcome {
+    /// Whether the result is final. A request that an alarm blocked may be retried.
+    var isFinal: Bool {
+        switch result {
+        case .failure(.noSpace), .failure(.corrupt), .success(.denied): false
+        case .success, .failure: true
         }
     }
 }
