@@ -46,12 +46,9 @@ struct LockModel {
             }
         }
 
-        mutating func delay(
-            _ place: Place, as mode: FencedLockEntry.Mode, until end: UInt64, epoch: UInt64? = nil,
-            isPerHolder: Bool = true, at time: UInt64
-        ) {
+        mutating func delay(_ place: Place, until end: UInt64, epoch: UInt64? = nil, at time: UInt64) {
             // One delay stands for all shared holders.
-            let token = mode == .shared || !isPerHolder ? 0 : place.token
+            let (mode, token) = (place.mode, place.mode == .shared ? 0 : place.token)
             func isSame(_ other: Delay) -> Bool { other.token == token && other.mode == mode }
             let last = delays.first { isSame($0) && $0.end > time }
             delays.removeAll(where: isSame)
@@ -72,8 +69,6 @@ struct LockModel {
         }
     }
 
-    /// Below feature level 6 a delay blocks all entries, and a semaphore does not wait for other modes.
-    var delaysPerHolder = false
     /// The time of day at cluster time 0.
     var epoch: UInt64?
     private var queues: [FencedLockQueue: Queue] = [:]
@@ -143,7 +138,7 @@ struct LockModel {
         if milliseconds == 0 {
             queues[queue]?.delays.removeAll { token == 0 || $0.token == token }
         } else if isKept, let place = queues[queue]?.places.first(where: { $0.token == token }) {
-            queues[queue]?.delay(place, as: place.mode, until: time + milliseconds * 1_000_000, epoch: epoch, at: time)
+            queues[queue]?.delay(place, until: time + milliseconds * 1_000_000, epoch: epoch, at: time)
         }
         return nil
     }
@@ -155,7 +150,7 @@ struct LockModel {
         if let own = queue.places.first(where: { $0.lease == request.lease }) {
             return own.mode == request.mode ? nil : .exists
         }
-        let compared = queue.places.filter { !delaysPerHolder || ($0.mode != .exclusive && $0.mode != .shared) }
+        let compared = queue.places.filter { $0.mode != .exclusive && $0.mode != .shared }
         if case .permit = request.mode, let first = compared.first, first.mode != request.mode { return .exists }
         queue.shortenMinimumTimes(epoch: epoch, at: time)
         queue.places.append(Place(token: .max, mode: request.mode, lease: request.lease, delay: 0))
@@ -230,10 +225,7 @@ struct LockModel {
             let holders = queue.holders(at: time)
             for place in queue.places where leases.contains(place.lease) && place.delay > 0 {
                 guard holders.contains(place.token) else { continue }
-                queue.delay(
-                    place, as: delaysPerHolder ? place.mode : .exclusive, until: time + place.delay * 1_000_000,
-                    isPerHolder: delaysPerHolder,
-                    at: time)
+                queue.delay(place, until: time + place.delay * 1_000_000, at: time)
             }
             queue.places.removeAll { leases.contains($0.lease) }
             queues[name] = queue

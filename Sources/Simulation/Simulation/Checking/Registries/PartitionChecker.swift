@@ -5,9 +5,6 @@ internal import MVCC
 struct PartitionChecker {
     private var groups: [[UInt8]: PartitionGroup] = [:]
 
-    /// Whether the cluster has ``Feature/replacementByLoad``.
-    var replacesByLoad = false
-
     init() {}
 
     init(_ view: StoreView) {
@@ -135,7 +132,7 @@ struct PartitionChecker {
     private func checkReplacement(_ last: PartitionGroup, _ group: PartitionGroup) -> RegistryModel.Finding? {
         let settings = group.settings
         let empty = zip(last.members, last.counts).filter { $1 == 0 }.map(\.0)
-        guard replacesByLoad, [last, group].allSatisfy({ $0.settings.assignor == .load }), last.settings != settings,
+        guard [last, group].allSatisfy({ $0.settings.assignor == .load }), last.settings != settings,
             settings.approval == .none, settings.pins.isEmpty, settings.cordoned.isEmpty, settings.draining.count == 1,
             last.away.isEmpty, empty.count == 1, !settings.draining.contains(empty[0].name),
             last.partitions.allSatisfy({ $0.next == .zero && ($0.owner != .zero || $0.isUnused) }),

@@ -15,7 +15,6 @@ struct RegistryModel {
     /// With their generations.
     private var leases: [LeaseID: UInt64] = [:]
     private var grants: UInt64 = 0
-    private var hasNestedLockNames = false
     /// Cluster time: the highest stamp so far.
     private var time: UInt64 = 0
 
@@ -25,11 +24,8 @@ struct RegistryModel {
             LockModel(state.view, movedFromEtcdAt: state.history.inheritsLocksThrough), ClaimModel(state),
             PartitionChecker(state.view), TopicModel(state.view)
         )
-        (locks.delaysPerHolder, locks.epoch) = (state.allows(.delayPerHolder), state.history.epoch)
-        partitions.replacesByLoad = state.allows(.replacementByLoad)
-        topics.rejectsDeletedOffsets = state.allows(.commitsOfDeletedTopics)
         leases = Dictionary(uniqueKeysWithValues: state.leases.byDeadline.map { ($0.id, $0.lease.generation) })
-        (grants, hasNestedLockNames, time) = (state.leases.grants, state.allows(.nestedLockNames), state.time)
+        (grants, time, locks.epoch) = (state.leases.grants, state.time, state.history.epoch)
     }
 
     /// Records the stamp of any entry, including those without a command.
@@ -75,18 +71,12 @@ struct RegistryModel {
             if outcome.changes.contains(where: { SystemKeyspace.contains($0.current.key) }) {
                 return (.u3, "changes a registry although the comparisons of its transaction fail")
             }
-        case (.registry(.topic(.commit(let commit)), _?), _)
-        where claims.level >= Feature.transactionsOfCommitsRunOnce.level && topics.isRepeated(commit):
+        case (.registry(.topic(.commit(let commit)), _?), _) where topics.isRepeated(commit):
             if outcome.rejection?.code != .exists {
                 return (.b5, "does not reject a repeated commit with a transaction")
             }
         case (.registry(let command, _), _): return check(command, outcome, in: context)
-        case (.raiseFeatureLevel(let level), _):
-            claims.level = max(claims.level, level)
-            if level >= Feature.delayPerHolder.level { locks.delaysPerHolder = true }
-            if level >= Feature.replacementByLoad.level { partitions.replacesByLoad = true }
-            if level >= Feature.commitsOfDeletedTopics.level { topics.rejectsDeletedOffsets = true }
-            if level >= Feature.nestedLockNames.level { hasNestedLockNames = true }
+        case (.raiseFeatureLevel(let level), _): claims.level = max(claims.level, level)
         case (.timeOfDay(let timeOfDay), _): locks.epoch = timeOfDay.epoch
         case (.grantLease(let lease, _), .success(.grantLease)):
             grants += 1
@@ -129,14 +119,10 @@ struct RegistryModel {
         case .item(let mark): return before(KeyRange(key: mark)).first?.modified.number == fence.token
         case .queue(let name):
             let slash = UInt8(ascii: "/")
-            let own = before(.prefix(name + [slash])).filter {
-                !hasNestedLockNames || !$0.key.dropFirst(name.count + 1).contains(slash)
-            }
+            let own = before(.prefix(name + [slash])).filter { !$0.key.dropFirst(name.count + 1).contains(slash) }
             guard let oldest = own.min(by: { $0.created < $1.created }) else { return false }
             let entries = own.filter { $0.lease != .none && $0.key == EtcdLockQueue(name).key(of: $0.lease) }
-            let skipsData = claims.level >= Feature.dataBelowLocks.level
-            return oldest.created.number == fence.token
-                || (skipsData && entries.map(\.created.number).min() == fence.token)
+            return oldest.created.number == fence.token || entries.map(\.created.number).min() == fence.token
         }
     }
 }

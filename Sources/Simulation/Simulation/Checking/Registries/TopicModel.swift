@@ -36,7 +36,6 @@ struct TopicModel {
     private var topics: [Topic: State] = [:]
     /// No offset below this is used by a new topic.
     private var deletedEnd: Int64 = 1
-    var rejectsDeletedOffsets = false
 
     init() {}
 
@@ -116,7 +115,7 @@ struct TopicModel {
         guard case .commit(let commit) = command else { return nil }
         if commit.token < state.consumers[commit.consumer]?.token ?? .min { return .staleToken }
         let advances = commit.change == .advance && commit.offset > state.consumers[commit.consumer]?.offset ?? 0
-        if rejectsDeletedOffsets, advances, commit.offset < state.initial { return .notFound }
+        if advances, commit.offset < state.initial { return .notFound }
         return commit.change == .forget || (0...state.next).contains(commit.offset) ? nil : .notFound
     }
 
