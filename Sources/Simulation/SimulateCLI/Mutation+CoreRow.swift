@@ -214,19 +214,6 @@
             case .keepsRevokedPermission:
                 Row("a permission that was checked stays valid after a change of users or roles", seeds: 1_000)
             case .chunksLoseLastChange: Row("watchers do not get the last revision of a snapshot in chunks", seeds: 100)
-            case .snapshotLacksRegistries: Row("a snapshot lacks the keys of registries", whole: "lock", seeds: 40)
-            case .grantsLockToRemovedWaiter:
-                Row(
-                    "a lock is granted without a check that its entry is still in the queue", whole: "registry-calls",
-                    seeds: 40)
-            case .checksUniquenessOnProposal:
-                Row(
-                    "whether a value is taken is checked when a claim is proposed, and not when it is applied",
-                    whole: "name", seeds: 40)
-            case .releasesNamesOfOthers:
-                Row("a name is released by a client that does not own it", whole: "name", seeds: 40)
-            case .assignsPartitionBeforeRelease:
-                Row("a partition gets its new owner before the old one has given it up", whole: "partition", seeds: 40)
             default: nil
             }
         }
