@@ -11,7 +11,6 @@ package final class NameWorkload: Workload {
     }
 
     private static let values = ["ann", "bob", "cy", "di"]
-    package static let needsNewestLevel = true
     private let host: WorkloadHost
     private let names = Guarded<[String: Name]>([:])
     private let writes = FencedWrites()

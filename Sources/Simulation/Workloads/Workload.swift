@@ -12,8 +12,6 @@ package protocol Workload: Sendable {
     static var needsAuthentication: Bool { get }
     /// Whether most of its calls need the role root.
     static var needsRoot: Bool { get }
-    /// Whether it checks a rule that a cluster follows only at the newest feature level.
-    static var needsNewestLevel: Bool { get }
 
     /// Runs once, before the faults and before authentication is enabled.
     func prepare(_ client: HoldfastClient) async throws
@@ -57,8 +55,6 @@ extension Workload {
     package static var needsAuthentication: Bool { false }
 
     package static var needsRoot: Bool { needsAuthentication }
-
-    package static var needsNewestLevel: Bool { false }
 
     package func check(_ copy: RecoveredCopy) {}
 
