@@ -6,7 +6,10 @@ import Testing
 
 /// The models must detect errors of registries. The entries are real, but some of the results passed to the models are false.
 @Suite struct RegistryModelTests {
-    private static let lock = FencedLockQueue(Array("lock".utf8))!
+    private static let lock: FencedLockQueue = {
+        guard let queue = FencedLockQueue(Array("lock".utf8)) else { preconditionFailure("it is the name of a lock") }
+        return queue
+    }()
     private static let namespace = Array("names".utf8)
     private static let value = ClaimName(namespace, Array("a".utf8))
     private static let group = Array("group".utf8)
