@@ -1,76 +1,62 @@
-"""A cluster of a released commit is upgraded, goes back, and is upgraded again, while clients of that release write.
+"""Clusters of the previous release are upgraded and go back while clients write. Data of every release opens.
 
-Mirrors, relays and migrations reject older clusters, and continue the positions that were stored with them.
+Mirrors, relays and migrations reject older clusters, and continue the positions that those releases have stored.
 """
 
 import re
+import shutil
+from collections.abc import Sequence
+from functools import partial
+from pathlib import Path
 
 from second_site import TIMEOUT, holdfast, mirror, wait_for_revision
 
 from harness import Cluster, Lab, Member, Server, attempt, expect, programs, run, wait_until
+from harness.api import rejection
 from harness.writer import FAILOVER_SECONDS, Baseline, Writer
 
-# A request of more than 8 MiB needs this feature level, and the flag.
-LONG_LEVEL, LONG_FLAGS, LONG_VALUE = 3, ["--max-request-bytes", "12000000"], "x" * 9_000_000
-NEW_SETTINGS = ["unique configure users --steps unicode,lookalike", "unique configure people --steps unicode",
-                "partition configure shop --partitions 4 --balance load"]
+# The feature level of each released commit.
+LEVELS = {"0b02eb4": 2, "abf8708": 4, "dcc07189": 5, "681333c0": 6}
+HELD_BACK = "serves no clients below feature level 6"
 
 
-def restart_each(step: str, cluster: Cluster, writer: Writer, server: Server, *flags: str) -> None:
+def ask(cluster: Cluster, words: str, program: str | None = None) -> str:
+    return run(program or programs.built("holdfast"), *words.split(), "--endpoints", cluster.endpoints,
+               "--timeout", "60s")
+
+
+def level(cluster: Cluster) -> int:
+    return int(re.findall(r"feature level (\d+)", ask(cluster, "upgrade status"))[0])
+
+
+def released_cluster(lab: Lab, commit: str, size: int = 3, flags: Sequence[str] = ()) -> Cluster:
+    """It has the topic `events` and the namespace `users`."""
+    program = programs.released(commit)
+    cluster = lab.cluster(size, server=Server(program), flags=flags).start()
+    # A new cluster reaches its level shortly after it has a leader.
+    wait_until("there is a topic", lambda: attempt(
+        program, "topic", "configure", "events", "--endpoints", cluster.endpoints).returncode == 0)
+    ask(cluster, "unique configure users", program)
+    return cluster
+
+
+def stop_and_upgrade(cluster: Cluster) -> None:
+    for member in cluster:
+        member.stop()
+        member.server = programs.holdfast()
+
+
+def restart_each(step: str, cluster: Cluster, writer: Writer, server: Server) -> None:
     """Uses each service after each restart."""
     variables = {"HOLDFAST_ENDPOINTS": cluster.endpoints, "HOLDFAST_TIMEOUT": "60s"}
     for member in cluster:
         text = f"{step}, {member.name}"
         expect(f"{text} stops cleanly", member.stop(), 0)
         member.server = server
-        expect(f"{text} has every acknowledged write", writer.missing_at(member.start(*flags).endpoint), set())
+        expect(f"{text} has every acknowledged write", writer.missing_at(member.start().endpoint), set())
         run(writer.program, "topic", "publish", "events", text, environment=variables)
         run(writer.program, "lock", "jobs", "--", "true", environment=variables)
         run(writer.program, "unique", "claim", "users", text, "ann", environment=variables)
-
-
-def check_upgrade(lab: Lab, commit: str, level: int, too_old: str) -> None:
-    """A new cluster of the commit has the feature level `level`. In a cluster above it, the commit logs `too_old`."""
-    older, newer = Server(programs.released(commit)), programs.holdfast()
-    raises_level = level < int(re.findall(r"feature level: (\d+)", run(newer.path, "version"))[0])
-    cluster = lab.cluster(server=older).start()
-    at = ["--endpoints", cluster.endpoints, "--timeout", "60s"]
-    # A new cluster reaches its level shortly after it has a leader.
-    wait_until("there is a topic", lambda: attempt(older.path, "topic", "configure", "events", *at).returncode == 0)
-    run(older.path, "unique", "configure", "users", *at)
-
-    with Baseline(lab, older.path) as baseline, Writer(older.path, cluster.endpoints) as writer:
-        writer.wait_for_writes()
-        restart_each("upgrade", cluster, writer, newer, *LONG_FLAGS)
-        if level < LONG_LEVEL:
-            expect("a long value is rejected until the upgrade is finished",
-                   "holdfast upgrade finish" in attempt(newer.path, "put", "long", *at, stdin=LONG_VALUE).stderr)
-        for words in NEW_SETTINGS:
-            expect(f"{words} waits", "upgrade finish" in attempt(newer.path, *words.split(), *at).stderr)
-        restart_each("back", cluster, writer, older)
-        restart_each("second upgrade", cluster, writer, newer, *LONG_FLAGS)
-        baseline.expect_within("the longest wait of a write", writer.longest_wait(), FAILOVER_SECONDS)
-
-    status = f"feature level {level}: {'all members are upgraded' if raises_level else 'no upgrade is in progress'}"
-    expect("the level has not risen by itself", run(newer.path, "upgrade", "status", *at)[:len(status)], status)
-    run(newer.path, "upgrade", "finish", *at)
-    run(newer.path, "put", "long", *at, stdin=LONG_VALUE)
-    for words in NEW_SETTINGS:
-        run(newer.path, *words.split(), *at)
-    expect("a client of the older release cannot undo them by accident",
-           attempt(older.path, "partition", "configure", "shop", "--pause", *at).returncode, 1)
-    last = cluster[2]
-    expect("a member stops cleanly after the upgrade is finished", last.stop(), 0)
-    last.server = older
-    if raises_level:
-        last.launch().process.exit_code()
-        expect("the older release ends, and logs why", too_old in last.process.output())
-    else:
-        last.start(*LONG_FLAGS)
-        expect("at the same level the older release still serves", writer.missing_at(last.endpoint), set())
-        expect("it stops cleanly", last.stop(), 0)
-    last.server = newer
-    expect("the newer release continues with the data", writer.missing_at(last.start(*LONG_FLAGS).endpoint), set())
 
 
 def test_new_directory_stops_released_programs(lab: Lab) -> None:
@@ -85,57 +71,28 @@ def test_new_directory_stops_released_programs(lab: Lab) -> None:
     expect("the data is still there", member.start().get("key"), "value")
 
 
-def test_from_0b02eb4(lab: Lab) -> None:
-    check_upgrade(lab, "0b02eb4", level=2, too_old="this release is older than the cluster")
-
-
-def test_from_abf8708(lab: Lab) -> None:
-    check_upgrade(lab, "abf8708", level=4, too_old="this release is too old for the cluster")
-
-
-def test_from_dcc07189(lab: Lab) -> None:
-    older, newer = Server(programs.released("dcc07189")), programs.holdfast()
-    cluster = lab.cluster(server=older).start()
-    at = ["--endpoints", cluster.endpoints, "--timeout", "60s"]
-    wait_until("there is a topic", lambda: attempt(older.path, "topic", "configure", "events", *at).returncode == 0)
-    run(older.path, "unique", "configure", "users", *at)
-    with Writer(older.path, cluster.endpoints) as writer:
+def test_from_681333c0_at_level_5(lab: Lab) -> None:
+    """The upgrade to that release was never finished. The first new member is a follower."""
+    older = Server(programs.released("681333c0"))
+    cluster = released_cluster(lab, "dcc07189")
+    with Baseline(lab, older.path) as baseline, Writer(older.path, cluster.endpoints) as writer:
         writer.wait_for_writes()
-        for step, server in [("upgrade", newer), ("back", older), ("second upgrade", newer)]:
+        restart_each("to 0.3.0", cluster, writer, older)
+        expect("the level has not risen", level(cluster), 5)
+        cluster.members.sort(key=Member.is_leader)
+        for step, server in [("upgrade", programs.holdfast()), ("back", older)]:
             restart_each(step, cluster, writer, server)
-
-    hourly = [newer.path, "lock", "hourly", "--wait", "0s", "--min-hold", "30m", *at, "--", "echo", "ran"]
-    early = attempt(*hourly)
-    expect("a minimum time waits for the level", (early.stdout, "upgrade finish" in early.stderr), ("", True))
-    run(newer.path, "partition", "configure", "orders", "--partitions", "2", *at)
-    table = [newer.path, "partition", "table", "orders", *at]
-    worker = lab.start("worker", newer.path, "partition", "join", "orders", "first", *at, "--", "sleep", "600")
-    wait_until("the worker has joined", lambda: "first" in run(*table))
-    worker.stop()
-    expect("below the level a worker that stops is gone at once", "first" not in run(*table))
-
-    for words in ["block users admin", "claim users ann 1 --metadata profile", "claim users b 2", "rename users b c 2"]:
-        run(newer.path, "unique", *words.split(), *at)
-    for words in ["block users admin --for 1s", "rename users ann anne 1"]:
-        early = attempt(newer.path, "unique", *words.split(), *at)
-        expect(f"{words} waits for the level", "upgrade finish" in early.stderr)
-
-    run(newer.path, "upgrade", "finish", *at)
-    expect("the job runs once", [attempt(*hourly).returncode for _ in range(2)], [0, 75])
-    last = cluster[2]
-    last.stop()
-    last.server = older
-    last.launch().process.exit_code()
-    expect("the older release ends, and logs why", "this release is too old for the cluster" in last.process.output())
+            expect(f"{step}: the level is the floor", level(cluster), 6)
+        baseline.expect_within("the longest wait of a write", writer.longest_wait(), FAILOVER_SECONDS)
+    expect("no write has failed", writer.errors, [])
 
 
 def test_from_681333c0(lab: Lab) -> None:
     """Settings are merged at the older members, at level 6 and at level 7."""
     older, newer = Server(programs.released("681333c0")), programs.holdfast()
-    cluster = lab.cluster(server=older).start()
+    cluster = released_cluster(lab, "681333c0")
     at = ["--endpoints", cluster.endpoints, "--timeout", "60s"]
-    wait_until("there is a topic", lambda: attempt(older.path, "topic", "configure", "events", *at).returncode == 0)
-    for words in ["unique configure users", "unique configure mail --steps email", "unique claim mail Ann@x.org 1"]:
+    for words in ["unique configure mail --steps email", "unique claim mail Ann@x.org 1"]:
         run(older.path, *words.split(), *at)
 
     def new(words: str) -> str:
@@ -151,6 +108,7 @@ def test_from_681333c0(lab: Lab) -> None:
         new(f"quota set prefix {name} --writes 88")
         wait_until(f"{name}: a quota has both limits", lambda: re.search(f"{name}.* of 77 .* 88 ", new("quota list")))
 
+    last = cluster[2]
     check_merging("older")
     expect("there is no upgrade to finish", "no member runs" in attempt(newer.path, "upgrade", "finish", *at).stderr)
     with Writer(older.path, cluster.endpoints) as writer:
@@ -159,6 +117,10 @@ def test_from_681333c0(lab: Lab) -> None:
         check_merging("unfinished")
         for step, server in [("back", older), ("second upgrade", newer)]:
             restart_each(step, cluster, writer, server)
+    expect("no write has failed", writer.errors, [])
+    expect("the level has not risen by itself", level(cluster), 6)
+    update = rejection(lambda: last.call("/holdfast/v1/topics/update", topic="events", messages=9))
+    expect("a new method waits", "this needs feature level 7" in update)
     new("upgrade finish")
     check_merging("finished")
     new("unique configure mail --steps trim,email")
@@ -166,7 +128,6 @@ def test_from_681333c0(lab: Lab) -> None:
     (lab.folder / "mail.csv").write_text(new("unique export mail"), encoding="utf-8")
     expect("and so does its export", "2 claimed" in new("unique import copy mail.csv"))
     run(older.path, "partition", "configure", "finished", "--pause", *at)
-    last = cluster[2]
     last.stop()
     last.server = older
     last.launch().process.exit_code()
@@ -174,11 +135,104 @@ def test_from_681333c0(lab: Lab) -> None:
 
 
 def test_finish_at_an_older_member(lab: Lab) -> None:
-    cluster = lab.cluster(server=Server(programs.released("dcc07189")))
+    cluster = lab.cluster(server=Server(programs.released("681333c0")))
     cluster[0].server = programs.holdfast()
     older = cluster.start()[2]
-    wait_until("the releases are recorded", lambda: "supports level 7" in holdfast(older, "upgrade status"))
+    wait_until("the releases are recorded", lambda: "supports level 7" in ask(cluster, "upgrade status"))
     expect("it fails", attempt(lab.holdfast, "upgrade", "finish", "--endpoints", older.endpoint).returncode, 1)
+
+
+def test_data_of_every_release(lab: Lab) -> None:
+    """All members are stopped and started again. The backup of each release is restored in both ways."""
+    def contents(cluster: Cluster) -> list[object]:
+        return [cluster[0].keys(), ask(cluster, "topic subscribe events --from oldest --no-follow").split(),
+                "ann" in ask(cluster, "unique list users")]
+
+    for commit, old_level in LEVELS.items():
+        cluster, program = released_cluster(lab, commit), programs.released(commit)
+        for words in ["put a 1", "put b 2", "put a 3", "del b", "topic publish events hello",
+                      "unique claim users ann 1"]:
+            ask(cluster, words, program)
+        expected, backup = [cluster[0].keys(), ["hello"], True], lab.folder / f"{commit}.db"
+        run(program, "snapshot", "save", backup, "--endpoints", cluster[0].endpoint)
+        stop_and_upgrade(cluster)
+        expect(f"{commit}: the directories of level {old_level}", (contents(cluster.start()), level(cluster)),
+               (expected, 6))
+        cluster.kill()
+        for flags, new_level in [(["--keep-revisions"], 6), ([], 7)]:
+            restored = lab.cluster(1).restore(backup, *flags).start()
+            expect(f"{commit}: the backup {flags}", (contents(restored), level(restored)), (expected, new_level))
+            restored.kill()
+
+
+def test_old_backup_log_restores_to_a_moment(lab: Lab) -> None:
+    def has_backup(folder: Path) -> bool:
+        return any(folder.rglob("*.backup"))
+
+    for commit in ["abf8708", "dcc07189", "681333c0"]:
+        folder = f"backups-{commit}"
+        member = released_cluster(lab, commit, 1, ["--backup-directory", folder, "--backup-interval", "8760h"])[0]
+        wait_until("there is a backup", partial(has_backup, lab.folder / folder))
+        revisions = [member.put(f"key/{index % 3}", str(index)) for index in range(9)]
+        keys = member.keys(revisions[4])
+        member.stop()
+        restored = lab.cluster(1).restore(folder, "--to-revision", revisions[4]).start()
+        expect(f"{commit}: the keys of that revision", restored[0].keys(), keys)
+
+
+def test_older_peer_gets_a_message(lab: Lab) -> None:
+    cluster = released_cluster(lab, "dcc07189")
+    first = cluster[0]
+    first.put("key")
+    first.stop()
+    first.server = programs.holdfast()
+    first.launch().process.wait_for_output("no common protocol version.*Stop all members.*0.3.0")
+    cluster[1].process.wait_for_output("no common protocol version")
+    text = rejection(first.get, "key")
+    expect(text, HELD_BACK in text and "m1 (" in text)
+    first.stop()
+    first.server = cluster.server
+    expect("it can still go back", first.start().get("key"), "value")
+
+
+def test_dead_member_is_removed_below_the_floor(lab: Lab) -> None:
+    cluster = released_cluster(lab, "dcc07189")
+    first, second, dead = cluster
+    first.put("key")
+    identifier = f"{int(dead.call('maintenance/status')['header']['member_id']):x}"
+    first.enable_authentication("ann", "pw")
+    stop_and_upgrade(cluster)
+    shutil.copytree(second.directory, "survivor")
+    for member in [first, second]:
+        member.launch()
+    at = ["--endpoints", f"{first.endpoint},{second.endpoint}", "--user", "root:pw", "--timeout", "60s"]
+    wait_until("it names the member", lambda: "upgrade or remove: m2\n" in attempt(
+        lab.holdfast, "upgrade", "status", *at).stdout)
+    first.log_in("ann", "pw")
+    for text in [rejection(first.put, "early"), rejection(first.get, "key"), first.fetch("/readyz")[1]]:
+        expect(text, HELD_BACK in text and f"m2 ({identifier})" in text)
+    expect("the member lives", first.fetch("/livez")[0], 200)
+    put = attempt(lab.holdfast, "put", "early", "1", *at[:-1], "5s")
+    expect(put.stderr, HELD_BACK in put.stderr)
+    expect("the member is listed", identifier in run(lab.holdfast, "member", "list", *at))
+    for words in [["endpoint", "status"], ["snapshot", "save", "backup"], ["member", "remove", identifier]]:
+        run(lab.holdfast, *words, *at)
+    expect("the cluster serves", (first.wait_until_ready().get("key"), first.get("early")), ("value", None))
+
+    cluster.kill()
+    shutil.rmtree(second.directory)
+    shutil.copytree("survivor", second.directory)
+    second.start("--force-new-cluster").log_in("ann", "pw")
+    expect("so does a cluster that is forced from one member", second.get("key"), "value")
+
+
+def test_member_that_never_started_holds_nothing_back(lab: Lab) -> None:
+    cluster = released_cluster(lab, "dcc07189", 1)
+    member = cluster[0]
+    member.call("cluster/member/add", peerURLs=[cluster.add().peer_url], isLearner=True)
+    member.stop()
+    member.server = programs.holdfast()
+    expect("it serves", member.start().put("key") > 0)
 
 
 def member_of_0_2_0(lab: Lab) -> Member:

@@ -11,7 +11,7 @@ IN_OTHER_PARTS = {
     "has format version": ("operations/upgrade.py", "test_new_directory_stops_released_programs"),
     "this release is too old for the cluster": ("operations/upgrade.py", "test_from_681333c0"),
     "this needs feature level": ("operations/upgrade.py", "test_from_681333c0"),
-    "serves no clients below feature level 6": ("operations/upgrade.py", "test_dead_member_is_removed_below_the_floor"),
+    "serves no clients below feature level": ("operations/upgrade.py", "test_dead_member_is_removed_below_the_floor"),
     "no common protocol version": ("operations/upgrade.py", "test_older_peer_gets_a_message"),
     "the write was applied at revision": ("faults/memory.py", "test_ranges_in_a_write"),
 }
