@@ -214,6 +214,7 @@ def test_dead_member_is_removed_below_the_floor(lab: Lab) -> None:
     expect("the member lives", first.fetch("/livez")[0], 200)
     put = attempt(lab.holdfast, "put", "early", "1", *at[:-1], "5s")
     expect(put.stderr, HELD_BACK in put.stderr)
+    expect("a check reports it", HELD_BACK in attempt(lab.holdfast, "check", *at).stdout)
     expect("the member is listed", identifier in run(lab.holdfast, "member", "list", *at))
     for words in [["endpoint", "status"], ["snapshot", "save", "backup"], ["member", "remove", identifier]]:
         run(lab.holdfast, *words, *at)

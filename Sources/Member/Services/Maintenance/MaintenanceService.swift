@@ -60,6 +60,7 @@ final class MaintenanceService: Service {
         }
         if node.isOutOfSpace { response.errors.append(Failover.diskFull) }
         if member.condition.isJoining { response.errors.append("holdfast: \(MemberCondition.joiningText)") }
+        if let problem = member.floorProblem { response.errors.append("holdfast: \(problem)") }
         if member.isMigrating { response.errors.append(RequestError.closedForMigration.message) }
         response.errors += facts.backupProblems.map { "holdfast: \($0)" }
         return response
