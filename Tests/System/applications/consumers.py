@@ -159,7 +159,7 @@ def test_pipe(lab: Lab) -> None:
 
 
 def test_stop(lab: Lab) -> None:
-    """The program exits with 0 at SIGTERM. systemd signals all processes of a unit, and `pkill -f` those with a text."""
+    """The program exits with 0 at SIGTERM. systemd signals all processes of a unit, `pkill -f` those that match."""
     member = lab.member().start()
     holdfast = [str(lab.holdfast), "--endpoints", member.endpoint, "--timeout", "60s"]
     run(*holdfast, "topic", "configure", "t")

@@ -98,7 +98,8 @@ def test_import(lab: Lab) -> None:
             ),
         )
     Path("bad.csv").write_bytes(b"ann,1\nJos\xe9,2\n")
-    expect("a file with an error", "line 2: the text is not UTF-8" in unique(member, "import", "users", "bad.csv").stderr)
+    rejected = unique(member, "import", "users", "bad.csv")
+    expect("a file with an error", "line 2: the text is not UTF-8" in rejected.stderr)
     expect("it changes nothing", owners(member), {JOSE[0]: "1", "cy": "9", "di": "6", "a;b": "7"})
 
 
