@@ -99,8 +99,10 @@ public struct HoldfastClient: Sendable {
     }
 }
 
+/// The calls exist once for all messages. A copy for each would be a third of the module, and is no faster beside the network.
 extension HoldfastClient {
     /// Sends a read request.
+    @inline(never) @_semantics("optimize.sil.specialize.generic.never")
     func read<Request, Response>(
         _ method: Method<Request, Response>, _ message: Request, minRevision: Revision? = nil,
         attemptFor: Duration? = nil, within timeout: Duration? = nil, fields: [(name: String, value: String)] = []
@@ -122,6 +124,7 @@ extension HoldfastClient {
     ///   - isIdempotent: whether a second execution changes nothing, however late it comes. The write is then repeated without a request ID,
     ///     and does not wait for a cluster that is short of client IDs.
     ///   - isFinal: whether the request continues when the task is cancelled.
+    @inline(never) @_semantics("optimize.sil.specialize.generic.never")
     func write<Request, Response>(
         _ method: Method<Request, Response>, _ message: Request, id: RequestID? = nil, within timeout: Duration? = nil,
         fields: [(name: String, value: String)] = [], grants: FencingContext = .current, takesID: Bool = true,
@@ -232,6 +235,7 @@ extension HoldfastClient {
     }
 
     /// Repeats a read while no member can serve it, or the login before it finds the disk full.
+    @inline(never) @_semantics("optimize.sil.specialize.generic.never")
     func whenAvailable<Success>(
         _ read: () async throws(HoldfastError) -> Success
     ) async throws(HoldfastError) -> Success {
