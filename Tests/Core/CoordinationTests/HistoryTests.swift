@@ -195,7 +195,7 @@ import Testing
         report.details = .init(
             sourceHistory: 1, sourceMilliseconds: 100_000, completeUnixMilliseconds: Self.day * 1_000)
         var log = Log(seconds: 7_000)
-        try log.add(.raiseFeatureLevel(Feature.takeoverHistory.level))
+        try log.add(.raiseFeatureLevel(5))
         try begin(&log, atUnixSecond: Self.day)
         try log.add(.migration(.claim(source: 1)))
         let (attempt, versions) = (
@@ -244,7 +244,7 @@ import Testing
             try AuthStore(isEnabled: isEnabled, revision: AuthRevision(5), users: [], roles: [AuthRole(RoleName(name))])
         }
         var log = Log()
-        try log.add(.raiseFeatureLevel(Feature.lastingAuthentication.level))
+        try log.add(.raiseFeatureLevel(5))
         var state = log.state
         state.auth = try store("own", own)
         state.adopt(AccessRules(auth: try store("other", other)))

@@ -8,7 +8,7 @@ import Testing
         var log = LeaseTests.Log()
         var queue: FencedLockQueue
 
-        init(level: UInt32 = Feature.delayPerHolder.level) throws {
+        init(level: UInt32 = 6) throws {
             queue = try #require(FencedLockQueue([97]))
             try log.add(.raiseFeatureLevel(level))
         }

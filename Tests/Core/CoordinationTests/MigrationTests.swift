@@ -101,7 +101,7 @@ import Testing
         let queue = try #require(FencedLockQueue([97]))
         var holder = version(0, at: 2, lease: 5)
         (holder.keyValue.key, holder.keyValue.value) = (EtcdLockQueue(queue.name).key(of: lease.id), [])
-        apply(.raiseFeatureLevel(Feature.inheritedLocks.level))
+        apply(.raiseFeatureLevel(6))
         claim()
         take(.add([holder], completing: Revision(9)))
         take(.tables(MigrationTables(leases: [lease], auth: nil).encode()))
@@ -185,7 +185,7 @@ import Testing
             (part[index].keyValue.modified, part[index].order) = (Revision(6), UInt32(index))
             (part[index].keyValue.value, part[index].keyValue.version) = ([], [2, 0, 0, 2, 1][index])
         }
-        apply(.raiseFeatureLevel(Feature.takeoverKeepsRevisions.level))
+        apply(.raiseFeatureLevel(6))
         claim()
         take(report())
         take(.restart(compacted: Revision(5)))

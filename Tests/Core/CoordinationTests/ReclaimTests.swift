@@ -6,7 +6,7 @@ import Testing
 @Suite("Tables make room") struct ReclaimTests {
     typealias Log = LeaseTests.Log
 
-    private func log(level: UInt32 = Feature.reclaim.level) throws -> Log {
+    private func log(level: UInt32 = 5) throws -> Log {
         var log = Log()
         log.seconds = 1
         try log.add(.raiseFeatureLevel(level))

@@ -12,7 +12,7 @@ public struct AuditRange: Sendable {
     private var withoutValues = 0
     /// The time of the newest record that was deleted before its age; 0 if none was.
     public private(set) var lostThrough: UInt64 = 0
-    /// The same in snapshots, which have it from the level of ``Feature/reclaim`` on.
+    /// The same in snapshots, which have it from the level of ``OldFeature/reclaim`` on.
     private(set) var storedLostThrough: UInt64 = 0
 
     init(_ settings: AuditSettings) { self.settings = settings }

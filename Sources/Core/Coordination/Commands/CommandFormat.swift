@@ -111,16 +111,9 @@ enum CommandFormat {
             .unique, .partitions:
             2
         case .migration, .policy, .attributed: 4
-        case .reclaim: Feature.reclaim.level
-        case .unicodeNames: Feature.unicodeNames.level
-        case .partitionLoad: Feature.partitionLoad.level
-        case .keepLock: Feature.delayPerHolder.level
-        case .partitionSuccessor: Feature.partitionSuccessors.level
-        case .reclaimKeys: Feature.reclaimKeys.level
-        case .nameRules: Feature.nameRules.level
+        case .reclaim, .unicodeNames, .partitionLoad, .timeOfDay, .batch: 5
+        case .keepLock, .partitionSuccessor, .reclaimKeys, .nameRules: 6
         case .topicUpdate, .partitionUpdate, .quotaUpdate, .namespaceUpdate: Feature.updates.level
-        case .timeOfDay: Feature.timeOfDay.level
-        case .batch: Feature.batches.level
         }
     }
 

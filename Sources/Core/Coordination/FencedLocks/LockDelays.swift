@@ -7,7 +7,7 @@ internal import MVCC
 
 /// The places that former holders of a lock still take up: for their lock delay, or their minimum time.
 ///
-/// The value of the key is the latest end (8 bytes). From ``Feature/delayPerHolder`` each delay follows: token · end · mode ·
+/// The value of the key is the latest end (8 bytes). From ``OldFeature/delayPerHolder`` each delay follows: token · end · mode ·
 /// end of the lock delay alone · end of the minimum time as a time of day.
 /// An end alone keeps every entry from holding the lock.
 public struct LockDelays: Hashable, Sendable {
@@ -73,7 +73,7 @@ public struct LockDelays: Hashable, Sendable {
     ///
     /// - Parameters:
     ///   - timeOfDay: that at `time`, for a minimum time.
-    ///   - isPerHolder: false below ``Feature/delayPerHolder``.
+    ///   - isPerHolder: false below ``OldFeature/delayPerHolder``.
     mutating func add(
         of holder: FencedLockEntry, milliseconds: UInt64, after time: UInt64, timeOfDay: UInt64? = nil,
         isPerHolder: Bool

@@ -62,7 +62,7 @@ extension CoordinationState {
         return keys.filter { $0.lease != .none && $0.key == queue.key(of: $0.lease) }.min { $0.created < $1.created }
     }
 
-    /// With ``Feature/nestedLockNames``, keys of queues whose names continue this one's do not count.
+    /// With ``OldFeature/nestedLockNames``, keys of queues whose names continue this one's do not count.
     private func holder(of queue: EtcdLockQueue) -> KeyValue? {
         guard let oldest = (try? view.range(queue.oldest))?.keyValues.first else { return nil }
         func isOwn(_ key: [UInt8]) -> Bool { !key.dropFirst(queue.name.count + 1).contains(UInt8(ascii: "/")) }

@@ -2,7 +2,7 @@
 public enum ClientRequestLimits {
     /// Results that are stored for one client. Beyond this the lowest sequence numbers are removed, and rejected from then on.
     public static let sequencesMax = 1_024
-    /// Clients that are known at the same time. A further one replaces the longest idle one of the user who has most; without ``Feature/reclaim`` it is rejected.
+    /// Clients that are known at the same time. A further one replaces the longest idle one of the user who has most; without ``OldFeature/reclaim`` it is rejected.
     public static let clientsMax = 100_000
     /// Cluster time after which a client that sends nothing is removed: one day.
     public static let idleNanoseconds: UInt64 = 86_400_000_000_000

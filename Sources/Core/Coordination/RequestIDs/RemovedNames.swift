@@ -4,7 +4,7 @@ internal import Bytes
 ///
 /// A retry may have another expiry than its first attempt. So an ID is hashed with the hour in which it expires, and a lookup tries each hour of the
 /// next day. It has one hash with its user, and one without for when authentication is off.
-/// Below ``Feature/removedNamesOfAnyExpiry`` it has one hash, with its exact expiry.
+/// Below ``OldFeature/removedNamesOfAnyExpiry`` it has one hash, with its exact expiry.
 struct RemovedNames: Hashable, Sendable {
     static let countMax = 4_000_000
     private static let hourNanoseconds: UInt64 = 3_600_000_000_000

@@ -4,7 +4,7 @@ internal import Bytes
 public struct ClaimBlock: Hashable, Sendable {
     /// A block, or a quarantine.
     public struct Reason: Hashable, Sendable {
-        /// The value as it was written. Empty if that is unknown, as before ``Feature/nameRules``.
+        /// The value as it was written. Empty if that is unknown, as before ``OldFeature/nameRules``.
         public var name: [UInt8]
         /// Cluster time in nanoseconds at which it ends; 0 for never.
         public var until: UInt64
@@ -47,7 +47,7 @@ public struct ClaimBlock: Hashable, Sendable {
     /// Those that have not ended.
     public func reasons(at time: UInt64) -> [Reason] { reasons.filter { $0.end > time } }
 
-    /// Whether it has the format from before ``Feature/nameRules``.
+    /// Whether it has the format from before ``OldFeature/nameRules``.
     var isPlain: Bool { reasons.count == 1 && reasons[0].name.isEmpty }
 
     /// It never shortens another reason.

@@ -27,8 +27,6 @@ public enum UniqueLimits {
     public static let millisecondsMax: UInt64 = 10 * 365 * 86_400_000
     /// Random codes in one request. One of them is most probably free, unless nearly all codes are taken.
     public static let drawsMax = 16
-    /// Claims whose normalised value can change with a new policy, before ``Feature/nameRules``.
-    public static let movesMax = 5_000
     /// How long new claims in a namespace can be stopped while a member reads all claims for a new policy.
     static let standstillNanoseconds: UInt64 = 30_000_000_000
 }

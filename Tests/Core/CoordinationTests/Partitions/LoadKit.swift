@@ -52,7 +52,7 @@ struct LoadModel {
             grouping: keys.indices.sorted { [keys] in keys[$0].position.lexicographicallyPrecedes(keys[$1].position) }
         ) { [keys] in keys[$0].base }
         (self.keyLoads, random) = (keyLoads, seed)
-        try log.log.add(.raiseFeatureLevel(Feature.replacementByLoad.level))
+        try log.log.add(.raiseFeatureLevel(6))
         for _ in 0..<members { try join() }
     }
 

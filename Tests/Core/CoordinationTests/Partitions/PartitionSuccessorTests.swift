@@ -109,7 +109,7 @@ import Testing
         throws
     {
         var log = try PartitionLog(8) { $0.approval = .rebalancing }
-        try log.log.add(.raiseFeatureLevel(Feature.partitionSuccessors.level))
+        try log.log.add(.raiseFeatureLevel(6))
         for lease in Int64(1)...2 { _ = try log.join(lease) }
         let plan = log.group.plan.id
         try stopFirst(&log)

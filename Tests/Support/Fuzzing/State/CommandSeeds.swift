@@ -128,7 +128,7 @@ enum CommandSeeds {
             .redefine(UniqueDefinition(name.namespace, next, standstill: Revision(4)), count: 1),
             .convert(namespace: name.namespace, count: 1), .remove(namespace: name.namespace, isForced: false),
         ]
-        return [.raiseFeatureLevel(Feature.nameRules.level)] + commands.map { .registry(.unique($0), nil) }
+        return [.raiseFeatureLevel(6)] + commands.map { .registry(.unique($0), nil) }
     }()
 
     private static let partitions: [Command] = {
