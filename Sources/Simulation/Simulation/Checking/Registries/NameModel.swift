@@ -67,8 +67,6 @@ package struct NameModel: Sendable {
     package internal(set) var claims: [Claim] = []
     package internal(set) var blocks: [Block] = []
     package private(set) var now: UInt64 = 0
-    /// The feature level of the cluster. Lower ones have the rules of earlier releases.
-    var level = UInt32.max
     /// The user who sends the changes; empty without authentication.
     var user: Text = []
     /// Whether new steps are being applied. Only leases end claims then.
@@ -169,10 +167,9 @@ package struct NameModel: Sendable {
             let old = try own(change)
             if spelling.same(name) != spelling.same(old.name) { release(old) }
             next.name = name
-            return try claim(next, token: token, renaming: level >= 6 ? old : nil)
+            return try claim(next, token: token, renaming: old)
         case .transfer(let receiver): return try transfer(own(change), to: receiver, token: token)
         case .block:
-            if level < 6 { blocks = blocks.filter { !isOf(change.name, $0) } }
             blocks.append(Block(name: change.name, owner: change.owner, end: end(in: change.time)))
         case .unblock:
             let own = blocks.filter { isOf(change.name, $0) }
@@ -195,18 +192,17 @@ package struct NameModel: Sendable {
             try checkRoom(for: change.owner)
             guard rules.claimsMax == 0 || claims.count < rules.claimsMax else { throw .limit }
         }
-        if current == nil, level < 6 { blocks = blocks.filter { !isOf(change.name, $0) } }
         if let current, spelling.looks(current.name) != spelling.looks(change.name) { quarantine(current) }
         var claim = current ?? old ?? Claim(name: [], owner: change.owner, token: token)
         (claim.name, claim.token) = (change.name, current?.token ?? token)
-        claim.metadata = change.metadata ?? (level >= 6 ? claim.metadata : [])
+        claim.metadata = change.metadata ?? claim.metadata
         // A permanent claim stays so. Otherwise a rename states the terms that change, a reservation only extends, and another claim states all.
-        guard current == nil || claim.lease != 0 || claim.end != .max || level < 5 else { return store(claim) }
+        guard current == nil || claim.lease != 0 || claim.end != .max else { return store(claim) }
         if let old {
             guard old.lease == claim.lease || (old.lease == 0 && old.end == .max) else { throw .exists }
             claim.lease = change.lease == 0 ? old.lease : change.lease
             claim.end = change.time == 0 ? max(old.end, claim.end) : end(in: change.time)
-        } else if current != nil, change.time != 0, level >= 6 {
+        } else if current != nil, change.time != 0 {
             (claim.lease, claim.end) = (
                 change.lease == 0 ? claim.lease : change.lease, max(claim.end, end(in: change.time))
             )
@@ -236,7 +232,7 @@ package struct NameModel: Sendable {
     }
 
     private func checkUser(_ owner: Text) throws(Rejection) {
-        if rules.ownersAreUsers, !user.isEmpty, user != owner, user != Array("root".utf8) || level < 6 {
+        if rules.ownersAreUsers, !user.isEmpty, user != owner, user != Array("root".utf8) {
             throw .notOwner
         }
     }
@@ -260,7 +256,7 @@ package struct NameModel: Sendable {
 
     /// Otherwise its owner could not claim the name again.
     private mutating func passQuarantines(to claim: Claim) {
-        for place in blocks.indices where level >= 6 && !isConverting && !blocks[place].owner.isEmpty {
+        for place in blocks.indices where !isConverting && !blocks[place].owner.isEmpty {
             if spelling.collide(blocks[place].name, claim.name) { blocks[place].owner = claim.owner }
         }
     }
@@ -268,13 +264,7 @@ package struct NameModel: Sendable {
     private mutating func quarantine(_ claim: Claim) {
         passQuarantines(to: claim)
         guard rules.quarantine > 0 else { return }
-        var block = Block(name: claim.name, owner: claim.owner, end: now + rules.quarantine)
-        // Earlier releases have one record for a name.
-        if level < 6, let old = blocks.first(where: { isOf(claim.name, $0) }) {
-            (block.owner, block.end) = (old.owner == block.owner ? old.owner : [], max(old.end, block.end))
-            blocks.removeAll { $0 == old }
-        }
-        blocks.append(block)
+        blocks.append(Block(name: claim.name, owner: claim.owner, end: now + rules.quarantine))
     }
 
     private func isOf(_ name: Text, _ block: Block) -> Bool {

@@ -76,7 +76,6 @@ struct RegistryModel {
                 return (.b5, "does not reject a repeated commit with a transaction")
             }
         case (.registry(let command, _), _): return check(command, outcome, in: context)
-        case (.raiseFeatureLevel(let level), _): claims.level = max(claims.level, level)
         case (.timeOfDay(let timeOfDay), _): locks.epoch = timeOfDay.epoch
         case (.grantLease(let lease, _), .success(.grantLease)):
             grants += 1

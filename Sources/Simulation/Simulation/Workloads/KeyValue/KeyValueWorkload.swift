@@ -372,7 +372,7 @@ final class KeyValueWorkload: Workload {
             namesSinceClear.append((text, parts.user))
         }
         guard case .policy(.reclaim(.clear(.requestIDs, _))) = parts.command else { return }
-        for (text, user) in namesSinceClear where state.allows(.removedNamesOfAnyExpiry) {
+        for (text, user) in namesSinceClear {
             let retry = ClientRequestID.named(text, expires: state.time + ClientRequestLimits.lifetimeNanoseconds)
             if state.operations.isNew(retry, of: user, at: state.time) {
                 return violate(.k6, "after entry \(entry.index) the executed request \(retry) counts as new")

@@ -15,14 +15,13 @@ struct ClaimModel {
         var isModelled: Bool {
             let steps = stored.policy.steps
             return !steps.contains(.email) && !(stored.isConverting && hasUnnamedBlocks)
-                && !(steps.contains(.lookalike) && (hasUnnamedBlocks || model.level < Feature.nameRules.level))
+                && !(steps.contains(.lookalike) && hasUnnamedBlocks)
         }
 
-        init?(_ name: [UInt8], in view: StoreView, at time: UInt64, level: UInt32) {
+        init?(_ name: [UInt8], in view: StoreView, at time: UInt64) {
             guard let value = view.get(ClaimName.namespaceKey(name))?.value else { return nil }
             stored = UniqueNamespace(value)
             model = NameModel(NameModel.Rules(stored))
-            model.level = level
             model.claims = view.list(.prefix(ClaimName.claims(in: name))).compactMap(Claim.init).map(\.record).map {
                 NameModel.Claim(
                     name: $0.original, owner: $0.owner, token: $0.token.number, lease: $0.lease.rawValue,
@@ -64,17 +63,14 @@ struct ClaimModel {
     private var versions: [[UInt8]: UInt64] = [:]
     /// How often a value got a new owner.
     private(set) var grants = 0
-    var level: UInt32 = 0 {
-        didSet { for name in namespaces.keys { namespaces[name]?.model.level = level } }
-    }
 
     init() {}
 
     init(_ state: CoordinationState) {
-        (isFirstHistory, level) = (state.appliedIndex == 0, state.featureLevel)
+        isFirstHistory = state.appliedIndex == 0
         let prefix = ClaimName.namespaceKey([])
         for name in state.view.list(.prefix(prefix)).map({ Array($0.key.dropFirst(prefix.count)) }) {
-            namespaces[name] = Namespace(name, in: state.view, at: state.time, level: level)
+            namespaces[name] = Namespace(name, in: state.view, at: state.time)
         }
     }
 
@@ -134,7 +130,7 @@ struct ClaimModel {
     }
 
     private mutating func read(_ name: [UInt8], _ context: Context) {
-        namespaces[name] = Namespace(name, in: context.view, at: context.time, level: level)
+        namespaces[name] = Namespace(name, in: context.view, at: context.time)
     }
 
     /// A new policy may store claims under other values, and changes nothing else about them.
@@ -148,7 +144,7 @@ struct ClaimModel {
             return (.u1, "changes the policy of \(name.text) although two claims collide")
         }
         // Only the claims can be compared if the blocks move by their forms.
-        let movesByForms = !definition.claims.isEmpty || level < Feature.nameRules.level
+        let movesByForms = !definition.claims.isEmpty
         if movesByForms { namespaces[name]?.hasUnnamedBlocks = true }
         if let finding = compare(name, context, .u3, comparesBlocks: namespaces[name]?.hasUnnamedBlocks == false) {
             return finding
@@ -239,7 +235,7 @@ struct ClaimModel {
         -> RegistryModel.Finding?
     {
         guard let expected = namespaces[name],
-            var found = Namespace(name, in: context.view, at: context.time, level: level)
+            var found = Namespace(name, in: context.view, at: context.time)
         else { return nil }
         let wrong = Set(expected.model.claims).symmetricDifference(found.model.claims)
         if !wrong.isEmpty || expected.model.claims.count != found.model.claims.count {
@@ -247,9 +243,7 @@ struct ClaimModel {
                 invariant, "differs from the model in the claims \(wrong.map { "\($0.name.text): \($0)" }.sorted())"
             )
         }
-        // While a member prepares the step lookalike, earlier releases extend blocks to its forms.
-        let isPrepared = level < Feature.nameRules.level && found.stored.standsStillUntil > context.time
-        if comparesBlocks, expected.isModelled, found.isModelled, !isPrepared {
+        if comparesBlocks, expected.isModelled, found.isModelled {
             let (ends, others) = (expected.ends, found.ends)
             if let key = Set(ends.keys).union(others.keys).filter({ ends[$0] != others[$0] }).min(by: {
                 $0[0].text < $1[0].text
