@@ -29,7 +29,8 @@ private final class RecordedCall: CallObservation {
         guard !isStream, call.method != .locksWait else { return }
         let (recorder, method) = (owner.context.recorder, String(call.method.name))
         switch end {
-        case .error(let code, _, let mayBeApplied):
+        case .error(let failure):
+            let (code, mayBeApplied) = (failure.code, failure.mayBeApplied)
             switch HoldfastError(HoldfastError.Code(code), .unknown, "").kind {
             case .cancelled: break
             // Like a comparison that fails, these are regular results.
