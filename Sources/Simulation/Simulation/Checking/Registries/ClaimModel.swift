@@ -61,8 +61,6 @@ struct ClaimModel {
     private var isFirstHistory = true
     /// The highest version of each namespace, also of those that were removed.
     private var versions: [[UInt8]: UInt64] = [:]
-    /// How often a value got a new owner.
-    private(set) var grants = 0
 
     init() {}
 
@@ -180,10 +178,6 @@ struct ClaimModel {
                 let invariant: Invariant =
                     obstacle == nil ? .u4 : obstacle == "NOT_OWNER" || obstacle == "NOT_FOUND" ? .u2 : .u1
                 return (invariant, "does what it must reject as \(obstacle ?? "lease not found"): \(steps.map(\.text))")
-            }
-            for name in names {
-                let newest = namespaces[name]?.model.claims.map(\.token).max() ?? 0
-                grants += next[name]?.model.claims.count { $0.token > newest } ?? 0
             }
             namespaces = next
         } else {
