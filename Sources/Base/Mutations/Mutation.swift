@@ -194,8 +194,6 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case endedWaitStaysCounted = 336
     case eachWriteOpensClientID = 337
     case judgesLevelByOldState = 338
-    case followerLeavesFloorToLeader = 500
-    case servesBelowFloor = 501
     case loginTimeoutEndsStream = 339
     case staleTokenDecidesAllAttempts = 340
     case failedCommitWaitsForMessage = 341
@@ -322,7 +320,6 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case followerIgnoresDeniedLock = 484
     case topicUpdateDropsLimit = 485
     case quotaUpdateDropsLimit = 486
-    case namespaceUpdateDropsRule = 520
     case nestedRangeDropsValues = 487
     case drainEndsOtherDrains = 488
     case emailKeepsCase = 489
@@ -336,9 +333,12 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case showsHiddenOwners = 497
     case topicCoversNestedTopics = 498
     case clearsCorruptAlarm = 499
+    case followerLeavesFloorToLeader = 500
+    case servesBelowFloor = 501
     case largeRequestMayBeApplied = 510
     case longListIsInternalError = 511
     case writeRateSaysGiveUp = 512
+    case namespaceUpdateDropsRule = 520
     case disarmsCorruptUnasked = 530
 
     /// The name: `Z` and at least two digits.
