@@ -123,10 +123,11 @@ extension ServiceHost {
             deadline = min(deadline, loop.now + .seconds(1))
         }
         let needsFloor = services.rules[index].needs.contains(.floor)
+        let isWrite = [.conditionalWrite, .plainWrite].contains(services.rules[index].effect)
         let read = submit(.read, deadline: deadline, requiresLeader: call.requiresLeader, needsFloor: needsFloor) {
             [unowned self] reply in
             guard case .rejected(let reason) = reply else { return proceed(call, hasRead: true) }
-            metrics.rejected(isProposal: false, reason)
+            metrics.rejected(isProposal: isWrite, reason)
             let isLate = reason == .timedOut || reason == .timedOutBeforeHandOver
             var error = isLate && condition.isJoining ? .memberIsJoining : requestError(for: reason)
             error.outcome = .notApplied
