@@ -16,6 +16,11 @@ import Testing
         return CallEnd(Status(code, error.message), reach, trailers: trailers, hasID: hasID)
     }
 
+    @Test func `etcd may have applied a write for which its store is full`() {
+        let meaning = ErrorMeaning(Status(.resourceExhausted, EtcdError.noSpace.message))
+        #expect(meaning.errorClass == .noSpace && !meaning.isRejection)
+    }
+
     @Test func `the outcome trailer of a write overrides its status code`() {
         #expect(Self.end(.timeout, expectedText: "not-applied") == .failed(isPassing: true, .noneApplied))
         #expect(Self.end(.noLeader, expectedText: "unknown") == .failed(isPassing: true, .unknown))

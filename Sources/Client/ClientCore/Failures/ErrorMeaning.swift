@@ -26,7 +26,10 @@ package struct ErrorMeaning: Sendable {
                 return
             }
         #endif
-        isRejection = fixed.isRejection || trailers.first(AttemptOutcome.field) == Array("not-applied".utf8)
+        // etcd can report a full store for a write that it has applied. Unlike a member, it states no outcome.
+        let isInDoubt = etcdError == .noSpace && CallEnd.reportsNotApplied(trailers) == nil
+        isRejection =
+            fixed.isRejection && !isInDoubt || trailers.first(AttemptOutcome.field) == Array("not-applied".utf8)
     }
 
     /// For an error that is only a text in a response, such as the reason of a canceled watch.
