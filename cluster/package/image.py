@@ -40,6 +40,13 @@ def add_libraries(tree, program):
     return set(re.findall(r"^([a-z0-9+.-]+):", owners, re.MULTILINE))
 
 
+def add_encodings(tree):
+    """The modules of the C library for the encodings that the manual names."""
+    folder = Path("/usr/lib", run("dpkg-architecture", "--query", "DEB_HOST_MULTIARCH").strip(), "gconv")
+    for name in ["gconv-modules", "UTF-16.so", "CP1252.so"]:
+        tree.file(f"{folder}/{name}", (folder / name).read_bytes())
+
+
 def package_files(package, pattern):
     return sorted(Path(path) for path in run("dpkg-query", "--listfiles", package).splitlines() if re.search(pattern, path))
 
@@ -97,6 +104,7 @@ def warn_about_changes(tree, packages):
 def system_layer(program, architecture):
     tree = Tree()
     packages = sorted(add_libraries(tree, program) | {"busybox-static", "ca-certificates"})
+    add_encodings(tree)
     add_shell(tree)
     add_certificates(tree)
     add_notices(tree, packages, architecture)

@@ -48,6 +48,7 @@ import Testing
     @Test("the user can name the encoding, the columns and the header")
     func options() throws {
         #expect(try entries([0x8A, 0xE9, 0x2C, 0x37], encoding: "windows-1252") == ["Šé=7"])
+        #expect(try entries(Array("id,username\n2,lan".utf8), encoding: "windows-1258") == ["lan=2"])
         #expect(try entries("Konto;Ort;Benutzer\n7;Ulm;ann", columns: ["benutzer", "Konto"]) == ["ann=7"])
         #expect(try entries("_id,id,username\nx1,2,ann\n", columns: ["username", "_id"]) == ["ann=x1"])
         #expect(try entries("id,username,email\nu1,ann,a@x\n", columns: ["2", "1"]) == ["ann=u1"])

@@ -74,7 +74,9 @@ public struct Console: Sendable {
     }
 
     /// The password for a login. As with etcdctl, it is the first line of a pipe.
-    func readPassword(_ query: String) throws -> [UInt8]? { try readSecret(query) ?? readPipedSecret() }
+    func readPassword(_ query: String) throws -> [UInt8]? {
+        try readSecret(query) ?? readPipedSecret().map { Array(FileText.unmarked($0[...])) }
+    }
 
     /// Why standard output took no more, unless its reader has only closed it.
     static let outputError = Mutex<Errno?>(nil)

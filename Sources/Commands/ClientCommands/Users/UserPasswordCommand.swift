@@ -1,5 +1,6 @@
 internal import EtcdAPI
 internal import Holdfast
+internal import LinuxSystem
 
 /// `user add` and `user passwd`: create a user, or change a password.
 struct UserPasswordCommand: ResponseCommand {
@@ -105,7 +106,7 @@ struct PasswordInput: Sendable {
 
     /// Reads the first line only, as etcdctl does, so that a pipe that stays open does not block the command.
     private func line(_ context: CommandContext) throws -> String {
-        let line = try context.console.readLine() ?? []
+        let line = Array(FileText.unmarked(try (context.console.readLine() ?? [])[...]))
         return try Self.text(of: line.last == UInt8(ascii: "\r") ? line.dropLast() : line)
     }
 

@@ -34,6 +34,8 @@ public enum FileText {
                 while left > 0, iconv(converter, &source, &left, &target, &room) == -1, dropsInvalid, left > 0 {
                     (source, left) = (source?.successor(), left - 1)
                 }
+                // A converter that combines letters with accents holds the last one back.
+                iconv(converter, nil, nil, &target, &room)
                 count = buffer.count - room
             }
         }
