@@ -37,6 +37,7 @@ import Testing
         "a header decides, and only the rows below it are read",
         arguments: [
             "username,id,joined\nann,7,2026-03-01\nbob,8,1.3.2026\n", "id,email,created_at\n7,ann,1\n8,bob,2\n",
+            "id,username,paid\n7,ann,yes\n8,bob,no\n",
             "id|username\n7|ann\n8|bob\n(2 rows)\n", "id, username\n7, ann\n8, bob\n",
             "\"\",\"username\",\"id\"\n\"1\",\"ann\",7\n\"2\",\"bob\",8\n", ",id,username\n0,7,ann\n1,8,bob\n",
             "Users, all\n-----\n\"username\";\"id\"\n\"ann\";\"7\"\n\"bob\";\"8\"\n",
@@ -80,6 +81,8 @@ import Testing
             ("ann,7\n\"bob,8\n", "line 2: a quote is not closed"),
             ("ann,7\n\"b\nb\",9\nLi, B,8\n", "line 4 has 3 fields"),
             ("ann,7,x\n", "line 1 does not show"), ("1001,ann\n1002,bob\n", "line 1 does not show"),
+            ("acme,ann@example.com\n", "line 1 does not show"), ("[\"ann\",1]\n", "line 1 does not show"),
+            ("Members as of January, 2027\nann,7\n", "line 1 does not show"),
             ("account-1,4915112345671\n", "line 1 does not show"),
             ("ann,7\nname,id\nbob,8\n", "line 2 is a header, and line 1"),
             ("ann,auth0|7\n", "the rows contain , and |"),
@@ -126,7 +129,7 @@ import Testing
         arguments: [
             "NULL,8", "(NULL),8", "b,nan", "-,8", "TRUE,8", "#NAME?,8", "b,#N/D", "b,1e+05", "b,1.23457E+11",
             "b,1234567890123450000", "491511234.0,8", "b,8.0", "b,\"1,008\"", "b,1.008", "b,1'008", "1-Mar,8",
-            "3/1/24,8",
+            "3/1/24,8", "Apr-92,8", "01. Mrz,8", "2,bob7",
             "2025-03-01,8", "Bj?rn,8", "Bj\u{C3}\u{B6}rn,8", "JosĂ©,8", "Bj”rn,8", "Bj<U+00F6>rn,8", "'b',8", "'@cid,8",
             "CORP\\\\b,8", "bob\\r,8", "\"bob,2\ncy\",8", "b,\"8 \"", "ann ,8", "nick,uid", "first,min", "Total,3",
             "# of March 3,2024", "b,8,",
@@ -134,6 +137,12 @@ import Testing
     func mangled(row: String) throws {
         let found = try entries("name,id\nann,7\n\(row)\n\"NULL\",9\nBj\u{F6}rn,10\n")
         #expect(found.map { $0.hasPrefix("the ") } == [false, true, false, false], "\(found)")
+    }
+
+    @Test("the rows of a joined table with other columns are reported")
+    func joined() throws {
+        let found = try entries("username,id\nann,1\n2,bob\n3,dan7\n")
+        #expect(found.map { $0.hasPrefix("the owner") } == [false, true, true], "\(found)")
     }
 
     @Test("ordinary values are not reported, and a row of data is not taken for a header")

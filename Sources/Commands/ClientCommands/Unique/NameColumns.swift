@@ -7,6 +7,8 @@ struct NameColumns {
     static let advice = "Name the columns with --columns NAME,OWNER"
     private static let nameTitles = ["username", "login", "handle", "name", "email", "value"]
     private static let ownerTitles = ["owner", "ownerid", "accountid", "account", "userid", "id"]
+    /// `team_id` and `teamId`, but not `paid`.
+    private static let idTitle = Pattern("([^A-Za-z](id|Id|ID)|[a-z]I[dD])$")
     private static let timeTitle = Pattern("^(created|updated|modified|joined)|(edat|date|time)$")
 
     var name = 0
@@ -54,8 +56,9 @@ struct NameColumns {
             if ["name", "email", "value"].contains(titles[name]) {
                 found[0] += others.filter { !Self.timeTitle.occurs(in: titles[$0]) }
             }
+            let isVague = ["id", "account"].contains(titles[owner])
             found[1] += others.filter {
-                titles[$0].hasSuffix(["id", "account"].contains(titles[owner]) ? "id" : "uid")
+                titles[$0].hasSuffix("uid") || isVague && Self.idTitle.occurs(in: row.fields[$0])
             }
         }
         guard let several = found.first(where: { $0.count > 1 }) else { return }

@@ -24,6 +24,7 @@ struct NameTable {
     private static let digit = Pattern("[0-9]")
     /// A number, a UUID, or a long hexadecimal number.
     private static let id = Pattern("^([0-9]+|[-0-9a-fA-F]{16,})$")
+    private static let numbered = Pattern("^[-_A-Za-z]*[0-9][-_0-9A-Za-z]*$")
     /// A comment, or the count of rows that psql adds.
     private static let note = Pattern(#"^#|^\([0-9]+ rows?\)$"#)
     /// What SQL clients draw under the titles of two or more columns.
@@ -39,8 +40,8 @@ struct NameTable {
     /// The number of fields that each row must have; nil before the first one.
     private var width: Int?
     private var hasEnd = false
-    /// Whether the last owner is an ID, so that one without a digit is none.
-    private var hasIDs = false
+    /// Whether the first owner is an ID, so that the others must be too.
+    private var hasIDs: Bool?
     /// Whether spaces around a name are part of it, rather than of the layout.
     private var hasOddPadding = false
     /// Set it if the namespace ignores such spaces.
@@ -74,7 +75,7 @@ struct NameTable {
             throw CommandError("this is an export, whose quotes are no text: leave out --no-quotes")
         }
         if columns.header == nil, wanted == nil, let first = head.first,
-            first.fields.count != 2 || headerLine == nil && Self.digit.occurs(in: first.fields[0])
+            first.fields.count != 2 || headerLine == nil && !Self.isNameAndID(first)
         {
             throw CommandError("line \(first.line) does not show which column has the names. \(Self.sayWhat)")
         }
@@ -84,10 +85,11 @@ struct NameTable {
             count += 1
             if row.padded.contains(rest.columns.name) { padded += 1 }
             let owner = row.field(rest.columns.owner)
-            if !owner.isEmpty { hasIDs = Self.id.occurs(in: owner) }
+            let isID = Self.id.occurs(in: owner)
+            if !owner.isEmpty { hasIDs = hasIDs ?? isID }
             // Unknown titles cannot be told from a name and an owner, unless all owners are IDs of one form.
             guard columns.header == nil, headerLine == nil else { continue }
-            let form = hasIDs && !owner.isEmpty ? "" : Self.form(of: owner)
+            let form = isID ? "" : Self.form(of: owner)
             // Programs number the columns, as in 0,1 or V1,V2.
             let isNumbered =
                 first == nil
@@ -107,6 +109,10 @@ struct NameTable {
             throw CommandError("this export is incomplete: its last row, of the kind end, is missing")
         }
         (policy, hasOddPadding) = (rest.policy, padded < count && columns.header?.padded.isEmpty != false)
+    }
+
+    private static func isNameAndID(_ row: Row) -> Bool {
+        row.padded.isEmpty && !digit.occurs(in: row.fields[0]) && numbered.occurs(in: row.fields[1])
     }
 
     /// Equal for IDs such as `account-7` and `account-12`, and for email addresses.
@@ -249,7 +255,8 @@ struct NameTable {
                 "the row has \(row.width) fields instead of \(width): it may be cut off, or have a line break or a separator in a value"
         }
         let owner = row.field(columns.owner)
-        return hasIDs && !Self.digit.occurs(in: owner) ? "the owner \(owner) is no ID: the row may be a header" : nil
+        guard hasIDs == true, !Self.id.occurs(in: owner) else { return nil }
+        return "the owner \(owner) is no ID like the first: the row may be a header, or from another table"
     }
 
     private static func defect(of entry: Entry) -> String? {
