@@ -110,6 +110,10 @@ def test_from_681333c0(lab: Lab) -> None:
 
     last = cluster[2]
     check_merging("older")
+    new("unique configure addresses --steps trim,email")
+    new("unique claim addresses Ann@x.org 1")
+    other = attempt(newer.path, "unique", "claim", "addresses", "ann@x.org", "2", *at)
+    expect("addresses ignore case", other.returncode != 0)
     expect("there is no upgrade to finish", "no member runs" in attempt(newer.path, "upgrade", "finish", *at).stderr)
     with Writer(older.path, cluster.endpoints) as writer:
         writer.wait_for_writes()

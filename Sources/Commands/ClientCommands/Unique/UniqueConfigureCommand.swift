@@ -131,6 +131,10 @@ struct UniqueConfigureCommand: CheckingCommand {
                 throw CommandError("\(UsageError.quoted(word)) is not among the reserved words\nNothing was changed.")
             }
             change(&policy)
+            // A member of 0.3.0 does not add this step, and would remove it if a newer one has.
+            if Self.keepsCaseOfAddresses(policy), known.map({ Self.keepsCaseOfAddresses($0.policy) }) != true {
+                policy.steps.append("ascii-lowercase")
+            }
             do throws(HoldfastError) {
                 return try await names.define(policy, replacing: known?.version ?? 0, isRehearsal: isRehearsal)
             } catch {
@@ -140,6 +144,10 @@ struct UniqueConfigureCommand: CheckingCommand {
                 known = current
             }
         }
+    }
+
+    private static func keepsCaseOfAddresses(_ policy: NamePolicy) -> Bool {
+        policy.steps.contains("email") && Set(policy.steps).isDisjoint(with: ["ascii-lowercase", "unicode"])
     }
 
     func run(in context: CommandContext) async throws -> ExitCode {
