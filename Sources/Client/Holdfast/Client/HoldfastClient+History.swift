@@ -53,7 +53,7 @@ extension HoldfastClient {
     private var clusterIsTooOld: HoldfastError {
         var error = HoldfastError(
             .failedPrecondition, .notApplied,
-            "the cluster is below feature level \(Self.levelMin): run release 0.3.0 or later on all its members, and then `holdfast upgrade finish`"
+            "the cluster is below feature level \(Self.levelMin): start its members with this release"
         )
         error.clusterRole = configuration.clusterRole
         return error

@@ -52,7 +52,10 @@ extension ReplicaNode {
     private var commonFeatureLevel: UInt32? {
         let members = raft.configuration.members
         let levels = members.compactMap { state.members[$0.rawValue]?.featureLevel }
-        return levels.count == members.count || (isBelowFloor && !isLeaderNew) ? levels.min() : nil
+        guard levels.count < members.count else { return levels.min() }
+        guard isBelowFloor, !isLeaderNew else { return nil }
+        // Only a new cluster has no release to go back to, and nobody who would finish an upgrade.
+        return levels.min().map { state.featureLevel == Command.firstFeatureLevel ? $0 : min($0, CommandSet.floor) }
     }
 
     /// Raises the cluster's feature level as far as requested, if the members support it.
