@@ -49,7 +49,7 @@ package final class BankWorkload: Workload {
     private func book(_ worker: Worker) async throws {
         let count = try await worker.client.transaction { scope in
             let bookings = try await scope.range(.prefix("seat/"))
-            try await worker.pause(upTo: .milliseconds(200))
+            try await worker.pause(upTo: host.period(usually: .milliseconds(200)))
             if bookings.isEmpty { scope.put(Key("seat/\(worker.name)"), "") }
             for booking in bookings { scope.delete(booking.key) }
             return bookings.count
