@@ -203,3 +203,8 @@ def test_demo(lab: Lab) -> None:
     holders = len(re.findall("holds the lock", demo.output()))
     wait_until("they go on without the leader", lambda: len(re.findall("holds the lock", demo.output())) > holders + 1)
     expect("Ctrl-C stops them", demo.stop(SIGINT), 0)
+    demo = lab.start("demo", programs.built("cluster"), "demo", "--data", "data")
+    wait_until("they lead again", lambda: ("demo/scheduler", "election") in locks())
+    demo.kill()
+    demo.exit_code()
+    wait_until("they end with the demo", lambda: not locks())

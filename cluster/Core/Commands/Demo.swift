@@ -41,7 +41,7 @@ public enum Demo {
             duties="$duties $!"
         }
         duties=
-        trap 'kill $duties 2>/dev/null; wait; exit 0' INT TERM HUP
+        trap 'kill $duties 2>/dev/null; wait; exit 0' INT TERM HUP QUIT
         for worker in worker-1 worker-2 worker-3; do
             export worker
             duty 'echo "$worker holds the lock with token $HOLDFAST_FENCE"
@@ -57,6 +57,9 @@ public enum Demo {
             duty 'exec sleep 86400' partition join demo-shards $worker
             duty 'exec sleep 86400' service register demo $worker --metadata 'version 1'
         done
+        # The duties also end if this shell is killed.
+        { while kill -0 $$; do sleep 1; done; kill $duties; } 2>/dev/null &
+        duties="$duties $!"
         wait
         """#
 }
