@@ -124,7 +124,15 @@ extension CallCheck {
         let range = read.map { KeyRange(key: $0.key, end: $0.rangeEnd) } ?? .all
         return !history.hasAuthentication(for: call.user, in: window.moments)
             || window.moments.contains { !history.mayRead(range, as: call.user, at: $0) }
-            || call.user != "root" && hidesOwners(in: range, history)
+            || call.user != "root" && (hidesOwners(in: range, history) || mayHaveNestedTopic(range))
+    }
+
+    /// Whether the range begins among the locks of consumers, and is not within that of a consumer of a topic without a slash.
+    private func mayHaveNestedTopic(_ range: KeyRange) -> Bool {
+        let prefix = FencedLockQueue.places + "holdfast/consumers/".utf8
+        guard range.key.starts(with: prefix) else { return false }
+        let parts = range.key.dropFirst(prefix.count).split(separator: 0, omittingEmptySubsequences: false)
+        return parts.count == 1 || parts[0].count { $0 == UInt8(ascii: "/") } > 1
     }
 
     /// Whether the range begins among the claims of a namespace that hides its owners.
