@@ -39,7 +39,8 @@ public struct MutationTable: WorkScheduler, Sendable {
         rows[place].hits += report.hits
         guard let violation else { return true }
         guard report.hits > 0 else {
-            decide(place, .failsAnyway(seed: seed, violation))
+            // The lack of a mask can fail a run by itself. That says nothing, so the next seed is tried.
+            if order.mutation?.isUnmasked != true { decide(place, .failsAnyway(seed: seed, violation)) }
             return false
         }
         unconfirmed[place] = .caught(seed: seed, violation, hits: report.hits)
