@@ -191,7 +191,7 @@
             case .ignoresOlderSnapshot:
                 Row("a start that finds the newest snapshot damaged does not look for an older one", seeds: 100)
             case .skipsSnapshotChecksum: Row("the checksums of a snapshot's contents are not verified", seeds: 100)
-            case .keepsOneResultTooFew: Row("of the results kept for a client, one too many is forgotten", seeds: 100)
+            case .keepsOneResultTooFew: Row("of the results kept for a client, one too many is forgotten", seeds: 500)
             case .transactionIgnoresOwnWrites: Row("a transaction's reads do not see its own writes", seeds: 100)
             case .checksPermissionsByOldRevision:
                 Row(

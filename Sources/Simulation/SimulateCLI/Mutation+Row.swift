@@ -154,7 +154,7 @@
                 Row(
                     "a member that stops during a slow backup leaves its backup threads waiting",
                     whole: "archive,orderly-stops",
-                    seeds: 100)
+                    seeds: 500)
             case .childrenOutliveProgram:
                 Row("a lock is released while children of its program still run", whole: "program", seeds: 40)
             case .acceptsTokenOfLostItem:
