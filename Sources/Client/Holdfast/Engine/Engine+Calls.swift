@@ -193,6 +193,7 @@ extension Engine {
         var error = HoldfastError(
             isReached ? .timedOut : .unavailable, mayBeApplied && call.request.isWrite ? .unknown : .notApplied,
             reasons.isEmpty ? text : "\(text) (\(reasons.joined(separator: "; ")))")
+        error.etcdError = call.end.flatMap { ErrorMeaning($0.status).etcdError }
         #if Mutations
             if error.outcome == .unknown, hasMutation(.callsLostResponseNotApplied) {
                 (error.outcome, call.mayHaveBeenApplied) = (.notApplied, false)
