@@ -64,8 +64,9 @@ import Testing
         #expect(error.errorClass == expected && error.isRejection == isRejection)
     }
 
-    @Test func `the reason of a canceled watch is recognised in both of etcd's forms`() {
-        for reason in [EtcdError.permissionDenied.rpcText, EtcdError.permissionDenied.message] {
+    @Test func `the reason of a canceled watch is recognised in etcd's forms, and with a cause`() {
+        let denied = EtcdError.permissionDenied
+        for reason in [denied.rpcText, denied.message, "\(denied.message): a cause"] {
             #expect(ErrorMeaning(reason: reason).etcdError == .permissionDenied)
         }
     }

@@ -61,9 +61,11 @@ enum FixedErrors {
         return (status, nil, isShortage ? .wait : ErrorClass(statusCode: status.code.rawValue), isRejection)
     }
 
-    /// etcd's reasons have the form in which gRPC libraries print an error.
+    /// etcd's reasons have the form in which gRPC libraries print an error. A member may add a cause to etcd's text instead.
     static func status(ofReason reason: String) -> Status {
-        let error = EtcdError.allCases.first { matches(reason, "rpc error: code = … desc = \($0.message)") }
+        let error = EtcdError.allCases.first {
+            matches(reason, "rpc error: code = … desc = \($0.message)") || matches(reason, "\($0.message): …")
+        }
         return Status(.unknown, error?.message ?? reason)
     }
 

@@ -99,7 +99,7 @@ public struct HoldfastClient: Sendable {
     }
 }
 
-/// The calls exist once for all messages. A copy for each would be a third of the module, and is no faster beside the network.
+/// The calls exist once for all messages. A copy for each would be a third of the module.
 extension HoldfastClient {
     /// Sends a read request.
     @inline(never) @_semantics("optimize.sil.specialize.generic.never")

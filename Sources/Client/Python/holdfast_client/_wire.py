@@ -189,7 +189,7 @@ _ETCD_ERRORS = {
     "etcdserver: authentication failed, *": "give-up/password",
     "auth: authentication failed, *": "give-up/password",
     "etcdserver: authentication is not enabled": "give-up/no-auth",
-    "etcdserver: permission denied": "give-up/permission",
+    "etcdserver: permission denied*": "give-up/permission",
     "etcdserver: requested lease not found": "give-up/lease",
     "etcdserver: mvcc: required revision has been compacted": "give-up/compacted",
     "grpc: received message *larger than max*": "split/bytes",
