@@ -257,7 +257,7 @@ def test_copies_reject_a_cluster_below_level_6(lab: Lab) -> None:
         lines += [f"relay t --to {to} --endpoints {source} {flags}" for flags in ["", "--reset oldest", "--wait-for 1"]]
     for line in lines:
         done = attempt(lab.holdfast, *line.split(), *TIMEOUT)
-        expect(f"{line} names the way", (done.returncode, "holdfast upgrade finish" in done.stderr), (1, True))
+        expect(f"{line} names the way", (done.returncode, "with this release" in done.stderr), (1, True))
     for member in [old, new]:
         expect("the keys are unchanged", (len(member.keys()), member.get("key")), (1, member.endpoint))
     etcd.put("still open")
