@@ -8,6 +8,8 @@ public struct MutationTable: WorkScheduler, Sendable {
     private var cached: Set<Int> = []
     /// The catches whose seed has yet to run without the mutation.
     private var unconfirmed: [Int: MutationRow.Result] = [:]
+    /// The seed at which a row's worker has stopped without a result.
+    private var passedOver: [Int: UInt64] = [:]
     /// Indexes of the decided rows, in the order of their decisions.
     public private(set) var decided: [Int] = []
 
@@ -40,7 +42,11 @@ public struct MutationTable: WorkScheduler, Sendable {
         guard let violation else { return true }
         guard report.hits > 0 else {
             // The lack of a mask can fail a run by itself. That says nothing, so the next seed is tried.
-            if order.mutation?.isUnmasked != true { decide(place, .failsAnyway(seed: seed, violation)) }
+            if order.mutation?.isUnmasked == true {
+                passedOver[place] = seed
+            } else {
+                decide(place, .failsAnyway(seed: seed, violation))
+            }
             return false
         }
         unconfirmed[place] = .caught(seed: seed, violation, hits: report.hits)
@@ -53,6 +59,7 @@ public struct MutationTable: WorkScheduler, Sendable {
     public mutating func ended(_ order: WorkerOrder, lost: RunReport?, rest: WorkerOrder?) {
         guard let place = order.row, rows[place].result == .open else { return }
         guard order.mutation == nil || unconfirmed[place] == nil else { return }
+        let next = passedOver.removeValue(forKey: place).map { $0 &+ 1 }
         if let lost, let violation = lost.violations.first {
             decide(place, .ended(seed: lost.seed, violation))
         } else if let rest {
@@ -60,6 +67,8 @@ public struct MutationTable: WorkScheduler, Sendable {
         } else if cached.remove(place) != nil {
             // At the end, so that the rows with a good seed have their results first.
             waiting.append(self.order(place, seeds: 0..<rows[place].budget))
+        } else if let next, next < rows[place].budget {
+            waiting.insert(self.order(place, seeds: next..<rows[place].budget), at: 0)
         } else {
             decide(place, rows[place].hits > 0 ? .missed(hits: rows[place].hits) : .unreached)
         }
