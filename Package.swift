@@ -22,6 +22,9 @@ let wholeModules: [SwiftSetting] =
             .when(configuration: .debug))
     ]
 
+/// Set by `run.py reach`: `simulate` then counts how often each line of the client and the commands runs.
+let countsLines = Context.environment["COUNT_LINES"] == "1"
+
 let strict: [SwiftSetting] =
     checks + wholeModules + [
         .swiftLanguageMode(.v6),
@@ -287,6 +290,13 @@ let simulation = inFolder(
             ]
         ).selfContained,
     ])
+
+if countsLines {
+    for target in client + commands {
+        target.swiftSettings?.append(.unsafeFlags(["-profile-generate", "-profile-coverage-mapping"]))
+    }
+    for target in simulation { target.linkerSettings?.append(.unsafeFlags(["-profile-generate"])) }
+}
 
 // MARK: `cluster` and `chaos`
 
