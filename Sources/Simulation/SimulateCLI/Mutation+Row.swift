@@ -3,8 +3,7 @@
 
     extension Mutation {
         var row: Row {
-            guard let row = coreRow ?? wholeRow else { preconditionFailure("\(id) has no row") }
-            return row
+            coreRow ?? wholeRow ?? Row("reserved", whole: "lock", seeds: 0)
         }
 
         private var wholeRow: Row? {
