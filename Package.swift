@@ -215,7 +215,7 @@ let commands = inFolder(
             "Mirroring",
             [
                 "Coordination", "EtcdAPI", "Holdfast", "HoldfastAPI", "LinuxSystem", "LiveMigration", "MVCC",
-                "Protobuf",
+                "Protobuf", "Bytes",
                 mutations,
             ]
         ).optimisedForSize,
@@ -233,7 +233,7 @@ let commands = inFolder(
             [
                 "Arguments", "BackupArchive", "Bytes", "ClientCommands", "Coordination", "EtcdFiles", "Forwarder",
                 "JSON",
-                "LinuxSystem", "MVCC", "Observability", "Raft", "Server", "ServerConfiguration", "Age",
+                "LinuxSystem", "MVCC", "Observability", "Raft", "Server", "ServerConfiguration", "Age", mutations,
             ]
         ).unoptimised,
         program("HoldfastCLI", ["ClientCommands", "LinuxSystem", "ServerCommands", "ServerConfiguration"])
@@ -276,7 +276,7 @@ let simulation = inFolder(
                 "BackupArchive", "Coordination", "Determinism", "EtcdAPI", "EtcdFiles", "Holdfast", "HoldfastAPI",
                 "LinuxSystem", "LiveMigration", "Mirroring", "MVCC", "Raft", "Server", "ServerConfiguration",
                 "Simulation", "WholeSimulation", "Workloads", "ClientCommands", "ClientCore", "Protobuf",
-                "ResponseChecks", "ServerCommands", "Bytes", "JSON", "ChildPrograms", "Age",
+                "ResponseChecks", "ServerCommands", "Bytes", "JSON", "ChildPrograms", "Age", "Observability",
             ]
         ).unoptimised,
         module(

@@ -12,7 +12,7 @@ struct Operator: Sendable {
 
     func play(_ plan: OperatorPlan, for time: Duration) async throws {
         switch plan {
-        case .nothing: try await world.injectFaults(for: time)
+        case .nothing, .makeMirror: try await world.injectFaults(for: time)
         case .backup: try await restoreBackups(within: time)
         case .archive: try await restoreMoment(within: time)
         case .mirror: try await takeOver(after: time, rebuildsFirstSite: false)

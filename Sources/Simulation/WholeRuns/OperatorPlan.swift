@@ -22,6 +22,8 @@ enum OperatorPlan: String, CaseIterable, Sendable {
     case relay
     /// The disk of a second cluster goes back to earlier copies.
     case setBack = "set-back"
+    /// `make-mirror` copies keys to a second cluster.
+    case makeMirror = "make-mirror"
 
     static func draw(for options: RunOptions) -> OperatorPlan {
         guard options.profile == .whole else { return .nothing }
@@ -40,7 +42,7 @@ enum OperatorPlan: String, CaseIterable, Sendable {
     }
 
     /// Whether the clients go on with another cluster.
-    var replacesCluster: Bool { ![.nothing, .upgrade, .fullStore, .relay, .setBack].contains(self) }
+    var replacesCluster: Bool { ![.nothing, .upgrade, .fullStore, .relay, .setBack, .makeMirror].contains(self) }
 
     var keepsUsers: Bool { !replacesCluster || self == .backup || self == .archive || self == .mirror }
 

@@ -41,7 +41,7 @@ struct RunComposition: Sendable {
         // Everything that clients hold rests on leases, and their workload costs little.
         let always: [WorkloadKind] =
             switch plan {
-            case .nothing, .upgrade, .fullStore, .relay, .setBack:
+            case .nothing, .upgrade, .fullStore, .relay, .setBack, .makeMirror:
                 options.profile == .minority ? [.availability] : [.lease]
             case .backup, .archive, .mirror: [.journal, .sequence]
             case .mirrorOfRebuiltSite, .migration: [.journal]
@@ -89,6 +89,7 @@ extension WholeRun {
         let workloads = WorkloadKind.simulated.filter { $0.percent > 0 } + [.lease]
         return [
             ("workloads", workloads.map(\.name)), ("plans", OperatorPlan.allCases.map(\.rawValue)),
+            ("scenarios", OperatorScenario.allCases.map(\.rawValue)),
             ("features", RunFeature.allCases.map(\.rawValue)),
             ("faults of a minority", MinorityFault.allCases.map(\.rawValue)),
         ]
