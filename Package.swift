@@ -264,7 +264,7 @@ let simulation = inFolder(
                 "Bytes", "CLinux", "Coordination", "CSimulation", "Determinism", "EtcdAPI", "Holdfast", "LinuxSystem",
                 "Observability", "Raft", "Replica", "Server", "ServerConfiguration", "Services", "Simulation",
                 "Storage",
-                "StorageTestKit", "PeerTransport",
+                "StorageTestKit", "PeerTransport", "ClientCore", "Protobuf",
             ]),
         module(
             "Workloads",

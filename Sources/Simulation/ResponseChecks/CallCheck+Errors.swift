@@ -20,7 +20,6 @@ extension CallCheck {
     func check(_ error: ObservedCall.Failure) throws {
         guard let history = window.history else { return }
         if let requestID, requestID.hasPrefix("c/") {
-            if !error.mayBeApplied { checker.notApplied.append((requestID, call.user ?? "", history)) }
             try require(
                 !(error.mayBeApplied && error.isOnlyAttempt && Self.rejections.contains(error.errorClass)), .k9,
                 "was rejected at its only attempt, but is said to be perhaps applied: \(error.message)")

@@ -15,6 +15,7 @@ final class CallCheck: CallObservation {
     private(set) var stream: (any StreamCheck)?
     /// As the log has it.
     private(set) var requestID: String?
+    var attempts = CallAttempts()
     private let close: () -> Void
 
     /// Reads that are linearizable unless their request says otherwise. Writes always are.
@@ -53,11 +54,10 @@ final class CallCheck: CallObservation {
 
     func ended(_ end: ObservedCall.End, requestID: String?) {
         close()
-        self.requestID = requestID.map {
-            $0.hasPrefix("c/") ? $0.split(separator: "/").prefix(3).joined(separator: "/") : $0
-        }
+        self.requestID = requestID.map(Self.loggedID)
         report {
             if try isSerializable() || requestID?.hasPrefix("u/") == true { window.isOpenEnded = true }
+            try checkAttempts(endingWith: end)
             switch end {
             case .response(let message, let isShortened): try check(message, isShortened: isShortened)
             case .error(let failure): try check(failure)
@@ -65,7 +65,7 @@ final class CallCheck: CallObservation {
         }
     }
 
-    private func report(_ body: () throws -> Void) {
+    func report(_ body: () throws -> Void) {
         guard let run = checker.run, !run.isCallerDead, window.history != nil else { return }
         do {
             try body()

@@ -27,6 +27,7 @@ package final class ResponseChecker: CallObserver, @unchecked Sendable {
     private var lastCall = 0
     /// Request IDs whose clients were told *not applied*, with their users.
     var notApplied: [(id: String, user: String, history: CommittedHistory)] = []
+    var attempts = Attempts()
 
     package init() {}
 
@@ -60,6 +61,7 @@ package final class ResponseChecker: CallObserver, @unchecked Sendable {
         for (id, user, history) in notApplied where history.requests[id, of: user]?.outcome.hasEffect == true {
             run?.violate(.k5, "request \(id) has failed as not applied, and is applied")
         }
+        if let finding = attempts.finding() { run?.violate(.k5, finding) }
     }
 }
 

@@ -33,8 +33,9 @@ struct Operator: Sendable {
 
     func sleep(for time: Duration) async throws { try await HoldfastClock().sleep(for: time) }
 
-    /// Stops the members. When this returns, the requests and sessions of all clients have ended.
+    /// Stops the members. When this returns, all requests that clients have sent, and their sessions, have ended.
     func loseCluster() async throws {
+        try await run.stopClientsAtPoints()
         run.setRecovering(true)
         world.stopCluster()
         try await sleep(for: try world.configuration().requestTimeout + .seconds(2))

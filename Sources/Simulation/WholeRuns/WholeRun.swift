@@ -24,6 +24,7 @@ package final class WholeRun: WorkloadSite {
     private let checker: ResponseChecker
     private let recovery = Guarded((isUnderWay: false, hasBegun: false))
     private let composition: RunComposition
+    private let releaseClients = Guarded<(@Sendable () -> Void)?>(nil)
     private let stopping = Guarded(false)
     private let random: Guarded<SplitMix64>
 
@@ -37,12 +38,14 @@ package final class WholeRun: WorkloadSite {
         features.flags += composition.compaction?.flags ?? []
         features.sliceMax = composition.sliceMax
         let checker = ResponseChecker()
-        let world = Instruments.$current.withValue(Instruments(observer: checker, sliceMax: composition.sliceMax)) {
+        let aimed = options.profile == .whole && options.has(.aimedFaults) ? AimedFaults { WorkloadMix.current } : nil
+        let instruments = Instruments(observer: checker, faults: aimed, sliceMax: composition.sliceMax)
+        let world = Instruments.$current.withValue(instruments) {
             WholeWorld(options, features: features, hasModels: true, listener: listener, recorder: recorder) {
                 try await WholeRun($0, composition, checker).play()
             }
         }
-        checker.run = world
+        (checker.run, world.aimedFaults) = (world, aimed)
         return withExtendedLifetime(world) { world.execute() }
     }
 
@@ -55,7 +58,16 @@ package final class WholeRun: WorkloadSite {
 
     private var isMinorityRun: Bool { world.options.profile == .minority }
 
-    func setRecovering(_ isUnderWay: Bool) { recovery.change { $0 = (isUnderWay, true) } }
+    func setRecovering(_ isUnderWay: Bool) {
+        recovery.change { $0 = (isUnderWay, true) }
+        if !isUnderWay { releaseClients.change { $0.take() }?() }
+    }
+
+    /// The clients wait at points of their calls until the next recovery has ended.
+    func stopClientsAtPoints() async throws {
+        let release = try await world.stopClientsAtPoints(seed: random.change { $0.next() })
+        releaseClients.change { $0 = release }
+    }
 
     /// Draws a decision of the operator.
     func choose(below bound: Int) -> Int { random.change { $0.draw(below: bound) } }

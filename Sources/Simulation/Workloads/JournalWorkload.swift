@@ -7,6 +7,8 @@ package final class JournalWorkload: Workload {
     private struct Record {
         var sentAt: Duration
         var acknowledged: (at: Duration, revision: Revision)?
+        /// Whether its call has not returned. Its task may be paused, and send it to the next history.
+        var isOpen = true
     }
 
     private struct History {
@@ -46,10 +48,11 @@ package final class JournalWorkload: Workload {
                 histories[histories.count - 1].records.append((number, Record(sentAt: host.now)))
                 return (histories.count - 1, histories[histories.count - 1].records.count - 1)
             }
+            defer { histories.change { $0[history].records[place].record.isOpen = false } }
             let outcome = try await worker.client.transaction {
                 $0.then { for key in Self.keys(of: number) { $0.put(key, "") } }
             }
-            guard case .succeeded(let revision, _) = outcome else { return }
+            guard case .succeeded(let revision, _) = outcome, history == histories.value.count - 1 else { return }
             histories.change { $0[history].records[place].record.acknowledged = (host.now, revision) }
             host.log("wrote record \(number) at revision \(revision)")
         }
@@ -85,7 +88,10 @@ package final class JournalWorkload: Workload {
 
     package func goOn(with copy: RecoveredCopy?) {
         let keys = copy?.keys.keys.filter { $0.bytes.starts(with: "journal/".utf8) } ?? []
-        histories.change { $0.append(History(inherited: Set(keys))) }
+        histories.change { histories in
+            let open = histories[histories.count - 1].records.filter(\.record.isOpen)
+            histories.append(History(inherited: Set(keys), records: open))
+        }
     }
 
     package func unfinished(_ client: HoldfastClient) async throws -> (Promise, String)? {

@@ -2,12 +2,16 @@ package import Holdfast
 
 /// Workloads that run beside each other in all client processes.
 package struct WorkloadMix: Sendable {
+    /// The name of the workload to which the task belongs; empty for none.
+    @TaskLocal package static var current = ""
+
     private let site: any WorkloadSite
+    private let names: [String]
     private let hosts: [WorkloadHost]
     private let workloads: [any Workload]
 
     package init(of kinds: [WorkloadKind], _ site: any WorkloadSite) {
-        self.site = site
+        (self.site, names) = (site, kinds.map(\.name))
         hosts = kinds.map { WorkloadHost(site, for: $0) }
         workloads = zip(kinds, hosts).map { $0.type.init($1) }
     }
@@ -34,10 +38,11 @@ package struct WorkloadMix: Sendable {
 
     private func work(as name: String, _ client: HoldfastClient, root: HoldfastClient) async throws {
         try await together(
-            zip(workloads, hosts).map { workload, host in
+            workloads.indices.map { place in
+                let (workload, host, kind) = (workloads[place], hosts[place], names[place])
                 let own = type(of: workload).needsRoot ? root : client
                 let worker = Worker(name, own, root: root, seed: UInt64(host.choose(below: .max)), host: host)
-                return { try await Self.keepRunning(workload, worker) }
+                return { try await Self.$current.withValue(kind) { try await Self.keepRunning(workload, worker) } }
             })
     }
 

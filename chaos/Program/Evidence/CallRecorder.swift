@@ -23,6 +23,10 @@ private final class RecordedCall: CallObservation {
         (self.call, self.owner, start) = (call, owner, owner.context.recorder.now)
     }
 
+    func beganAttempt(requestID: String?) {}
+
+    func endedAttempt(_ end: CallEnd) {}
+
     func received(_ message: [UInt8]) { isStream = true }
 
     func ended(_ end: ObservedCall.End, requestID: String?) {

@@ -8,6 +8,12 @@ package protocol CallObserver: Sendable {
 }
 
 package protocol CallObservation: AnyObject {
+    /// - Parameter requestID: as in the metadata `holdfast-request-id`.
+    func beganAttempt(requestID: String?)
+
+    /// Not called for an attempt that the client has given up.
+    func endedAttempt(_ end: CallEnd)
+
     /// A message of a stream.
     func received(_ message: [UInt8])
 

@@ -1,3 +1,5 @@
+internal import Bytes
+
 /// Numbers a client's writes, so that the cluster executes a retried write only once.
 ///
 /// The cluster caches the result of each write. With each new write the client acknowledges all numbers below the lowest one whose outcome
@@ -28,6 +30,8 @@ public struct RequestSequence: Sendable {
         }
         last += 1
         numbers.append(.wanted)
+        invariant(numbers.count <= spanMax, "the cluster keeps the results of all open writes")
+        invariant(numbers.first != .settled, "a known outcome is acknowledged")
         let acknowledged = last - UInt64(numbers.count)
         return (last, "c/\(client)/\(last)" + (acknowledged > 0 ? "/\(acknowledged)" : ""))
     }

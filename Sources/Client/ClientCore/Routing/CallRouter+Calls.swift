@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Determinism
 
 extension CallRouter {
@@ -14,6 +15,8 @@ extension CallRouter {
             calls[ticket]?.waitsUntil = until
             return queue(ticket)
         }
+        invariant(!call.isUnderWay, "a call is at one member at a time")
+        invariant(call.plan.isRepeatable || !call.mayBeApplied, "a call that may be applied twice is not sent again")
         (call.member, call.sentAt, call.isUnderWay) = (member, now, true)
         call.attempts += 1
         call.patience = patience(of: call, at: member, now)
@@ -105,6 +108,7 @@ extension CallRouter {
 
     mutating func ended(_ ticket: RoutedCallID, _ end: CallEnd, _ now: Instant, _ effects: inout [Effect]) {
         guard var call = calls[ticket], call.isUnderWay, let member = call.member else { return }
+        invariant(members[member.index].callCount > 0, "a member counts the calls that it has")
         let isRetried: Bool
         var isImmediate = call.attempts == 1 && members.count(where: \.isReady) > 1
         switch end {

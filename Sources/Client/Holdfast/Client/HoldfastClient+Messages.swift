@@ -40,10 +40,9 @@ extension HoldfastClient {
         ignoresAlarm: Bool = false, within timeout: Duration? = nil, _ receive: ([UInt8]) throws -> Void
     ) async throws {
         let time = try await runtime.awaitRun(within: timeout ?? configuration.requestTimeout)
-        let inbox = StreamInbox()
         var request = CallRequest(method: .snapshot, message: [], timeout: time)
         if ignoresAlarm { request.fields = [("holdfast-ignore-alarm", "1")] }
-        let ticket = runtime.open(request, into: inbox)
+        let (ticket, inbox) = runtime.open(request)
         defer { runtime.withdraw(ticket) }
         // etcd reports 0 remaining bytes with the last piece of the database, and again with the hash that follows it.
         var ends = 0

@@ -28,6 +28,8 @@ struct CallRequest: Sendable {
     /// Additional request metadata.
     var fields: [(name: String, value: String)] = []
     var grants = FencingContext.current
+    /// Nil outside the simulation.
+    var faults: (any CallFaults)?
 }
 
 /// The result of a call that succeeded.

@@ -299,6 +299,7 @@ final class Channel: ConnectionHandler {
                 call.result = [UInt8](message)
                 return
             }
+            if call.request.faults?.isCut(at: .response([UInt8](message))) == true { return engine.cut(call) }
             call.hasStreamed = true
             call.observation?.received([UInt8](message))
             if inbox.put([UInt8](message)) { grpc.pause(id) }
@@ -368,6 +369,12 @@ final class Channel: ConnectionHandler {
             engine.feed(.received(term: term))
         }
         let end = CallEnd(status, reach, trailers: trailers, hasID: call.hasID)
+        call.observation?.endedAttempt(end)
+        if let faults = call.request.faults, end == .responded, let response = call.result,
+            faults.isCut(at: .response(response))
+        {
+            return engine.cut(call)
+        }
         if case .declined = end { call.attempts -= 1 }
         engine.feed(.ended(call.ticket, end))
     }

@@ -147,6 +147,11 @@ final class ClientRuntime: Sendable {
     ) async throws(HoldfastError) -> CallResponse {
         var request = request
         if isUnstarted { request.timeout = try await awaitRun(within: request.timeout) }
+        if request.faults == nil,
+            let faults = configuration.instruments.faults?.faults(of: request.method, request.message)
+        {
+            return try await send(request, isFinal: isFinal, first: first, with: faults)
+        }
         let (ticket, sent) = (newTicket(), request)
         guard !isFinal else { return try await wait(for: ticket, sent, Cancellation(), first).mapError(withRole).get() }
         let cancellation = Cancellation()
@@ -159,6 +164,24 @@ final class ClientRuntime: Sendable {
         return try result.mapError(withRole).get()
     }
 
+    @_optimize(none)
+    private func send(
+        _ request: CallRequest, isFinal: Bool, first: @escaping @Sendable (CallResponse, Engine) -> Void,
+        with faults: any CallFaults
+    ) async throws(HoldfastError) -> CallResponse {
+        var request = request
+        request.faults = faults
+        await faults.wait(at: .request)
+        do throws(HoldfastError) {
+            let response = try await send(request, isFinal: isFinal, first: first)
+            await faults.wait(at: .response(response.message))
+            return response
+        } catch {
+            await faults.wait(at: .error)
+            throw error
+        }
+    }
+
     private func withRole(_ error: HoldfastError) -> HoldfastError {
         var error = error
         error.clusterRole = configuration.clusterRole
@@ -166,16 +189,18 @@ final class ClientRuntime: Sendable {
     }
 
     /// Opens a stream. Its messages and its end are put into the inbox.
-    func open(_ request: CallRequest, into inbox: StreamInbox) -> RoutedCallID {
-        let ticket = newTicket()
-        post { engine in
+    func open(_ request: CallRequest) -> (ticket: RoutedCallID, inbox: StreamInbox) {
+        var request = request
+        request.faults = configuration.instruments.faults?.faults(of: request.method, request.message)
+        let (ticket, inbox) = (newTicket(), StreamInbox(faults: request.faults))
+        post { [request] engine in
             guard let engine else { return inbox.finish(self.stopped) }
             engine.begin(
                 PendingCall(ticket, request, inbox: inbox) { result in
                     if case .failure(let error) = result { inbox.finish(error) }
                 })
         }
-        return ticket
+        return (ticket, inbox)
     }
 
     func reportStates(to reader: AsyncStream<ConnectionState>.Continuation) {

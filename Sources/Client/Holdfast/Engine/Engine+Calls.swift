@@ -2,6 +2,7 @@
     internal import Mutations
 #endif
 
+internal import Bytes
 internal import ClientCore
 internal import Determinism
 internal import EtcdAPI
@@ -44,18 +45,26 @@ extension Engine {
     func beginOwn(_ request: CallRequest, _ deliver: @escaping (CallResult) -> Void) -> RoutedCallID {
         lastOwnTicket += 1
         let ticket = RoutedCallID(number: lastOwnTicket)
+        var request = request
+        request.faults = configuration.instruments.faults?.faults(of: request.method, request.message)
         begin(PendingCall(ticket, request, deliver))
         return ticket
     }
 
     private func route(_ call: PendingCall) {
         let request = call.request
+        invariant(call.id == nil || request.namedID == nil, "a write has one request ID")
         let plan = CallPolicy(
             aim: request.prefersLeader || (request.isWrite && !login.usesLeaseToken(request.method))
                 ? .leader : .anyone,
             isRepeatable: request.isRepeatable || call.hasID,
             isStream: call.inbox != nil || !configuration.retries, attemptFor: request.attemptFor,
             deadline: call.deadline)
+        #if Mutations
+            if !plan.isRepeatable, !plan.isStream, hasMutation(.z621) {
+                return feed(.call(call.ticket, CallPolicy(isRepeatable: true, deadline: call.deadline)))
+            }
+        #endif
         feed(.call(call.ticket, plan))
     }
 
@@ -99,21 +108,30 @@ extension Engine {
         (call.token, call.patience) = (login.token(for: call.request.method), patience)
         if call.attempts == 0 { call.sentAt = configuration.time.now }
         call.attempts += 1
+        invariant(call.place == nil, "a call has one attempt at a time")
+        call.observation?.beganAttempt(requestID: call.idText)
+        if call.request.faults?.isCut(at: .request) == true { return cut(call) }
         if channels[endpoint.index]?.start(call, within: time) != true { wasNotSent(call) }
     }
 
     /// Ends an attempt at a member that is sick, because another one is better.
     func abort(_ ticket: RoutedCallID) {
-        guard let call = calls[ticket], let (channel, attempt) = call.place.take() else { return }
-        channel.cancel(attempt)
-        (call.result, call.end) = (nil, (Status(.unavailable, "the member is slow, or does not serve"), Metadata()))
-        feed(.ended(ticket, .failed(isPassing: true, .unknown)))
+        guard let call = calls[ticket], call.place != nil else { return }
+        cut(call, because: "the member is slow, or does not serve")
+    }
+
+    /// Ends an attempt whose effect is unknown.
+    func cut(_ call: PendingCall, because reason: String = "the connection was cut") {
+        if let (channel, attempt) = call.place.take() { channel.cancel(attempt) }
+        (call.result, call.end) = (nil, (Status(.unavailable, reason), Metadata()))
+        feed(.ended(call.ticket, .failed(isPassing: true, .unknown)))
     }
 
     /// Ends an attempt that its connection did not take.
     func wasNotSent(_ call: PendingCall) {
         (call.place, call.attempts) = (nil, call.attempts - 1)
         call.end = (Status(.unavailable, "the connection accepts no further requests"), Metadata())
+        call.observation?.endedAttempt(.failed(isPassing: true, .notApplied))
         feed(.ended(call.ticket, .failed(isPassing: true, .notApplied)))
     }
 

@@ -6,11 +6,12 @@ package struct Instruments: Sendable {
     @TaskLocal package static var current = Instruments()
 
     package let observer: (any CallObserver)?
+    let faults: (any CallFaultSource)?
     private let sliceMax: Int
 
     /// - Parameter sliceMax: lowers the sizes of pages and batches, so that few keys make many.
-    package init(observer: (any CallObserver)? = nil, sliceMax: Int = .max) {
-        (self.observer, self.sliceMax) = (observer, sliceMax)
+    package init(observer: (any CallObserver)? = nil, faults: (any CallFaultSource)? = nil, sliceMax: Int = .max) {
+        (self.observer, self.faults, self.sliceMax) = (observer, faults, sliceMax)
     }
 
     func slice(_ usual: Int) -> Int { min(usual, sliceMax) }

@@ -2,6 +2,7 @@
     internal import Mutations
 #endif
 
+internal import Bytes
 internal import ClientCore
 internal import EtcdAPI
 internal import HoldfastAPI
@@ -41,6 +42,7 @@ struct RequestIDAllocator {
     }
 
     mutating func number(_ call: PendingCall) -> Response {
+        invariant(call.id == nil, "a write keeps its request ID")
         switch state {
         case .unsupported: return .unsupported
         case .open(var numbers):

@@ -209,9 +209,8 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
         // Makes a member without a leader end the stream, instead of sending nothing.
         request.fields = [("hasleader", "true")] + fields
         request.sendsMore = Course.sendsMore
-        let inbox = StreamInbox()
-        let ticket = runtime.open(request, into: inbox)
-        state.withLock { $0.stream = (ticket, inbox) }
+        let stream = runtime.open(request)
+        state.withLock { $0.stream = stream }
     }
 
     private static func decode(_ message: [UInt8]) throws(HoldfastError) -> Course.Response {

@@ -1,3 +1,4 @@
+internal import ClientCore
 internal import Synchronization
 
 /// Passes the messages of a stream from the client's thread to the task that reads them.
@@ -17,6 +18,9 @@ final class StreamInbox: Sendable {
     }
 
     private let contents = Mutex(Contents())
+    private let faults: (any CallFaults)?
+
+    init(faults: (any CallFaults)?) { self.faults = faults }
 
     /// Whether a member has begun its response.
     var wasAccepted: Bool { contents.withLock { $0.wasAccepted } }
@@ -73,7 +77,10 @@ final class StreamInbox: Sendable {
     /// Returns the next message, and whether a paused stream can resume. After the last message, throws the error that ended the stream.
     func next() async throws(HoldfastError) -> (message: [UInt8], mayResume: Bool) {
         while true {
-            if let next = try takeNext() { return next }
+            if let next = try takeNext() {
+                await faults?.wait(at: .response(next.message))
+                return next
+            }
             await change()
         }
     }

@@ -29,6 +29,7 @@ extension FaultKind: CustomStringConvertible {
         case .pauseClients(let target): "pause \(target.amongClients)"
         case .isolateClients(let target): "cut \(target.amongClients) off"
         case .delayClients(let target): "slow responses to \(target.amongClients), then none"
+        case .aimed(let effect): "\(effect) at points of calls"
         case .drift(let target, let drift): "clock of \(target): \(Self.text(drift))"
         case .suspend(let target): "suspend \(target)"
         case .flushFails(let target): "failing flush of \(target)"

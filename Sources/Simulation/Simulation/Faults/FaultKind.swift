@@ -66,6 +66,20 @@ package enum TriggeredFault: UInt8, Hashable {
     static let ofProcesses: [TriggeredFault] = [.losesPower, .stops, .isIsolated, .isPaused, .receiverLosesPower]
 }
 
+/// What happens at a point of a client's call.
+package enum AimedEffect: UInt8, CaseIterable, Hashable {
+    /// A request, a response or the rest of a stream is lost, and perhaps the next requests.
+    case cut
+    /// The task of the call does not run for a moment.
+    case pause
+    /// It does not run until the session of its workload is lost.
+    case sessionLoss
+    /// The process is killed or frozen, or its requests arrive late.
+    case crash
+    /// The task does not run until the operator has restored the cluster. It is in no plan.
+    case restore
+}
+
 /// A kind of fault.
 package enum FaultKind: Hashable {
     // Network.
@@ -118,6 +132,8 @@ package enum FaultKind: Hashable {
     case isolateClients(Target)
     /// Responses reach the clients late, and then nothing does.
     case delayClients(Target)
+    /// Hits points of the calls that clients make meanwhile.
+    case aimed(AimedEffect)
 
     // Clocks.
     case drift(Target, Drift)
@@ -177,7 +193,7 @@ package enum FaultKind: Hashable {
             .leaseScenario, .missedElection, .isolateClients, .delayClients, .slowNetwork:
             .network
         case .stop, .losePower, .losePowerWithin, .crashLoop, .pause, .slow, .depart, .reconfigure, .trigger,
-            .killClients, .pauseClients:
+            .killClients, .pauseClients, .aimed:
             .process
         case .drift, .suspend: .clock
         case .flushFails, .writeFails, .full, .slowDisk, .stall: .disk

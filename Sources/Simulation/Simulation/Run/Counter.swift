@@ -28,6 +28,9 @@ public enum Counter: UInt8, CaseIterable, Hashable, Sendable {
     // Injected faults, by class.
     case networkFaults, processFaults, clockFaults, diskFaults, damageFaults, membershipFaults, loadFaults
 
+    /// Points of calls that a fault has hit.
+    case aimedFaults
+
     /// The name in reports.
     public var name: String { String(describing: self) }
 

@@ -45,6 +45,8 @@ package enum RunFeature: String, CaseIterable, Sendable {
     case outage
     /// Members that are stopped get SIGTERM first, some while their disk hangs.
     case orderlyStops = "orderly-stops"
+    /// Faults at points of the calls of clients.
+    case aimedFaults = "aimed-faults"
     case slowResponses = "slow-responses"
     /// Links between members often close because of a damaged frame, which loses what is on its way. Only with a focus.
     case damagedFrames = "damaged-frames"
@@ -58,6 +60,7 @@ package enum RunFeature: String, CaseIterable, Sendable {
 
     fileprivate var percent: Int {
         switch self {
+        case .aimedFaults: 65
         case .shortTokens, .smallSlices, .orderlyStops, .encryptedBackups: 50
         case .smallRequests, .outage, .slowResponses, .forcedCluster, .busyFirstCopy, .lastResort: 33
         case .authentication, .fewClientIDs: 25

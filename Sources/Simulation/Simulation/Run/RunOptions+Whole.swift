@@ -46,7 +46,21 @@ extension RunOptions {
         // TCP repeats no request.
         let scenarios = LeaderLeaseScenario.allCases.filter { $0 != .oldRequest }.map(FaultKind.leaseScenario)
         if replica.pledgesVote { for _ in 0..<2 { add(scenarios, seconds: 4...6, &random) } }
+        if has(.aimedFaults) { addAimedFaults() }
         numberPlan()
+    }
+
+    /// They begin with the quarters of the run, because the operator restores a cluster between two of those.
+    private mutating func addAimedFaults() {
+        var random = stream(named: "aims")
+        let all = AimedEffect.allCases.filter { $0 != .restore }
+        let (effects, length) = (random.shuffled(all).prefix(random.within(1...all.count)), faultNanoseconds / 4)
+        for begins in (0..<4).map({ FaultPlan.firstNanoseconds + $0 * length }) where random.draw(below: 4) > 0 {
+            for effect in effects {
+                plan.append(
+                    PlannedFault(kind: .aimed(effect), begins: begins, ends: begins + length, seed: random.next()))
+            }
+        }
     }
 
     private mutating func add(_ kinds: [FaultKind], seconds: ClosedRange<UInt64>, _ random: inout SplitMix64) {

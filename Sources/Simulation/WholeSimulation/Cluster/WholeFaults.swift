@@ -255,6 +255,8 @@ final class WholeFaults {
                 hold(member, fault).kill()
                 member.features.drawSnapshotLimits(&fault.chance)
             }
+        case .aimed(let effect):
+            if let aimed = world.aimedFaults { fault.cleanups.append(aimed.begin(effect, seed: fault.planned.seed)) }
         case .trigger(let point, let effect): triggers.append((fault, point, effect))
         case .drift(let target, let drift):
             for member in members(target, fault) { member.machine.clock.setDrift(drift, at: kernel.now) }

@@ -16,6 +16,8 @@ package final class WholeWorld: @unchecked Sendable {
     package var keepsDisks = false
     /// Whether faults of the network also hit the links of the second site.
     package var disturbsSecondSite = false
+    /// Nil if the clients do not report the points of their calls.
+    package var aimedFaults: AimedFaults? { didSet { aimedFaults?.world = self } }
     /// How much of the planned time of faults has passed.
     package private(set) var faultNanoseconds: UInt64 = 0
 
@@ -198,7 +200,9 @@ package final class WholeWorld: @unchecked Sendable {
 
     package var isInjectingFaults: Bool { deadline == nil }
 
-    package var pausesOfCaller: Int { kernel.process?.timesPaused ?? 0 }
+    package var pausesOfCaller: Int {
+        kernel.process.map { $0.timesPaused + (aimedFaults?.pauses(in: $0) ?? 0) } ?? 0
+    }
 
     /// Since when no fault has been active, every member has been up, and no connection has waited for a retransmission.
     package var calmSince: Duration? {

@@ -1,0 +1,71 @@
+internal import ClientCore
+internal import Coordination
+internal import EtcdAPI
+internal import HoldfastAPI
+internal import Simulation
+
+/// What the attempts of one call have done.
+struct CallAttempts {
+    /// Those with a request ID that the cluster has issued.
+    fileprivate(set) var withID: [(id: String, attempt: Attempts.Attempt)] = []
+    /// The request ID of the attempt that is under way.
+    fileprivate var currentID: String?
+    /// The request IDs of those that a member has executed, also if the client has not got the response.
+    fileprivate var executed: [String?] = []
+}
+
+/// K5 and K6: the result of a call agrees with all of its attempts.
+extension CallCheck {
+    /// A second execution of these has a second effect.
+    private static let unrepeatable: [AnyMethod] = [.kvPut, .topicsPublish, .uniqueAllocate]
+
+    /// As the log has it.
+    static func loggedID(_ id: String) -> String {
+        id.hasPrefix("c/") ? id.split(separator: "/").prefix(3).joined(separator: "/") : id
+    }
+
+    func beganAttempt(requestID: String?) {
+        attempts.currentID = requestID.map(Self.loggedID)
+        guard let id = attempts.currentID, id.hasPrefix("c/"), let history = checker.run?.history(at: call.endpoints)
+        else { return }
+        attempts.withID.append((id, checker.attempts.begin(id, of: call.user ?? "", in: history)))
+    }
+
+    func endedAttempt(_ end: CallEnd) {
+        let (id, own) = (attempts.currentID, attempts.withID.filter { $0.id == attempts.currentID }.map(\.attempt))
+        switch end {
+        case .responded:
+            report {
+                try require(
+                    try !attempts.executed.contains { $0 == nil || $0 != id } || !hasEffectEachTime(), .k6,
+                    "is executed twice, with the request IDs \(attempts.executed + [id])")
+            }
+            attempts.executed.append(id)
+        case .failed(_, .noneApplied): for attempt in own { attempt.isSaidNotApplied = true }
+        case .failed(_, .notApplied), .declined, .unfit: own.last?.isSaidNotApplied = true
+        case .failed(_, .unknown): break
+        }
+    }
+
+    func checkAttempts(endingWith end: ObservedCall.End) throws {
+        let ids = attempts.withID.map(\.id).reduce(into: [String]()) { if $0.last != $1 { $0.append($1) } }
+        // A client takes another ID only if the cluster has not applied the write.
+        var unapplied = ids.dropLast()
+        if case .error(let failure) = end, !failure.mayBeApplied {
+            try require(
+                try attempts.executed.isEmpty || !hasEffectEachTime(), .k5,
+                "is executed, and fails as not applied: \(failure.message)")
+            unapplied = ids[...]
+        }
+        guard let history = window.history else { return }
+        checker.notApplied += unapplied.map { ($0, call.user ?? "", history) }
+    }
+
+    private func hasEffectEachTime() throws -> Bool {
+        guard case .txn(let transaction) = try operation()?.request else {
+            return Self.unrepeatable.contains(call.method)
+        }
+        return transaction.compares.isEmpty
+            && transaction.success.contains { if case .put = $0.request { true } else { false } }
+    }
+}
