@@ -74,6 +74,9 @@ PARTS = [
     Part("new-seeds", script("faults/new_seeds.py"), ON_DEMAND, COMPUTES, after=["simulate-build"], minutes=60),
     Part("mutations", [with_mutations("simulate"), "mutations", "--fast"], load=COMPUTES, minutes=120,
          after=["mutations-simulate"]),
+    Part("reach-build", ["env", "COUNT_LINES=1", "swift", "build", "-c", "release", "--scratch-path", ".build/reach",
+                         "--product", "simulate"], ON_DEMAND, COMPUTES, minutes=90),
+    Part("reach", script("faults/reach.py"), load=COMPUTES, after=["reach-build"], minutes=120),
     Part("fuzz", script("faults/fuzz"), load=COMPUTES, minutes=60),
 
     Part("applications", tests("applications/applications.py"), GATE, after=RELEASE),

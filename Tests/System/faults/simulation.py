@@ -22,9 +22,8 @@ def test_thousand_seeds(_: Lab) -> None:
 
 def test_whole_runs(_: Lab) -> None:
     """Some seeds run in two processes, which finds code that depends on the order of a dictionary."""
-    for seeds, twice in [("0..<20", "all"), ("20..<200", "none")]:
-        run = subprocess.run([SIMULATE, "--profile", "whole", "--seeds", seeds, "--twice", twice])
-        expect(f"whole runs {seeds} pass", run.returncode, 0)
+    run = subprocess.run([SIMULATE, "--profile", "whole", "--seeds", "0..<20", "--twice", "all"])
+    expect("the first whole runs pass; the part `reach` runs more", run.returncode, 0)
 
 
 def test_minority_runs(_: Lab) -> None:
