@@ -1,3 +1,8 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import Bytes
 public import EtcdAPI
 
 /// The position of a watch.
@@ -52,10 +57,16 @@ public struct WatchProgress: StreamProgress {
     public mutating func skip(through revision: Int64) { (next, current) = (revision + 1, min(current, revision)) }
 
     public mutating func begin() -> WatchRequest {
+        #if Mutations
+            let kept = !parts.isEmpty && hasMutation(.z600) ? parts : []
+            defer { parts = kept }
+        #endif
         parts = []
         var create = WatchCreateRequest(key: key, rangeEnd: rangeEnd)
         create.startRevision = next
         if resumesEarlier, next > 1 { (create.startRevision, current) = (next - 1, max(current, next - 1)) }
+        invariant(create.startRevision <= next, "a watch resumes without a gap")
+        invariant(create.startRevision == next || current >= next - 1, "a watch drops the events that it gets again")
         create.prevKV = withPrevious
         // Progress notifications advance the position of idle watches. Otherwise compaction could overtake it.
         create.progressNotify = true
@@ -92,6 +103,7 @@ public struct WatchProgress: StreamProgress {
             next = revision + 1
             return .changes([], through: revision)
         }
+        invariant(!response.fragment, "only the last fragment completes a revision")
         defer { parts = [] }
         next = last + 1
         return .changes(parts, through: last)

@@ -2,6 +2,7 @@
     internal import Mutations
 #endif
 
+internal import Bytes
 internal import LinuxSystem
 internal import Synchronization
 
@@ -72,6 +73,11 @@ public final class KeyCache: Sendable {
             }
         #endif
         guard old.isFromFile || old.changes > 0 else { return [] }
+        #if Mutations
+            if !gone.isEmpty, hasMutation(.z605) {
+                return snapshot.content.filter { old.keys[$0.key] != $0 }.map { .put($0, previous: nil) }
+            }
+        #endif
         return old.keys.keys.filter { keys[$0] == nil }.sorted().map {
             .deleted($0, at: snapshot.revision, previous: nil)
         }
@@ -80,6 +86,7 @@ public final class KeyCache: Sendable {
 
     func take(_ batch: WatchEventBatch) {
         contents.withLock { contents in
+            invariant(!contents.isFromFile, "the keys of a file are read again before a change is applied")
             for change in batch.events {
                 switch change {
                 case .put(let keyValue, _): contents.keys[keyValue.key] = keyValue

@@ -1,3 +1,4 @@
+internal import Bytes
 internal import EtcdAPI
 internal import Protobuf
 
@@ -67,6 +68,8 @@ struct KeyPrefix {
         // A zero byte stands for the empty key, except as a key or a prefix of its own.
         start = start == [0] && !end.isEmpty && end != [1] ? bytes : bytes + start
         if !end.isEmpty { end = isOpen ? KeyRange.prefix(Key(bytes)).end : bytes + end }
+        invariant(contains(start), "a range of a client begins within its prefix")
+        invariant(isOpen || end.isEmpty || contains(end), "a range of a client ends within its prefix")
     }
 
     func remove(from key: inout [UInt8]) { if key.starts(with: bytes) { key.removeFirst(bytes.count) } }

@@ -2,6 +2,7 @@
     internal import Mutations
 #endif
 
+internal import Bytes
 internal import EtcdAPI
 internal import Protobuf
 
@@ -85,10 +86,18 @@ extension HoldfastClient {
             return ResponseOp(response: .range(response))
         case (.put(let put), .put(var response)):
             seen += 1
+            invariant(seen <= changes, "each change of a write is counted once")
+            #if Mutations
+                if put.prevKV, hasMutation(.z604) {
+                    response.prevKV = try await keys(RangeRequest(key: put.key), at: revision).first
+                    return ResponseOp(response: .put(response))
+                }
+            #endif
             if put.prevKV { response.prevKV = try await keys(RangeRequest(key: put.key), at: revision - 1).first }
             return ResponseOp(response: .put(response))
         case (.deleteRange(let deletion), .deleteRange(var response)):
             seen += first.changes
+            invariant(seen <= changes, "each change of a write is counted once")
             guard deletion.prevKV, response.deleted > 0 else { return first }
             let range = RangeRequest(key: deletion.key, rangeEnd: deletion.rangeEnd)
             response.prevKVs = try await keys(range, at: revision - 1, count: response.deleted)

@@ -2,6 +2,7 @@
     internal import Mutations
 #endif
 
+internal import Bytes
 internal import LinuxSystem
 
 extension ChangeFeed {
@@ -101,6 +102,7 @@ extension ChangeFeed {
                     try await whenThereIsRoom(isFinal: isFinal) { () throws(HoldfastError) in try await commit(snapshot)
                     }
                 }
+                invariant(!isRebuilding, "no change is applied to half a rebuild")
                 try await withChanges { changes in
                     while true {
                         try await process(changes.next(checksPosition: true), of: changes, isFinal: isFinal, apply)
@@ -160,6 +162,7 @@ extension ChangeFeed {
         var (rest, size) = (batch.events[...], batch.events.count)
         repeat {
             let part = rest.part(atMost: size)
+            invariant(part.count <= size, "a part has at most the events that may fit into a commit")
             let next = rest.dropFirst(part.count).first?.revision
             // The revision up to which all changes are processed afterwards.
             let complete = next.map { Revision($0.number - 1) } ?? batch.revision
@@ -186,6 +189,7 @@ extension ChangeFeed {
                     if hasMutation(.largeRevisionEndsFeed) { throw error }
                 #endif
                 size = min(part.count / 2, FeedChanges.eventsMax)
+                invariant(0 < size && size < part.count, "a part that was too large is tried again with fewer events")
             }
         } while !rest.isEmpty
     }

@@ -2,6 +2,7 @@
     internal import Mutations
 #endif
 
+internal import Bytes
 internal import EtcdAPI
 internal import HoldfastAPI
 internal import Synchronization
@@ -159,6 +160,7 @@ public struct ChangeFeed: Sendable {
         let (derived, keys) = (client.addingPrefix(to: own.request).success, client.absolute(range))
         var value = FeedPosition(position.number, start: keys.start, end: keys.end)
         (value.events, value.history) = (events, before.history)
+        invariant(events == 0 || before.position != nil, "a feed begins with a whole revision")
         let outcome = try await client.withoutPrefix.transaction {
             $0.when(.revision(key, equals: before.written))
             $0.then {
@@ -219,6 +221,10 @@ extension HoldfastClient {
 extension Transaction.Operations {
     /// A batch may change a key several times, and so may what is derived from it. A transaction cannot.
     fileprivate mutating func keepLastWriteOfEachKey() {
+        #if Mutations
+            let isReversed = requests.count > 1 && hasMutation(.z602)
+            if isReversed { requests.reverse() }
+        #endif
         var written: Set<[UInt8]> = []
         requests = requests.reversed().filter { operation in
             switch operation.request {

@@ -2,6 +2,7 @@
     internal import Mutations
 #endif
 
+internal import Bytes
 internal import HoldfastAPI
 internal import Synchronization
 
@@ -54,6 +55,7 @@ public final class FeedChanges: AsyncSequence, Sendable {
         if let history, history.hasID { before.history = history.time.history }
         let events = count + (before.position == revision ? before.events : 0)
         let after = try await feed.move(to: revision, events: events, in: history, from: before, build)
+        invariant(after.position == revision && after.events >= count, "the position is that of the last commit")
         stored.withLock { $0 = after }
     }
 
@@ -143,6 +145,7 @@ public final class FeedChanges: AsyncSequence, Sendable {
         mutating func take(atMost count: Int) -> WatchEventBatch {
             let taken = waiting.wholeRevisions(atMost: count)
             waiting = waiting.dropFirst(taken.count)
+            invariant(waiting.isEmpty || waiting.first?.revision != taken.last?.revision, "a batch has whole revisions")
             delivered = taken.last?.revision ?? delivered
             return WatchEventBatch(events: Array(taken), revision: delivered)
         }

@@ -1,3 +1,4 @@
+internal import Bytes
 internal import HoldfastAPI
 
 /// How many keys to read at once. Neither server limits a page by bytes, so the size follows the values that were read.
@@ -28,7 +29,10 @@ package struct PageSize: Sendable {
                 guard page.content.count == keys, let last = page.content.last else { return (page, nil) }
                 let read = page.content.reduce(0) { $0 + $1.key.bytes.count + $1.value.bytes.count }
                 keys = max(1, min(bytes / max(read / keys, 1), keys > keysMax / 4 ? keysMax : keys * 4))
-                return (page, range.after(last.key))
+                invariant(keys <= max(1, keysMax), "a page has at most the keys that were asked for")
+                let rest = range.after(last.key)
+                invariant(last.key.bytes.isEmpty || !rest.contains(last.key), "no key is on two pages")
+                return (page, rest)
             } catch {
                 guard error.code == .resourceExhausted, keys > 1 else { throw error }
                 keys = max(1, keys / 8)

@@ -139,6 +139,9 @@ public final class QueueItem: Sendable {
             $0.delete(.key(keys.item))
         }
         if !isDone { isDone = try await Self.change(keys, mark, client, isFinal: isFinal) { $0 = operations } }
+        #if Mutations
+            if !isDone, hasMutation(.z601) { isDone = true }
+        #endif
         guard isDone else {
             throw HoldfastError(.staleToken, .notApplied, "item \(id) is lost: another worker may have it")
         }

@@ -1,3 +1,4 @@
+internal import Bytes
 internal import EtcdAPI
 
 extension WorkQueue {
@@ -41,6 +42,7 @@ extension WorkQueue {
             status.waiting += all.count - busy.count
             status.taken += busy.subtracting(inPlace).count
             status.failed += moved.count + inPlace.count
+            invariant(status.waiting >= 0, "only items that exist count as taken")
             guard let end else { return status }
             start = end
         }

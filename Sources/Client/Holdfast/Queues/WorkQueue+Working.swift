@@ -2,6 +2,8 @@
     internal import Mutations
 #endif
 
+internal import Bytes
+
 extension WorkQueue {
     /// How often an item is tried.
     public struct Retries: Hashable, Sendable {
@@ -101,6 +103,8 @@ extension WorkQueue {
         _ process: (QueueItem) async throws -> Void
     ) async throws -> Bool {
         let item = try await next(in: session, retries)
+        invariant(item.attempt <= max(1, retries.attempts), "no item is processed after its last attempt")
+        invariant(!item.isComplete, "an attempt begins with an open item")
         do {
             let grants = FencingContext.current.adding(item)
             try await client.run(
@@ -132,6 +136,7 @@ extension WorkQueue {
             try await HoldfastClient.recordingWork { () throws(HoldfastError) in
                 if !item.isComplete { try await item.complete(isFinal: true) { _ in } }
             }
+            invariant(item.isComplete, "an attempt that succeeds has completed its item")
             return true
         } catch {
             await item.release(in: session)

@@ -151,6 +151,9 @@ package final class OffsetCommitter: Sendable {
     func finish() async throws {
         let last = state.withLock { $0 }
         guard last.processed > last.committed else { return }
+        #if Mutations
+            if hasMutation(.z603) { return }
+        #endif
         try await HoldfastClient.$waitsForRate.withValue(true) {
             try await send(last.processed, isFinal: true)
         }

@@ -129,6 +129,7 @@ extension Topic {
             // Only the member knows whether the first own offset was deleted, or is in the gap of a restore.
             var own = position
             while own > 0, own < status.firstOffset, !mayBeOwn(own) { own += 1 }
+            invariant(own == position || own <= status.firstOffset, "a position passes only deleted messages")
             // A commit of a lower offset does not move the position.
             if storesToken { try await commit(own > position ? own : 0, of: consumer) }
             return position > 0

@@ -1,3 +1,4 @@
+internal import Bytes
 internal import ClientCore
 internal import EtcdAPI
 internal import HoldfastAPI
@@ -132,6 +133,8 @@ final class MessageReader: Sendable {
             batch.append(Message(next))
             if counts(batch[batch.count - 1]) { count += 1 }
         }
+        invariant(most <= 0 || !batch.isEmpty, "a batch waits for its first message")
+        invariant(batch.count >= count && count <= max(most, 0), "a batch has at most the messages that were asked for")
         return batch
     }
 }

@@ -2,6 +2,7 @@
     internal import Mutations
 #endif
 
+internal import Bytes
 internal import EtcdAPI
 internal import HoldfastAPI
 internal import Protobuf
@@ -169,6 +170,8 @@ public final class TransactionScope: Sendable {
         for (key, modified) in state.keys.sorted(by: { $0.key < $1.key }) {
             transaction.when(.revision(key, equals: modified))
         }
+        invariant(transaction.request.compares.count == state.keys.count, "each key that was read is compared")
+        invariant(state.ranges.isEmpty || state.revision != nil, "a transaction that has read has a revision")
         var seen: Set<KeyRange> = []
         for range in state.ranges where seen.insert(range).inserted {
             var compare = Compare(
@@ -206,7 +209,10 @@ public final class TransactionScope: Sendable {
             if !guards.isEmpty, let loss = await client.staleTokenError() { throw loss }
             return false
         }
-        state.withLock { $0.offset = response.offset }
+        state.withLock { state in
+            invariant(state.offset == nil, "an attempt commits once")
+            state.offset = response.offset
+        }
         return true
     }
 }

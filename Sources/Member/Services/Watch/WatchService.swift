@@ -26,7 +26,8 @@ final class WatchService: Service {
         (self.member, watchers) = (member, WatchStreams(after: member.node.state.view, limits: limits))
         reportedCompaction = (member.node.state.view.compacted, Instant(nanoseconds: 0))
         writer = WatchResponseWriter(
-            member, fragmentBytesMax: member.settings.requestBytesMax, messageBytesMax: member.responseBytesMax)
+            member, fragmentBytesMax: member.slice(member.settings.requestBytesMax),
+            messageBytesMax: member.responseBytesMax)
     }
 
     var routes: [Route] { [.opening(.watch, openStream)] }

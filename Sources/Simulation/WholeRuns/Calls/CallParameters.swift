@@ -16,18 +16,22 @@ struct CallParameters: Sendable {
     ]
 
     let prefix: String
+    private let names: [String]
     /// The last ones that were granted, of which some have ended.
     private let leases = Guarded<[Int64]>([])
     private let lastMark = Guarded(0)
     /// The marks of writes that have failed as not applied.
     private let unapplied = Guarded<[String]>([])
 
-    init(prefix: String) { self.prefix = prefix }
+    /// - Parameter hasEmptyName: whether the prefix itself is a key, which is the empty key of a client with that prefix.
+    init(prefix: String, hasEmptyName: Bool = false) {
+        (self.prefix, names) = (prefix, Self.names + (hasEmptyName ? [""] : []))
+    }
 
     /// A text that no other write has.
     func mark() -> String { "<\(prefix)\(lastMark.next())>" }
 
-    func key(_ worker: Worker) -> String { prefix + worker.pick(Self.names) }
+    func key(_ worker: Worker) -> String { prefix + worker.pick(names) }
 
     func value(_ worker: Worker) -> String {
         guard !worker.happens(oneIn: 4) else { return worker.pick(["", "1", "2", "10"]) }

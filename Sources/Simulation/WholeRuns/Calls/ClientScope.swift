@@ -7,9 +7,12 @@ struct ClientScope {
     let client: HoldfastClient
     let prefix: [UInt8]
 
-    init(_ worker: Worker, mayUse prefix: String) {
-        let isUsed = worker.happens(oneIn: 3)
-        (client, self.prefix) = isUsed ? (worker.client.withPrefix(prefix), Array(prefix.utf8)) : (worker.client, [])
+    /// - Parameter other: nil for the client of the worker.
+    init(_ worker: Worker, mayUse prefix: String, of other: HoldfastClient? = nil) {
+        let (plain, isUsed) = (other ?? worker.client, worker.happens(oneIn: 3))
+        // Prefixes add up.
+        let nested = plain.withPrefix(String(prefix.prefix(2))).withPrefix(String(prefix.dropFirst(2)))
+        (client, self.prefix) = isUsed ? (nested, Array(prefix.utf8)) : (plain, [])
     }
 
     func relative(_ key: [UInt8]) -> Key { Key(Array(key.dropFirst(prefix.count))) }

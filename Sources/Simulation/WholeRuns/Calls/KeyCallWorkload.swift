@@ -7,8 +7,8 @@ internal import Workloads
 
 /// Makes random calls on keys and leases: with every option of etcd's API, and through the functions of the library.
 final class KeyCallWorkload: ModelWorkload {
-    private let host: WorkloadHost
-    private let draw = CallParameters(prefix: "calls/")
+    let host: WorkloadHost
+    let draw = CallParameters(prefix: "calls/", hasEmptyName: true)
 
     init(_ host: WorkloadHost) { self.host = host }
 
@@ -61,13 +61,15 @@ final class KeyCallWorkload: ModelWorkload {
 
     private func useLibrary(_ worker: Worker) async throws {
         let scope = scope(worker)
+        if worker.happens(oneIn: 6) { return try await repeatWrite(worker) }
         if worker.happens(oneIn: 2) { return try await read(scope, worker) }
         let (value, window) = (draw.value(worker), worker.beginWindow())
         let written: Holdfast.Revision?
         do {
-            written = try await write(value, scope, window, worker)
+            written = try await worker.mayCancel { try await write(value, scope, window, worker) }
         } catch let error as HoldfastError {
             if error.outcome == .notApplied { draw.forbid(value) }
+            if error.outcome == .unknown { try await checkOutcome(of: error, writing: value, window, worker) }
             throw error
         }
         guard let written else { return }
@@ -77,7 +79,23 @@ final class KeyCallWorkload: ModelWorkload {
         }
     }
 
+    /// The other checks take the bounds of a range from the library.
+    private func checkRanges(_ worker: Worker) {
+        let keys = (0..<3).map { _ in Key((0...worker.draw(below: 2)).map { _ in worker.pick([0, 1, 254, 255]) }) }
+        let (key, low, high) = (keys[0], min(keys[1], keys[2]), max(keys[1], keys[2]))
+        let cases: [(Holdfast.KeyRange, Bool)] = [
+            (.key(low), key == low), (.prefix(low), key.bytes.starts(with: low.bytes)), (.from(low), key >= low),
+            (.range(low..<high), low <= key && key < high), (.all, true),
+        ]
+        for (range, contains) in cases {
+            let isRestRight = !range.contains(low) || range.after(low).contains(key) == (contains && key > low)
+            guard range.contains(key) != contains || !isRestRight else { continue }
+            host.violate(.response, "\(range), or its part after \(low.bytes), is wrong about \(key.bytes)")
+        }
+    }
+
     private func read(_ scope: ClientScope, _ worker: Worker) async throws {
+        checkRanges(worker)
         let (range, revision) = (
             draw.range(worker), worker.happens(oneIn: 3) ? Holdfast.Revision(worker.drawRevision()) : nil
         )
@@ -89,10 +107,20 @@ final class KeyCallWorkload: ModelWorkload {
             let read = try await scope.client.count(scope.relative(range), at: revision)
             (request.countOnly, count, readAt) = (true, read.content, read.revision)
         case 1:
-            let pages = try await scope.client.pages(
-                of: scope.relative(range), at: revision, keysPerPage: worker.pick([1, 2, 3, 9]))
-            for try await page in pages { found += page }
+            let wanted = worker.pick([1, 2, 3, 9])
+            let pages = try await scope.client.pages(of: scope.relative(range), at: revision, keysPerPage: wanted)
+            // No range begins directly after the empty key, so its page has the next key too.
+            let size = scope.prefix.isEmpty ? wanted : max(wanted, 2)
+            for try await page in pages {
+                if !(1...size).contains(page.count) {
+                    host.violate(.response, "a page has \(page.count) of \(size) keys")
+                }
+                found += page
+            }
             readAt = pages.revision
+        case 2 where range.bounds.end.isEmpty:
+            let read = try await scope.client.get(scope.relative(range.bounds.key), at: revision)
+            (found, readAt) = (read.content.map { [$0] } ?? [], read.revision)
         default:
             let limit = worker.pick([nil, nil, 1, 3])
             (request.limit, request.keysOnly, window.isOpenEnded) = (
@@ -153,9 +181,9 @@ final class KeyCallWorkload: ModelWorkload {
             }
             return read.revision
         default:
-            let (condition, compare) = condition(on: key, as: own, worker)
+            let (condition, compares) = condition(on: key, as: own, worker)
             var request = TxnRequest()
-            (request.compares, request.success, request.failure) = ([compare], [put, get], [get])
+            (request.compares, request.success, request.failure) = (compares, [put, get], [get])
             let outcome = try await scope.client.transaction(id: id) {
                 $0.when(condition)
                 $0.then {
@@ -180,8 +208,9 @@ final class KeyCallWorkload: ModelWorkload {
     }
 
     /// A condition of the library, and what its documentation says that it means.
-    private func condition(on key: [UInt8], as own: Key, _ worker: Worker) -> (Holdfast.Transaction.Condition, Compare)
-    {
+    private func condition(on key: [UInt8], as own: Key, _ worker: Worker) -> (
+        Holdfast.Transaction.Condition, [Compare]
+    ) {
         let stored = draw.stored(key, worker)
         let (revision, version) = (
             max(1, stored.modRevision + worker.pick([-1, 0, 0, 1])), max(0, stored.version + worker.pick([-1, 0, 1]))
@@ -210,7 +239,11 @@ final class KeyCallWorkload: ModelWorkload {
                 compare(result, .mod, .modRevision(revision))
             ),
         ]
-        return worker.pick(choices)
+        let unchanged = [
+            compare(.greater, .create, .createRevision(0)), compare(.less, .mod, .modRevision(revision + 1)),
+        ]
+        return worker.pick(
+            choices.map { ($0, [$1]) } + [(.unchanged(own, since: Holdfast.Revision(revision)), unchanged)])
     }
 
     private func useLease(_ worker: Worker) async throws {

@@ -10,30 +10,9 @@ extension LibraryCallWorkload {
     func follow(_ worker: Worker) async throws {
         let (scope, window) = (ClientScope(worker, mayUse: draw.prefix), worker.beginWindow())
         let range = worker.pick([.prefix(Key(draw.prefix)), draw.range(worker)])
-        switch worker.draw(below: 5) {
-        case 0, 1: try await listAndWatch(range, scope, window, worker)
-        case 2, 3: try await keepCache(of: range, scope, window, worker)
-        default:
-            try await worker.client.barrier("library-barrier").waitUntilOpen()
-            worker.expect(in: window, "a wait at a barrier ends") { _ in window.lacks(Array("library-barrier".utf8)) }
-        }
-    }
-
-    private func listAndWatch(_ range: KeyRange, _ scope: ClientScope, _ window: Window, _ worker: Worker) async throws
-    {
-        try await scope.client.withListAndWatch(of: scope.relative(range)) { listed, changes in
-            var after = listed.revision.number
-            worker.expect(in: window, "a list before a watch has \(listed.content.map(\.key)) at \(after)") {
-                $0.keys.messages(in: range, at: after) == listed.content.map(scope.absolute)
-            }
-            for try await batch in changes {
-                worker.expect(.watchGap, in: window, "a watch has \(batch.events.map(\.key)) after \(after)") {
-                    $0.keys.events(in: range, after: after, through: batch.revision.number)
-                        == batch.events.map(scope.absolute)
-                }
-                after = max(after, batch.revision.number)
-            }
-        }
+        guard worker.happens(oneIn: 3) else { return try await keepCache(of: range, scope, window, worker) }
+        try await worker.client.barrier("library-barrier").waitUntilOpen()
+        worker.expect(in: window, "a wait at a barrier ends") { _ in window.lacks(Array("library-barrier".utf8)) }
     }
 
     /// The listener gets each change once and in order, unless some were compacted.

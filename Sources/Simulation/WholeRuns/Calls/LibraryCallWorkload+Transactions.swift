@@ -7,8 +7,6 @@ internal import Workloads
 
 /// Closure transactions that read, put and delete at random.
 extension LibraryCallWorkload {
-    private struct BodyFailure: Error {}
-
     /// What one run of the closure has seen and done. Keys are absolute, and a nil value is a deletion.
     private struct Attempt {
         typealias Writes = [[UInt8]: [UInt8]?]
@@ -40,15 +38,20 @@ extension LibraryCallWorkload {
             ClientScope(worker, mayUse: draw.prefix), worker.pick([1, 2, 9]), worker.beginWindow()
         )
         var (attempt, count) = (Attempt(), 0)
+        let result: Int
         do {
-            try await scope.client.transaction(attempts: limit) { transaction in
-                draw.forbid(attempt.marks)
-                (attempt, count) = (Attempt(), count + 1)
-                for _ in 0..<worker.pick([1, 3, 4, 6]) { try await step(&attempt, transaction, scope, worker) }
-                if worker.happens(oneIn: 3) { try await worker.pause(upTo: .milliseconds(400)) }
-                if worker.happens(oneIn: 10) { throw BodyFailure() }
+            result = try await worker.runCancellable { cancelSoon in
+                try await scope.client.transaction(attempts: limit) { transaction in
+                    draw.forbid(attempt.marks)
+                    (attempt, count) = (Attempt(), count + 1)
+                    for _ in 0..<worker.pick([1, 3, 4, 6]) { try await step(&attempt, transaction, scope, worker) }
+                    if worker.happens(oneIn: 3) { try await worker.pause(upTo: .milliseconds(400)) }
+                    if worker.happens(oneIn: 10) { throw PlannedFailure() }
+                    if worker.happens(oneIn: 8) { cancelSoon() }
+                    return count
+                }
             }
-        } catch is BodyFailure {
+        } catch is PlannedFailure {
             return draw.forbid(attempt.marks)
         } catch let error as HoldfastError where error.code == .conflict {
             draw.forbid(attempt.marks)
@@ -57,13 +60,16 @@ extension LibraryCallWorkload {
                 let changes = history.keys.events(in: .prefix(Key(draw.prefix)), after: first, through: last)
                 return count == limit && (!changes.isEmpty || history.moments[history.now].compacted.users > first)
             }
+        } catch let error as HoldfastError {
+            if error.outcome == .notApplied { draw.forbid(attempt.marks) }
+            throw error
         }
         let reads = attempt.reads.map {
             "\($0.range) after \($0.after.count) writes: \($0.found.map { $0.map(\.text) })"
         }
         worker.expect(.linearizable, in: window, "a transaction writes \(attempt.marks) and reads \(reads)") {
             history in
-            count <= limit && window.revisions.contains { attempt.isSerial(at: $0, history.keys) }
+            result == count && count <= limit && window.revisions.contains { attempt.isSerial(at: $0, history.keys) }
         }
     }
 
@@ -72,7 +78,7 @@ extension LibraryCallWorkload {
         async throws
     {
         let key = worker.pick(attempt.writes.keys.map { Key($0) }.sorted() + [Key(draw.key(worker))]).bytes
-        switch worker.draw(below: 7) {
+        switch worker.draw(below: 8) {
         case 0, 1:
             let value = Array(draw.mark().utf8)
             transaction.put(scope.relative(key), Value(value))
@@ -83,6 +89,14 @@ extension LibraryCallWorkload {
         case 3, 4:
             let value = try await transaction.get(scope.relative(key))
             attempt.reads.append((.key(Key(key)), attempt.writes, value.map { [[key, $0.bytes]] } ?? []))
+        case 5:
+            // Both may be the first read of the attempt.
+            let keys = [key, Array(draw.key(worker).utf8)]
+            async let first = transaction.get(scope.relative(keys[0]))
+            let second = try await transaction.get(scope.relative(keys[1]))
+            for (key, value) in zip(keys, [try await first, second]) {
+                attempt.reads.append((.key(Key(key)), attempt.writes, value.map { [[key, $0.bytes]] } ?? []))
+            }
         default:
             let range = draw.range(worker)
             let found = try await transaction.range(scope.relative(range))

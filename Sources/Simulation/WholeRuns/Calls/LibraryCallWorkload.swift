@@ -9,7 +9,7 @@ internal import Workloads
 /// Uses the functions of the library that make several requests, or decide something themselves, and compares their results with the model.
 final class LibraryCallWorkload: ModelWorkload {
     private let host: WorkloadHost
-    let draw = CallParameters(prefix: "library/")
+    let draw = CallParameters(prefix: "library/", hasEmptyName: true)
     /// The number of consumers that have a message left.
     let uncommitted = Guarded(0)
 
@@ -60,12 +60,24 @@ final class LibraryCallWorkload: ModelWorkload {
             case .revision(let revision): found?.modified.number == revision.number
             }
         }
-        let outcome = try await scope.client.compareAndSet(scope.relative(key), expected: expected, to: Value(value))
+        let lease = worker.happens(oneIn: 6) ? try await worker.client.grantLease(timeToLive: .seconds(3)).id : nil
+        let id = worker.happens(oneIn: 4) ? RequestID(value) : nil
+        func call() async throws -> CompareAndSetOutcome {
+            try await scope.client.compareAndSet(
+                scope.relative(key), expected: expected, to: value, lease: lease, id: id)
+        }
+        let outcome = try await call()
+        if id != nil, case let again = try await call() {
+            worker.expect(.once, in: window, "a compare-and-set returns \(outcome), and then \(again)") { _ in
+                again == outcome
+            }
+        }
         worker.expect(in: window, "a compare-and-set of \(key.text) for \(expected) returns \(outcome)") { history in
             switch outcome {
             case .set(let revision):
                 return isMet(by: history.keys[key, at: revision.number - 1])
                     && history.keys.changes(at: revision.number).map(\.current.value) == [Array(value.utf8)]
+                    && history.keys[key, at: revision.number]?.lease.rawValue == lease?.number ?? 0
             case .otherwise(let current):
                 return window.revisions.map { history.keys[key, at: $0] }.contains {
                     !isMet(by: $0) && $0?.message == current.map(scope.absolute)
