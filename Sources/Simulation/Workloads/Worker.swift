@@ -28,7 +28,7 @@ package struct Worker: Sendable {
     }
 
     /// The same, also in a cancelled task.
-    func finishWork(within time: Duration) async {
+    package func finishWork(within time: Duration) async {
         await withoutCancellation { try? await pause(upTo: time) }
     }
 
@@ -48,6 +48,37 @@ package struct Worker: Sendable {
             defer { shift.cancelAll() }
             try await shift.next()
         }
+    }
+
+    /// Runs `body`, and cancels it after this time, or before it begins. Returns when `body` has ended, also if it has failed as cancelled.
+    package func cancel(after time: Duration, _ body: @escaping @Sendable () async throws -> Void) async throws {
+        try await withThrowingTaskGroup(of: Void.self) { race in
+            if time == .zero { race.cancelAll() }
+            race.addTask(operation: body)
+            race.addTask { try? await client.clock.sleep(for: time) }
+            for _ in 0..<2 {
+                do {
+                    try await race.next()
+                } catch {
+                    let isCancellation = error is CancellationError || (error as? HoldfastError)?.code == .cancelled
+                    guard race.isCancelled, isCancellation else { throw error }
+                }
+                race.cancelAll()
+            }
+        }
+        try Task.checkCancellation()
+    }
+
+    /// Runs `body`, and cancels some of the calls at a random moment, which is mostly within their first few round trips.
+    package func cancelSometimes(oneIn count: Int = 3, _ body: @escaping @Sendable () async throws -> Void) async throws
+    {
+        guard happens(oneIn: count) else { return try await body() }
+        try await cancel(after: drawMoment(), body)
+    }
+
+    /// Up to about a second. Each doubling from a quarter of a millisecond is as likely as the others, because runs have very different round trips.
+    package func drawMoment() -> Duration {
+        happens(oneIn: 16) ? .zero : .microseconds((250 + draw(below: 250)) << draw(below: 12))
     }
 
     /// Repeats a step until the faults are over. Errors that faults explain are ignored.

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import EtcdAPI
 
 extension Session {
@@ -93,8 +97,11 @@ public struct Leadership: Sendable {
     /// Replaces the value that other clients see for this leader. Fails with ``HoldfastError/Code/staleToken`` once the leadership has ended.
     public func announce(_ value: Value) async throws(HoldfastError) {
         let outcome = try await client.transaction {
-            $0.when(.comparison(Transaction.Comparison(key, .equal, .created(Revision(token.number)))))
             $0.then { $0.put(key, value, lease: lease) }
+            #if Mutations
+                if hasMutation(.z582) { return $0.when(.exists(key)) }
+            #endif
+            $0.when(.comparison(Transaction.Comparison(key, .equal, .created(Revision(token.number)))))
         }
         guard outcome.isSuccess else {
             throw HoldfastError(.staleToken, .notApplied, "this leadership of \(election) has ended")

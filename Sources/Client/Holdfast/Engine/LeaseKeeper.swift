@@ -2,6 +2,7 @@
     internal import Mutations
 #endif
 
+internal import Bytes
 internal import ClientCore
 internal import EtcdAPI
 internal import Protobuf
@@ -33,6 +34,7 @@ final class LeaseKeeper {
     }
 
     private func wait(_ time: Duration) {
+        invariant(timer == nil && calls.isEmpty, "the next renewal is planned once, after the last one has ended")
         let time = min(time, session.remaining)
         dueAt = engine.configuration.time.now + time.nanoseconds
         timer = engine.schedule(after: time) { [unowned self] in renew() }

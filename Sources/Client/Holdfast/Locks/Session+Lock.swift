@@ -1,3 +1,8 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import Bytes
 internal import EtcdAPI
 internal import HoldfastAPI
 internal import LinuxSystem
@@ -52,6 +57,9 @@ extension Session {
         do throws(HoldfastError) {
             place = try await enter(name, mode, label, tryOnly: true)
         } catch {
+            #if Mutations
+                if error.code != .taken, hasMutation(.z580) { return nil }
+            #endif
             guard error.code == .taken else { throw error }
             return nil
         }
@@ -178,9 +186,16 @@ extension Session {
         isolation: isolated (any Actor)? = #isolation,
         _ body: (HeldLock) async throws -> Result
     ) async throws -> Result {
+        invariant(names.has("lock \(place.lock.name)"), "an entry belongs to the call that has the name of its lock")
         var wasHeld = false
         // A release would spare the next holder the delay. The end of the lease removes the entry.
-        var leavesDelay: Bool { wasHeld && lockDelay > .zero && !clock.isAlive }
+        var leavesDelay: Bool {
+            guard wasHeld, lockDelay > .zero, !clock.isAlive else { return false }
+            #if Mutations
+                if hasMutation(.z581) { return false }
+            #endif
+            return true
+        }
         do {
             try await wait(for: place, atMost: time)
             wasHeld = true

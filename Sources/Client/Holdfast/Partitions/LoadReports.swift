@@ -1,3 +1,4 @@
+internal import Bytes
 internal import EtcdAPI
 internal import HoldfastAPI
 internal import Synchronization
@@ -26,7 +27,10 @@ final class LoadReports: Sendable {
 
     /// - Parameter epoch: nil when the work has ended.
     func own(_ partition: Int, epoch: Int64?) {
-        state.withLock { ($0.epochs[partition], $0.loads[partition]) = (epoch, nil) }
+        state.withLock { state in
+            invariant((state.epochs[partition] == nil) != (epoch == nil), "work begins and ends in turn")
+            (state.epochs[partition], state.loads[partition]) = (epoch, nil)
+        }
     }
 
     func follow(_ settings: PartitionSettingsMessage) { state.withLock { $0.roundSeconds = settings.roundSeconds } }

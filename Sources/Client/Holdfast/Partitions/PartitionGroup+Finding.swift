@@ -29,14 +29,16 @@ extension HoldfastClient {
     public func partitionGroups() async throws(HoldfastError) -> [String] {
         // Each group has exactly one key with this name, below its own prefix.
         let (prefix, name) = (Array("\0holdfast/partition/".utf8), Array("/settings".utf8))
+        var names: [String]
         do throws(HoldfastError) {
-            return try await list(.prefix(Key(prefix)), withValues: false).content.map(\.key.bytes)
+            names = try await withoutPrefix.list(.prefix(Key(prefix)), withValues: false).content.map(\.key.bytes)
                 .filter { $0.suffix(name.count).elementsEqual(name) }
                 .map { String(decoding: $0.dropFirst(prefix.count).dropLast(name.count), as: UTF8.self) }
         } catch {
-            return try await readableParts(after: error, .inspectGroups) { ($0.groups, $0.next) }.sorted {
-                Key($0) < Key($1)
-            }
+            names = try await readableParts(after: error, .inspectGroups) { ($0.groups, $0.next) }
         }
+        // The keys have another order: that of `a-b` comes before that of `a`.
+        names.sort { Key($0) < Key($1) }
+        return names
     }
 }

@@ -161,7 +161,11 @@ public struct PartitionTables: AsyncSequence, Sendable {
                 for change in batch.events {
                     switch change {
                     case .put(let keyValue, _): routes.take(keyValue.key.bytes, keyValue.value.bytes)
-                    case .deleted(let key, _, _): routes.take(key.bytes, nil)
+                    case .deleted(let key, _, _):
+                        #if Mutations
+                            if hasMutation(.z583) { break }
+                        #endif
+                        routes.take(key.bytes, nil)
                     }
                 }
                 latest.table = PartitionTable(routes: routes, revision: batch.revision)

@@ -115,7 +115,9 @@ public struct PartitionSettings: Hashable, Sendable {
     /// Replaces the settings that were assigned.
     var update: PartitionUpdateMessage {
         var update = PartitionUpdateMessage()
-        (update.settings, update.clear) = (message, Setting.allCases.filter(given.all.contains).map(\.rawValue))
+        // Clearing the balance also clears the settings that only a balance by load has.
+        let cleared = given.all.subtracting(balance == .load ? [.balance] : [])
+        (update.settings, update.clear) = (message, Setting.allCases.filter(cleared.contains).map(\.rawValue))
         return update
     }
 

@@ -2,6 +2,7 @@
     internal import Mutations
 #endif
 
+internal import Bytes
 internal import ClientCore
 internal import EtcdAPI
 internal import HoldfastAPI
@@ -86,6 +87,7 @@ struct PartitionWorker {
                             .sessionExpired, .notApplied, "this client's member of group \(group.name) was removed")
                     }
                 case .ended(let partition):
+                    invariant(tasks[partition]?.hasEnded == false, "a task stays until its work has ended, once")
                     tasks[partition]?.hasEnded = true
                     settle(partition, &children, reported)
                 case .firstReport:
@@ -148,6 +150,9 @@ struct PartitionWorker {
         _ partition: Partition, _ children: inout ThrowingTaskGroup<Void, any Error>,
         _ reported: AsyncStream<Event>.Continuation
     ) {
+        invariant(tasks[partition.number] == nil, "the work on a partition begins after the earlier one has ended")
+        invariant(released[partition.number] != partition.token.number, "no work begins in a released epoch")
+        invariant(table?.routes[partition.number].owner == member, "work begins only at the owner")
         let (recalled, recall) = AsyncStream.makeStream(of: Never.self)
         let task = Task(partition: partition, recall: recall)
         tasks[partition.number] = task
@@ -199,6 +204,7 @@ struct PartitionWorker {
         _ partition: Partition, _ children: inout ThrowingTaskGroup<Void, any Error>,
         _ reported: AsyncStream<Event>.Continuation
     ) {
+        invariant(tasks[partition.number] == nil, "a partition is released after its work has ended")
         released[partition.number] = partition.token.number
         var request = ReleasePartitionsRequest()
         request.group = group.name

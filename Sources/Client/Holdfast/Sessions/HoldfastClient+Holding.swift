@@ -2,6 +2,7 @@
     internal import Mutations
 #endif
 
+internal import Bytes
 internal import EtcdAPI
 internal import Synchronization
 
@@ -42,6 +43,7 @@ extension HoldfastClient {
                 }
                 return nil as HoldfastError?
             }
+            invariant(work.hasBegun, "the work runs even if its resource is lost, because it releases what it has")
             guard case .failure(let own) = work.result else {
                 return (lost ?? holding.lateLoss).map { .failure($0) } ?? work.result
             }
@@ -180,6 +182,8 @@ private final class CallerWork<Success>: @unchecked Sendable {
     private(set) var result: Result<Success, any Error> = .failure(CancellationError())
 
     init(_ body: @escaping () async throws -> Success) { self.body = body }
+
+    var hasBegun: Bool { body == nil }
 
     func run(on actor: isolated (any Actor)?) async {
         guard let body = body.take() else { return }

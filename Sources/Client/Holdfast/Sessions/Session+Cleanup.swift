@@ -2,6 +2,7 @@
     internal import Mutations
 #endif
 
+internal import Bytes
 internal import EtcdAPI
 internal import HoldfastAPI
 internal import LinuxSystem
@@ -83,6 +84,7 @@ extension Session {
                         "the password has changed, so the session cannot release \(subject)"))
             }
             let isDone = cleanups.pending.withLock { pending in
+                invariant(pending[subject]?.cleanups.isEmpty == false, "one task works on the cleanups of a subject")
                 pending[subject]?.lastError = error
                 if error == nil { pending[subject]?.cleanups.removeFirst() } else { pending[subject]?.failures += 1 }
                 if pending[subject]?.cleanups.isEmpty == true { pending[subject] = nil }

@@ -1,3 +1,4 @@
+internal import Bytes
 internal import EtcdAPI
 internal import Protobuf
 
@@ -42,6 +43,7 @@ extension Session {
     }
 
     func giveUp(_ key: Key, created: Revision) async {
+        invariant(names.has(subject(key)), "no later call has the key before its deletion is queued")
         await giveUp(subject(key), .kvTxn, deletion(of: key, created: created))
         forget(key)
     }

@@ -2,6 +2,7 @@
     internal import Mutations
 #endif
 
+internal import Bytes
 internal import Synchronization
 
 /// A lease that this client renews, and everything that depends on it: locks, leaderships and attached keys.
@@ -36,7 +37,10 @@ public struct Session: Sendable {
 
         func has(_ name: String) -> Bool { taken.withLock { $0.contains(name) } }
 
-        func release(_ name: String) { taken.withLock { _ = $0.remove(name) } }
+        func release(_ name: String) {
+            let wasTaken = taken.withLock { $0.remove(name) != nil }
+            invariant(wasTaken, "only the call that has taken a name releases it, and only once")
+        }
     }
 
     package static let lockDelayMax = Duration.seconds(600)

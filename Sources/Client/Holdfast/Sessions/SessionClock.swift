@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Synchronization
 
 /// The time until which a session is certainly valid, whatever happens to the network or to this process.
@@ -59,6 +60,7 @@ final class SessionClock: Sendable {
 
     /// Records a grant or a renewal before any code has the session.
     func begin(sentAt: UInt64, timeToLive: Duration) {
+        invariant(loss.withLock { $0.reason == nil }, "a session that has ended does not begin again")
         end.store(Self.end(sentAt: sentAt, timeToLive), ordering: .releasing)
     }
 
@@ -95,6 +97,7 @@ final class SessionClock: Sendable {
             await withCheckedContinuation { continuation in
                 let (isOver, reason) = loss.withLock { loss in
                     let isOver = loss.reason != nil || Task.isCancelled
+                    invariant(loss.reason == nil || loss.waiting.isEmpty, "no task waits for a loss that has happened")
                     if !isOver { loss.waiting[waiter] = continuation }
                     return (isOver, loss.reason)
                 }

@@ -1,0 +1,82 @@
+internal import Coordination
+internal import Holdfast
+internal import MVCC
+internal import ResponseChecks
+internal import Simulation
+
+/// What the checks of locks, elections and sessions ask.
+extension CommittedHistory {
+    func has(_ lease: Holdfast.LeaseID) -> Bool { self.lease(MVCC.LeaseID(lease.number), at: now) != nil }
+
+    /// The TTL of a lease that existed at this revision.
+    func timeToLive(of lease: MVCC.LeaseID, at revision: Int64) -> Duration? {
+        moments(at: revision).first.flatMap { self.lease(lease, at: $0) }.map { .milliseconds($0.milliseconds) }
+    }
+
+    /// The moment after the entry that made this revision.
+    func moment(making revision: Int64) -> Moment? { moments(at: revision).first.map { moments[$0] } }
+
+    func current(_ key: [UInt8]) -> MVCC.KeyValue? { keys[key, at: keys.last] }
+
+    /// The changes of a key in these revisions, except the first.
+    func changes(of key: [UInt8], in revisions: ClosedRange<Int64>) -> [Change] {
+        revisions.dropFirst().flatMap { keys.changes(at: $0).filter { $0.current.key == key } }
+    }
+
+    /// The first of these revisions, and those that change a key with this prefix. So they have each state of these keys once.
+    func states(of prefix: some Sequence<UInt8>, in revisions: ClosedRange<Int64>) -> [Int64] {
+        let prefix = Array(prefix)
+        return [revisions.lowerBound]
+            + revisions.dropFirst().filter { keys.changes(at: $0).contains { $0.current.key.starts(with: prefix) } }
+    }
+
+    /// The entries of a fenced lock, oldest first.
+    func entries(ofLock name: String, at revision: Int64) -> [MVCC.KeyValue] {
+        FencedLockQueue(Array(name.utf8)).map { keys.list($0.range, at: revision) } ?? []
+    }
+
+    /// The candidates of an election, or the entries of a lock of etcd's clients, oldest first.
+    func candidates(in name: String, at revision: Int64) -> [MVCC.KeyValue] {
+        let prefix = Array("\(name)/".utf8)
+        return keys.list(.prefix(prefix), at: revision)
+            .filter { !$0.key.dropFirst(prefix.count).contains(UInt8(ascii: "/")) }
+            .sorted { $0.created.number < $1.created.number }
+    }
+
+    func leader(of name: String, at revision: Int64) -> Leader? {
+        candidates(in: name, at: revision).first.map { Leader(value: Value($0.value), token: $0.created.number) }
+    }
+
+    func hasLeader(_ leader: Leader?, of name: String, in revisions: ClosedRange<Int64>) -> Bool {
+        self.leader(of: name, at: revisions.upperBound) == leader
+            || states(of: name.utf8, in: revisions).contains { self.leader(of: name, at: $0) == leader }
+    }
+
+    /// The request that made the entry with this token.
+    func acquisition(of token: Int64) -> FencedLockRequest? {
+        guard case .registry(.hold(.acquire(let request)), _)? = moment(making: token)?.command else { return nil }
+        return request
+    }
+
+    /// Whether a fenced lock has neither entries nor a delay.
+    func isFree(lock name: String, at moment: Int) -> Bool {
+        let state = moments[moment]
+        // The value begins with the latest end of all delays.
+        let delays = keys[FencedLockQueue.delays + Array(name.utf8), at: state.revision]?.value ?? []
+        let end = delays.prefix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) }
+        return end <= state.time && entries(ofLock: name, at: state.revision).isEmpty
+    }
+}
+
+extension Window {
+    /// The commands to fenced locks, each with its result, or nil for a rejection.
+    var lockCommands: [(command: FencedLockCommand, result: FencedLockResult?)] {
+        applied.compactMap { command, outcome in
+            guard case .registry(.hold(let held), _) = command else { return nil }
+            guard case .success(.registry(let whole)) = outcome.result, case .hold(let result)? = whole.result else {
+                return (held, nil)
+            }
+            return (held, result)
+        }
+    }
+}
