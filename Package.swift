@@ -206,7 +206,7 @@ let commands = inFolder(
         module("Forwarder", ["Arguments", "Bytes", "Determinism", "LinuxSystem", "Observability", "Reactor"]),
         module("ClusterSetup", ["Age", "Bytes", "LinuxSystem", "Observability", "ServerConfiguration", "TLS"])
             .unoptimised,
-        module("ChildPrograms", ["Holdfast", "LinuxSystem", mutations]).unoptimised,
+        module("ChildPrograms", ["Bytes", "Holdfast", "LinuxSystem", mutations]).unoptimised,
         module(
             "LiveMigration",
             ["Coordination", "EtcdAPI", "EtcdFiles", "Holdfast", "HoldfastAPI", "MVCC", "Protobuf", mutations]

@@ -2,6 +2,7 @@
     internal import Mutations
 #endif
 
+internal import Bytes
 package import LinuxSystem
 
 /// What a command does about a signal. All commands that run programs share these rules.
@@ -95,6 +96,30 @@ package struct LifeCycle: Sendable {
     package var sharesTerminal: Bool { kind == .once && hasProgram && isAtTerminal }
 
     package mutating func step(_ input: Input) -> [Effect] {
+        let before = self
+        let effects = decide(input)
+        checkInvariants(of: effects, since: before)
+        return effects
+    }
+
+    private func checkInvariants(of effects: [Effect], since before: Self) {
+        invariant(programs >= 0, "only a program that has started ends")
+        invariant(stop != nil || before.stop == nil, "a stop is final")
+        invariant(isOver || !before.isOver, "the one run of a program stays over")
+        if programs > before.programs {
+            invariant(before.stop == nil, "no program starts after a stop signal")
+            invariant(kind == .repeated || programs == 1, "a command that runs its program once has only one")
+        }
+        if effects.contains(.cancel) {
+            invariant(before.stop == nil && stop != nil, "only the first stop signal cancels the command")
+            invariant(kind == .repeated || !hasStarted, "the one run of a program decides when its command ends")
+        }
+        if effects.contains(.exit) {
+            invariant(programs == 0 && before.stop != nil, "the process ends at once only at a second signal, without programs")
+        }
+    }
+
+    private mutating func decide(_ input: Input) -> [Effect] {
         switch input {
         case .programStarted: (programs, hasStarted) = (programs + 1, true)
         case .programExited, .shortage:

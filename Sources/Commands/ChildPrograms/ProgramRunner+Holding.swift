@@ -1,3 +1,8 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import Bytes
 package import Holdfast
 internal import LinuxSystem
 internal import Synchronization
@@ -5,7 +10,11 @@ internal import Synchronization
 /// For the commands that run their program once, while they hold a lock, a leadership or a registration.
 extension ProgramRunner {
     /// The command has given up its resource, or lost it.
-    package struct Loss: Error, CustomStringConvertible { package var description: String }
+    package struct Loss: Error, CustomStringConvertible {
+        package var description: String
+        /// The end of the session; nil if the program has failed its health check.
+        package var cause: HoldfastError?
+    }
 
     /// One attempt to get the resource.
     package final class Attempt: Sendable {
@@ -51,6 +60,7 @@ extension ProgramRunner {
         }
 
         func runOnce(variables: [String: String]) async throws -> Int32 {
+            invariant(wasHeld, "a program starts only after its resource is held")
             let isNested = runner.settings.lockDelay > .zero && runner.launcher.isNested
             let code = try await runner.runOnce(in: session, variables: variables)
             // An enclosing command may have sent the signal because of an outage.
@@ -61,6 +71,9 @@ extension ProgramRunner {
             }
             let (now, remaining) = (HoldfastClock().now, Task.isCancelled ? .zero : session.remaining)
             ending.withLock { $0 = (code, remaining > .zero ? now + remaining : nil) }
+            #if Mutations
+                if (1...127).contains(code), hasMutation(.z561) { return 0 }
+            #endif
             return code
         }
     }
@@ -107,8 +120,9 @@ extension ProgramRunner {
                     // The work was done in time, and only the release has met an outage.
                     if let ending, let expiry = ending.expiry, expiry - .now < .milliseconds(100) { return ending.code }
                     let stopped = ending == nil ? stopped : ""
-                    throw Loss(description: "lost \(resource)\(stopped): \(error.message)")
+                    throw Loss(description: "lost \(resource)\(stopped): \(error.message)", cause: error)
                 }
+                invariant(!hasStarted, "the wait never begins again after the program has started")
                 let isOwnLoss = await client.isOwnLoss(error)
                 let isOutage = (isOwnLoss || error.kind == .unavailable) && (last != nil || deadline != nil)
                 guard isOutage || error.isQuota || ((last != nil || hasWaitedBefore) && error.isPassing),

@@ -2,6 +2,7 @@
     internal import Mutations
 #endif
 
+internal import Bytes
 package import Holdfast
 internal import LinuxSystem
 
@@ -32,7 +33,9 @@ extension ProgramRunner {
                 await withoutCancellation { try? await HoldfastClock().sleep(until: end) }
             }
             let isInDoubt = mayHaveBeenSignalled(run)
-            guard ending.code != 0 || isInDoubt else { return }
+            guard ending.code != 0 || isInDoubt else {
+                return invariant(!ending.wasSignalled, "work is done only if its program has had no signal from the command")
+            }
             if let interruption = ending.interruption { throw interruption }
             if isInDoubt { throw CancellationError() }
             throw Failure(program: settings.command[0], code: ending.code)

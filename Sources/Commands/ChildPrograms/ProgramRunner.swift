@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Holdfast
 package import LinuxSystem
 internal import Synchronization
@@ -215,7 +216,8 @@ package final class ProgramRunner: Sendable {
         let startedAt = HoldfastClock().now
         defer {
             state.withLock { state in
-                state.programs[number] = nil
+                let program = state.programs.removeValue(forKey: number)
+                invariant(program != nil, "each program ends once")
                 _ = state.lifeCycle.step(.programEnded)
             }
         }

@@ -67,5 +67,9 @@ package struct ProgramStart: Sendable {
     /// Nil for the standard input of this process.
     package var input: [UInt8]?
     /// Whether it stays in the process group of this process, so that it can read from the terminal and gets Ctrl-C.
-    package var sharesTerminal = false
+    package var sharesTerminal: Bool
+
+    package init(command: [String], variables: [String: String], input: [UInt8]? = nil, sharesTerminal: Bool = false) {
+        (self.command, self.variables, self.input, self.sharesTerminal) = (command, variables, input, sharesTerminal)
+    }
 }

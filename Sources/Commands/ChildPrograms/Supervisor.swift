@@ -2,6 +2,7 @@
     internal import Mutations
 #endif
 
+internal import Bytes
 package import Holdfast
 internal import LinuxSystem
 internal import Synchronization
@@ -85,9 +86,11 @@ package struct Supervisor: Sendable {
                 ending = Ending(code: part.code ?? ending.code, interruption: part.interruption ?? ending.interruption)
                 if end.hasHappened { group.cancelAll() }
             }
+            invariant(end.hasExited.load(ordering: .acquiring), "supervision ends only after the program")
             ending.wasKilled = end.wasKilled.load(ordering: .acquiring)
             ending.wasSignalled = end.wasSignalled.load(ordering: .acquiring)
             ending.exitedAt = end.exitedAt.withLock { $0 }
+            invariant(!ending.wasSignalled || ending.interruption != nil, "a program that was signalled has a reason")
             return ending
         }
     }

@@ -1,3 +1,4 @@
+internal import Bytes
 internal import LinuxSystem
 internal import Synchronization
 
@@ -19,7 +20,12 @@ final class ProgramSlots: Sendable {
         }
     }
 
-    func release() { running.withLock { $0 -= 1 } }
+    func release() {
+        running.withLock { running in
+            invariant(running > 0, "only a slot that was taken is released")
+            running -= 1
+        }
+    }
 
     func shortage(partitions: Int) -> CommandError {
         CommandError(

@@ -132,6 +132,9 @@ extension CommandContext {
         -> HoldfastClient.Configuration
     {
         var configuration = try options.configuration
+        if let observer {
+            configuration.hooks.measure = { if let error = $0.error { observer(.requestFailed(error)) } }
+        }
         configuration.hooks.log = { entry in
             guard entry.level == .warning, isShown(entry.fields) else { return }
             note(

@@ -126,9 +126,9 @@ struct CheckCommand: CheckingCommand {
         var visits = first
         let committed = visits.compactMap(\.status?.committedIndex).max() ?? 0
         func isBehind(_ visit: ClusterDiagnosis.Visit) -> Bool { (visit.status?.appliedIndex ?? committed) < committed }
-        let end = ContinuousClock.now + Self.timeLimit
+        let end = HoldfastClock().now + Self.timeLimit
         while visits.contains(where: isBehind), .now < end {
-            guard (try? await Task.sleep(for: Self.pauseBetweenLooks)) != nil else { return (visits, clusters) }
+            guard (try? await HoldfastClock().sleep(for: Self.pauseBetweenLooks)) != nil else { return (visits, clusters) }
             // Not the others, of which one that is down would take the whole timeout again.
             let places = visits.indices.filter { isBehind(visits[$0]) }
             let answering = clusters.flatMap(\.endpoints)

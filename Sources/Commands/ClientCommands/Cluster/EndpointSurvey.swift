@@ -59,7 +59,7 @@ struct EndpointSurvey: Sendable {
     private func ask<Content: Sendable>(
         _ endpoint: String, _ query: @Sendable (HoldfastClient) async throws(HoldfastError) -> Content
     ) async -> Response<Content> {
-        let start = ContinuousClock.now
+        let start = HoldfastClock().now
         var result: Result<Content, HoldfastError>
         do {
             result = .success(try await context.withClient(of: [endpoint]) { try await query($0) })

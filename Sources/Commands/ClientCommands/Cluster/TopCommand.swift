@@ -35,7 +35,7 @@ struct TopCommand: ClientCommand {
                 if context.console.isInputTyped, let keys = KeyPresses() {
                     group.addTask {
                         while !keys.take().contains(where: "qQ".utf8.contains) {
-                            try await Task.sleep(for: .milliseconds(50))
+                            try await HoldfastClock().sleep(for: .milliseconds(50))
                         }
                     }
                 }
@@ -57,7 +57,7 @@ struct TopCommand: ClientCommand {
                 }
                 guard context.console.write(clearScreen, .output) else { throw OutputClosed() }
                 try context.write(text)
-                try await Task.sleep(for: .seconds(1))
+                try await HoldfastClock().sleep(for: .seconds(1))
             }
         }
     }

@@ -65,7 +65,7 @@ struct PartitionJoinCommand: SupervisingCommand {
                 guard try context.launcher != nil || slots.take() else {
                     throw slots.shortage(partitions: try await group.table().count)
                 }
-                defer { slots.release() }
+                defer { if context.launcher == nil { slots.release() } }
                 let variables = [
                     "HOLDFAST_PARTITION": "\(partition.number)",
                     "HOLDFAST_PARTITION_EPOCH": "\(partition.token.number)",

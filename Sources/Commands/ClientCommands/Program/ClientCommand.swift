@@ -50,9 +50,10 @@ struct CommandError: Error, CustomStringConvertible {
 
     var description: String { text }
 
-    init(_ text: String, code: ExitCode = .failed) {
+    init(_ text: String, code: ExitCode = .failed, cause: HoldfastError? = nil) {
         self.text = text
         self.code = code
+        self.cause = cause
     }
 
     /// For a command that makes many writes, and has made some.

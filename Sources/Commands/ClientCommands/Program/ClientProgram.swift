@@ -1,7 +1,7 @@
 internal import Bytes
 package import ChildPrograms
 internal import EtcdAPI
-internal import Holdfast
+package import Holdfast
 internal import LinuxSystem
 internal import Synchronization
 
@@ -13,6 +13,8 @@ public struct ClientProgram: Sendable {
     private let dialect: Dialect
     /// Starts programs in place of child processes, for the simulation.
     package var launcher: (any ProgramLauncher)?
+    /// Receives the errors of a command as values, for the simulation.
+    package var observer: (@Sendable (CommandEvent) -> Void)?
 
     /// What remains to be done after a command line was parsed.
     enum Start {
@@ -62,10 +64,11 @@ public struct ClientProgram: Sendable {
                     let names = command.formats.map(\.rawValue).joined(separator: ", ")
                     throw line.problem("--write-out \(line.options.format.rawValue) is not supported: use \(names)")
                 }
-                let context = try CommandContext(line, console, environment, interruption, dialect, launcher)
+                var context = try CommandContext(line, console, environment, interruption, dialect, launcher)
+ context.observer = observer
                 if try line.has(ClientOptions.isVerbose) { for setting in line.settings { context.note(setting) } }
                 let runsPrograms = (command as? any SupervisingCommand)?.runsPrograms == true
-                return .pending({ [line] in await carryOut(command, line, context) }, runsPrograms: runsPrograms)
+                return .pending({ [line, context] in await carryOut(command, line, context) }, runsPrograms: runsPrograms)
             }
         } catch {
             _ = console.write(VisibleText.harmless(Array("\(error.message)\n".utf8)), .error)
@@ -121,6 +124,7 @@ public struct ClientProgram: Sendable {
             context.note(error.message)
             return .usage
         } catch let error as HoldfastError {
+            observer?(.ended(error, cause: error))
             context.note("holdfast \(line.command): \(ErrorText(error, changesData: command.changesData))")
             // `user add ""` has the same error.
             if error.etcdError == .userEmpty, line.words.first != "" {
@@ -137,17 +141,40 @@ public struct ClientProgram: Sendable {
             }
             await context.explainDenial(error, line)
         } catch let rejection as CommandError {
+            observer?(.ended(rejection, cause: rejection.cause))
             context.note("holdfast \(line.command): \(rejection.text)")
             if let cause = rejection.cause { await context.explainDenial(cause, line) }
             return rejection.code
         } catch {
+            observer?(.ended(error, cause: (error as? ProgramRunner.Loss)?.cause))
             context.note("holdfast \(line.command): \(error)")
         }
         return .failed
     }
 }
 
+/// An error that a command has met.
+package enum CommandEvent: Sendable {
+    /// A request of a command that goes on has failed. The command may continue.
+    case requestFailed(HoldfastError)
+    /// The command ends with this error. `cause` is the error of the cluster behind it, or the error itself.
+    case ended(any Error, cause: HoldfastError?)
+}
+
 extension ClientProgram {
+    /// Each command of the table by its path, such as `lease grant`, with the names of its own flags.
+    package static func commands(adding others: [CommandEntry]) -> [(path: String, flags: [String])] {
+        func leaves(of entry: CommandEntry, after path: [String]) -> [(path: String, flags: [String])] {
+            let path = path + [entry.name]
+            guard entry.commands.isEmpty else { return entry.commands.flatMap { leaves(of: $0, after: path) } }
+            return [(path.joined(separator: " "), entry.flags.map(\.name))]
+        }
+        return CommandTable(others: others).commands.flatMap { leaves(of: $0, after: []) }
+    }
+
+    /// The names of ``commonFlags``.
+    package static var commonFlagNames: [String] { commonFlags.map(\.name) }
+
     /// The flags of all commands.
     package static var commonFlags: [any FlagDescription] { ClientOptions.flags }
 

@@ -15,6 +15,7 @@ struct CommandContext: Sendable {
     let dialect: Dialect
     /// Nil for child processes.
     let launcher: (any ProgramLauncher)?
+    var observer: (@Sendable (CommandEvent) -> Void)?
 
     /// Whether the output has names that others have chosen. They must not reverse the text of a log or a pager either.
     private let printsNames: Bool

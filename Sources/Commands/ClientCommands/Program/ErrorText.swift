@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import EtcdAPI
 internal import Holdfast
 
@@ -7,6 +11,10 @@ struct ErrorText: CustomStringConvertible {
 
     /// - Parameter changesData: false for reads, whose errors need no statement about the data.
     init(_ error: HoldfastError, changesData: Bool) {
+        #if Mutations
+            var error = error
+            if changesData, error.outcome == .unknown, hasMutation(.z562) { error.outcome = .notApplied }
+        #endif
         var text = error.codeAndMessage
         if let role = error.clusterRole { text += " (at \(role))" }
         if error.code == .unsupported, error.lacksFeatureLevel {

@@ -1,3 +1,8 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import Bytes
 internal import ChildPrograms
 internal import Holdfast
 internal import JSON
@@ -202,6 +207,9 @@ private struct QueueWorkCommand: SupervisingCommand {
     func run(in context: CommandContext) async throws -> ExitCode {
         try await program.serve(in: context) { runner, client in
             var (left, knowsTokens) = (limit, false)
+            #if Mutations
+                let retries = self.retries.attempts < 5 && hasMutation(.z563) ? WorkQueue.Retries() : self.retries
+            #endif
             try await queue.of(client).work(retries, timeToLive: program.timeToLive, while: { left > 0 }) {
                 item, session in
                 var variables = [
@@ -215,6 +223,7 @@ private struct QueueWorkCommand: SupervisingCommand {
                 } catch {
                     throw WorkQueue.UnfitWorker(error)
                 }
+                invariant(left > 0, "no attempt begins after --limit is reached")
                 left -= 1
                 if knowsTokens { variables[CommandContext.fenceVariable] = context.fenceText(adding: item.token) }
                 do {

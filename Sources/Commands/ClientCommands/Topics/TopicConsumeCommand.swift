@@ -1,3 +1,4 @@
+internal import Bytes
 internal import ChildPrograms
 internal import Holdfast
 internal import JSON
@@ -89,7 +90,7 @@ struct TopicConsumeCommand: SupervisingCommand {
                 division: "-of-\(partitions)" + (key.map { "-by-\($0)" } ?? "")
             ) { share in
                 guard try context.launcher != nil || slots.take() else { throw slots.shortage(partitions: partitions) }
-                defer { slots.release() }
+                defer { if context.launcher == nil { slots.release() } }
                 try await consume(share, runner, context)
             }
         }
@@ -127,6 +128,7 @@ struct TopicConsumeCommand: SupervisingCommand {
             do {
                 try await share.processBatches(atMost: { retries.limit?.count ?? batchMax ?? 1 }) { messages in
                     let (first, last) = (messages[0].offset, messages[messages.count - 1].offset)
+                    invariant(messages.count <= batchMax ?? 1, "a program gets no more messages than --batch allows")
                     if first != retries.run.first { retries = Retries(limit: retries.limit) }
                     retries.run = (first, last, messages.count)
                     var variables = [

@@ -1,3 +1,4 @@
+internal import Bytes
 internal import ChildPrograms
 internal import Holdfast
 internal import JSON
@@ -105,7 +106,10 @@ struct TopicPublishCommand: ClientCommand {
         }
 
         func published(at offset: Int64) {
-            state.withLock { ($0.first, $0.count, $0.sending) = ($0.first ?? offset, $0.count + $0.sending, 0) }
+            state.withLock {
+                invariant($0.sending > 0, "each batch that is published was being sent, and is counted once")
+                ($0.first, $0.count, $0.sending) = ($0.first ?? offset, $0.count + $0.sending, 0)
+            }
         }
 
         func stop() -> String {

@@ -2,6 +2,7 @@
     internal import Mutations
 #endif
 
+internal import Bytes
 internal import Holdfast
 internal import JSON
 internal import LinuxSystem
@@ -180,6 +181,7 @@ struct TopicSubscribeCommand: ClientCommand {
                     reported(message)
                 }
                 printed += batch.count
+                invariant(printed <= limit, "no more messages are committed than --limit allows to print")
                 if printed == limit || end ?? .max <= batch[batch.count - 1].offset { return }
             }
             for try await message in messages {

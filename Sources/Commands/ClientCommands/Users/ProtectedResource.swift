@@ -197,7 +197,7 @@ struct ResourcePermissionCommand: ResponseCommand {
         for former in resource.formerItems(in: current) {
             do throws(HoldfastError) { _ = try await revoke(former, with: client) } catch {
                 throw CommandError(
-                    "\(error.message)\nThe role may still have all keys below the queue's name: see `holdfast role get`, and revoke those."
+                    "\(error.message)\nThe role may still have all keys below the queue's name: see `holdfast role get`, and revoke those.", cause: error
                 )
             }
         }
@@ -234,7 +234,8 @@ struct ResourcePermissionCommand: ResponseCommand {
         do {
             for permission in permissions.dropFirst() { response = try await request(permission) }
         } catch let error as HoldfastError {
-            throw CommandError("\(error.message)\nOnly some of the permissions were changed. Run the command again.")
+            throw CommandError(
+                "\(error.message)\nOnly some of the permissions were changed. Run the command again.", cause: error)
         }
         return response
     }

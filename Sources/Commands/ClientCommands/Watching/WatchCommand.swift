@@ -1,3 +1,4 @@
+internal import ChildPrograms
 internal import EtcdAPI
 internal import Holdfast
 internal import JSON
@@ -138,7 +139,10 @@ struct WatchCommand: ResponseCommand {
         _ child: [String], for change: WatchEvent, at revision: Revision, _ context: CommandContext
     ) async throws -> ExitCode? {
         let variables = ChangeText(change, context.options.notation).variables(at: revision)
-        let code = try await RunningChild(child, adding: variables, in: context).ending()
+        let process: any SupervisedProcess =
+            try context.launcher?.start(ProgramStart(command: child, variables: variables))
+            ?? RunningChild(child, adding: variables, in: context)
+        let code = ExitCode(rawValue: try await process.exitCode())
         guard code != .done else { return nil }
         context.note(
             "holdfast watch: \(child[0]) exited with code \(code.rawValue). To continue, use --rev \(change.revision)")

@@ -1,3 +1,4 @@
+internal import Holdfast
 internal import ResponseChecks
 
 /// A command line, and how it may end. Unchecked: a simulation has one thread.
@@ -26,6 +27,12 @@ struct CommandLineCall: @unchecked Sendable {
 
     var arguments: [String]
     var input = ""
+    /// What is typed at the prompt for the password of each user.
+    var passwords: [String: String] = [:]
+    /// Nil for that of the client.
+    var user: HoldfastClient.Configuration.User?
+    var programs: ScriptedPrograms?
+    var isAtTerminal = false
     /// One of them is drawn.
     var formats = CommandOutput.Format.common
     /// The marks that it only compares with.
@@ -36,6 +43,8 @@ struct CommandLineCall: @unchecked Sendable {
     var isStream = false
     /// For a command that goes on: the reader of its output ends after this many lines.
     var linesMax: (CommandOutput.Format) -> Int = { _ in .max }
+    /// For a command that says how far it has got.
+    var agreesAfterOutage: (CommandOutput) -> Bool = { _ in true }
     /// All that agree with the model; nil if it cannot tell.
     var endings: (Window, CommandOutput) -> [Ending]?
 

@@ -1,4 +1,5 @@
 internal import Bytes
+internal import Holdfast
 internal import JSON
 
 /// How a command has ended, and what it has printed.
@@ -17,6 +18,11 @@ struct CommandOutput: Sendable {
     /// The output by paths, such as `kvs.0.key` and `kvs.#` in JSON, `0.version` and `#` in a table, and `Count` in fields.
     /// Nil if it is not in the format.
     let values: [String: String]?
+
+    /// The error of the cluster with which the command has ended.
+    var cause: HoldfastError?
+    /// Whether the command has put that error into other words, for example because it has made some of its writes.
+    var isCauseWrapped = false
 
     /// - Parameter isStream: whether it prints a JSON object for each event. Their paths begin with their number.
     init(_ format: Format, code: Int32, output: [UInt8], errors: [UInt8], isStream: Bool) {
@@ -47,7 +53,7 @@ struct CommandOutput: Sendable {
     /// A member of each element of a list.
     func column(_ name: String, of list: String) -> [String] { paths(of: list).compactMap { values?[$0 + name] } }
 
-    private func paths(of list: String) -> [String] {
+    func paths(of list: String) -> [String] {
         (0..<(values?[list + "#"].flatMap { Int($0) } ?? 0)).map { "\(list)\($0)." }
     }
 

@@ -5,6 +5,8 @@ internal import Workloads
 extension CommandScript {
     /// The alarm is for an ID that no member has, like that of a move. So it stops nothing here.
     func disarm() async throws {
+        guard workload.isDisarming.change({ !exchange(&$0, with: true) }) else { throw earlyEnd }
+        defer { workload.isDisarming.change { $0 = false } }
         let id = UInt64(1 + worker.draw(below: InspectionWorkload.operatorAlarmsMax))
         func send(_ action: AlarmRequest.AlarmAction) async throws {
             _ = try await worker.client.change(.alarm, AlarmRequest(action: action, memberID: id, alarm: .corrupt))
@@ -12,6 +14,13 @@ extension CommandScript {
         try await send(.activate)
         try await run(CommandLineCall(["alarm", "disarm"], changesData: true) { _ in [.failed] })
         try await expect(["alarm", "list"], line: "memberID:\(id) alarm:CORRUPT ")
-        try await send(.deactivate)
+        // The other alarms have causes.
+        let ids = 1...UInt64(InspectionWorkload.operatorAlarmsMax)
+        guard try await worker.client.alarms().allSatisfy({ $0.kind == .corrupt && ids.contains($0.member.number) }) else {
+            try await send(.deactivate)
+            throw earlyEnd
+        }
+        try await change(["alarm", "disarm", "--force"])
+        try await expect(["alarm", "list"], line: "memberID:\(id) alarm:CORRUPT ", isPrinted: false)
     }
 }

@@ -1,4 +1,6 @@
+internal import Coordination
 internal import Holdfast
+internal import MVCC
 internal import ResponseChecks
 internal import Workloads
 
@@ -32,7 +34,7 @@ extension CommandScript {
             (isReversed ? $0.reversed() : $0).joined(separator: separator) + "\n"
         }.joined()
         try await change(["unique", "configure", name, "--steps=ascii-lowercase"])
-        if worker.happens(oneIn: 3) {
+        if worker.wants("unique import --dry-run") || worker.happens(oneIn: 3) {
             try await importNames(
                 into: name, file, ["--dry-run"], prints: "\(count) would be claimed, 0 claimed before, 1 not claimed",
                 code: 1)
@@ -61,17 +63,83 @@ extension CommandScript {
         try await expect(["unique", "get", copy, "ann1"], .failed)
     }
 
-    /// Numbers jump in a new history, so the second one is only higher.
+    /// Each flag changes which names the same file has.
+    func importTable() async throws {
+        typealias Case = (flags: [String], file: String, claims: [String], rejected: Int)
+        let cases: [Case] = [
+            (["--columns=nick,no"], "no,city,nick\n7,rome,ann\n8,oslo,bob\n", ["ann, 7", "bob, 8"], 0),
+            (["--columns=2,1", "--header=0"], "7,ann\n8,bob\n", ["ann, 7", "bob, 8"], 0),
+            (["--header=2"], "report,2027\nname,owner\nann,7\n", ["ann, 7"], 0),
+            (["--separator=!"], "name!owner\nann!7\n", ["ann, 7"], 0),
+            (["--no-quotes"], "name,owner\n\"ann,7\nbob\",8\n", ["\"ann, 7", "bob\", 8"], 0),
+            (["--verbatim"], "name,owner\nNULL,7\nann,8\n", ["NULL, 7", "ann, 8"], 0),
+            ([], "name,owner\nNULL,7\n\"a,\"\"b\",8\n", ["a,\"b, 8"], 1),
+        ]
+        let (flags, file, claims, rejected) = worker.pick(cases) { $0.flags }
+        try await worker.client.uniqueNames(in: name).define(NamePolicy())
+        try await importNames(
+            into: name, file, flags, prints: "\(claims.count) claimed, 0 claimed before, \(rejected) not claimed",
+            code: Int32(rejected))
+        try await expect(["unique", "list", name], .done(claims.map { $0 + "\n" }.joined()))
+        try await change(["unique", "remove", name, "--force"])
+    }
+
+    /// An export goes into a namespace with other rules only with `--keep-rules`. Its block keeps its end.
+    func importByOtherRules() async throws {
+        let other = name + "-other"
+        try await worker.client.uniqueNames(in: name).define(NamePolicy())
+        try await worker.client.uniqueNames(in: other).define(comparing: ["ascii-lowercase"])
+        for value in ["Ann", "ann"] { try await change(["unique", "claim", name, value, value]) }
+        try await change(["unique", "block", name, "sale", "--for=1h"])
+        var call = CommandLineCall(["unique", "import", other, "-"]) { _ in [.failed] }
+        call.input = try await exportNames(of: name) { _ in true }
+        try await run(call)
+        try await importNames(
+            into: other, call.input, ["--keep-rules"],
+            prints: "1 claimed, 0 claimed before, 1 not claimed; blocks and quarantines: 1", code: 1)
+        try await read(["unique", "blocks", name]) {
+            (3_000_000...3_600_000).contains(Int($0.values?["blocks.0.remaining_milliseconds"] ?? "") ?? 0)
+        }
+        for namespace in [name, other] { try await change(["unique", "remove", namespace, "--force"]) }
+    }
+
+    /// A copy has the metadata, the leases and the quarantines.
+    func copyClaims() async throws {
+        let (copy, lease) = (name + "-copy", try await worker.client.grantLease(timeToLive: .seconds(3_600)).id)
+        try await change(["unique", "configure", name, "--quarantine=1h"])
+        try await change(["unique", "claim", name, "ann", "a,\"1", "--metadata=x,\ny", "--lease=\(lease)"])
+        for verb in ["claim", "release"] { try await change(["unique", verb, name, "bob", "2"]) }
+        try await importNames(
+            into: copy, try await exportNames(of: name) { _ in true },
+            prints: "1 claimed, 0 claimed before, 0 not claimed; blocks and quarantines: 1", code: 0)
+        let claim = ["owner": "a,\"1", "metadata": Array("x,\ny".utf8).base64, "lease": "\(lease.number)"]
+        try await read(["unique", "get", copy, "ann"]) { $0.has(claim, below: "claim.") }
+        try await read(["unique", "blocks", copy]) { $0.has(["value": "bob", "former_owner": "2"], below: "blocks.0.") }
+        for namespace in [name, copy] { try await change(["unique", "remove", namespace, "--force"]) }
+        try await worker.client.revoke(lease)
+    }
+
+    /// Numbers jump in a new history, so the second one is only higher. A request ID repeats its numbers.
     func allocateNumbers() async throws {
         var next: UInt64 = 1
-        for count in [worker.pick([1, 3]), 2] as [UInt64] {
+        for (count, flags) in [(worker.pick([1, 3] as [UInt64]), []), (2, ["--request-id", name])] {
+            let arguments = ["unique", "allocate", name, "--count=\(count)"] + flags
             let result = try await run(
-                CommandLineCall(["unique", "allocate", name, "--count=\(count)"], formats: [.simple]) {
-                    [next] _, result in
+                CommandLineCall(arguments, formats: [.simple]) { [next] _, result in
                     let first = max(result.output.split(separator: "\n").first.flatMap { UInt64($0) } ?? 0, next)
                     return [.done((first..<first + count).map { "\($0)\n" }.joined())]
                 })
             next = (result.output.split(separator: "\n").last.flatMap { UInt64($0) } ?? 0) + 1
+            if !flags.isEmpty { try await expect(arguments, .done(result.output)) }
         }
+    }
+
+    /// Only the sequence with the prefix is deleted.
+    func clearSequence() async throws {
+        for suffix in [".a", ".b"] { try await change(["unique", "allocate", name + suffix]) }
+        try await change(["quota", "clear", "sequences", name + ".a"])
+        let deleted = window.applied.flatMap(\.outcome.changes).filter { $0.kind != .put }.map(\.current.key.string)
+        let own = deleted.filter { $0.contains(name + ".") }
+        require(own.count == 1 && own[0].hasSuffix(".a"), "`quota clear` deletes \(own)")
     }
 }

@@ -19,7 +19,7 @@ extension CommandScript {
         var shown: [String: String] = [:]
         for flags in [first, []] {
             var arguments = command + flags
-            for setting in settings where worker.happens(oneIn: 2) {
+            for setting in settings where worker.wants("\(command[0]) configure --\(setting.flag)") || worker.happens(oneIn: 2) {
                 let (value, text) = worker.pick(Array(setting.values))
                 arguments.append("--\(setting.flag)=\(value)")
                 shown[setting.path] = text
@@ -57,6 +57,8 @@ extension CommandScript {
         try await change(["topic", "reset", name, "reader"] + start)
         try await expect(
             ["topic", "info", name], line: "consumer reader: next offset \(offset), \(first + 3 - offset) behind")
+        try await change(["topic", "reset", name, "reader", "--forget"])
+        try await read(["topic", "info", name]) { $0.has(["consumers.reader": "", "messages": "3"]) }
         try await expect(["topic", "list"], line: name)
         try await change(["topic", "delete", name])
         try await expect(["topic", "info", name], .failed)
@@ -64,7 +66,7 @@ extension CommandScript {
 
     func configureGroup() async throws {
         let shown = try await configure(
-            ["partition", "configure", name], first: worker.pick([["--partitions=3"], ["--boundaries=g,p"]]),
+            ["partition", "configure", name], first: worker.pickFlags(["--partitions=3"], ["--boundaries=g,p"]),
             [
                 ("assignor", "assignor", ["range": "range", "rendezvous": "rendezvous", "sticky": "sticky"]),
                 ("approval", "approval", ["none": "none", "everything": "everything"]),
@@ -78,13 +80,26 @@ extension CommandScript {
             ([], ["drain": "c,e", "pins": "0=d,2=d,1=f"]),
             (["--undrain=c", "--unpin=d"], ["drain": "e", "pins": "1=f"]),
             (["--drain=", "--pins="], ["drain": "", "pins": ""]),
-        ])
+        ] as [([String], [String: String])]) { $0.0 }
         try await change(["partition", "configure", name] + flags)
         try await read(["partition", "show", name]) { $0.has(shown.adding(["partitions": "3"]).adding(lists)) }
+        if worker.wants("partition configure --uncordon") {
+            try await change(["partition", "configure", name, "--cordon=a,b"])
+            try await change(["partition", "configure", name, "--uncordon=a"])
+            try await read(["partition", "show", name]) { $0.has(["cordon": "b"]) }
+        }
         try await expect(["partition", worker.pick(["table", "members", "plan"]), name], .done())
         try await expect(["partition", "list"], line: name)
         try await change(["partition", "remove", name])
         try await expect(["partition", "show", name], .failed)
+    }
+
+    func balanceByLoad() async throws {
+        let shown = try await configure(
+            ["partition", "configure", name, "--balance=load"], first: ["--partitions=3"],
+            [("split", "split", Self.switches), ("round", "round", ["5s": "5s", "20s": "20s"])])
+        try await read(["partition", "show", name]) { $0.has(shown.adding(["balance": "load", "assignor": ""])) }
+        try await change(["partition", "remove", name])
     }
 
     func configureNamespace() async throws {
@@ -109,6 +124,11 @@ extension CommandScript {
                 && !$0.has(["namespaces.0.bytes-max": "7"])
         }
         try await expect(["unique", "namespaces"], line: name)
+        guard worker.wants("unique configure --claims-per-owner-max") else { return }
+        for (limit, shown) in [(2, "2"), (0, "")] {
+            try await change(["unique", "configure", name, "--index-owners", "--claims-per-owner-max=\(limit)"])
+            try await read(["unique", "namespaces", name]) { $0.has(["namespaces.0.claims-per-owner-max": shown]) }
+        }
     }
 
     /// An address has one owner in any case, and a program can define its namespace at every start.
@@ -161,7 +181,8 @@ extension CommandScript {
     }
 
     func audit() async throws {
-        let (prefix, keepsValues) = (name + "/", worker.happens(oneIn: 2))
+        guard !worker.host.hasTinyStore else { throw earlyEnd }
+        let (prefix, keepsValues) = (name + "/", !worker.pickFlags([], ["--values"]).isEmpty)
         try await change(
             ["audit", "configure", prefix, "--keep=2h", "--size=90000"] + (keepsValues ? ["--values"] : []))
         // The command would fill in the outer settings itself, which only members below feature level 7 need.
@@ -190,38 +211,14 @@ extension CommandScript {
         try await change(["audit", "disable", prefix])
         try await worker.client.delete(.prefix(prefix))
         try await read(["audit", prefix + "a", "--exact"]) { [records] in $0.has(.list([records[0], records[2]])) }
-        try await read(["audit", "show", prefix + "a", "--limit=2"]) { [records] in
+        try await read(["audit", "show", prefix + "a", "--limit=2", "--since=1h"]) { [records] in
             $0.has(.list(Array(records.prefix(2))))
         }
-    }
-
-    /// If the member accepts it, the command that adds the user next fails.
-    private func addWithLongPassword() async throws {
-        do throws(HoldfastError) {
-            try await worker.client.users.add(name, password: String(repeating: "é", count: 37))
-        } catch {
-            guard error.code == .invalidArgument else { throw error }
-        }
-    }
-
-    func manageUser() async throws {
-        let kind = worker.pick(["queue", "feed", "topic", "lock", "namespace", "group", "fence"])
-        try await change(["role", "add", name])
-        try await change(["role", "grant-permission", name, "readwrite", "--\(kind)", "x"])
-        try await addWithLongPassword()
-        try await change(["user", "add", name, "--no-password"])
-        try await change(["user", "grant-role", name, name])
-        try await expect(["user", "get", name, "--detail"], line: "\t\(kind) x")
-        if worker.happens(oneIn: 2) {
-            try await change(["role", "revoke-permission", name, "--\(kind)", "x"])
-            try await read(["role", "get", name]) { $0.has(["perm.#": "0"]) }
-            try await change(["user", "revoke-role", name, name])
-            try await expect(["user", "get", name], .done("User: \(name)\nRoles:\n", json: ["roles.#": "0"]))
-        }
-        for kind in ["role", "user"] {
-            try await expect([kind, "list"], line: name)
-            try await change([kind, "delete", name])
-            try await expect([kind, "get", name], .failed)
-        }
+        guard worker.wants("audit --json") else { return }
+        try await run(
+            CommandLineCall(["audit", prefix + "ab", "--json"], formats: [.simple]) { [records] _, result in
+                let json = CommandOutput(.json, code: 0, output: Array(result.output.utf8), errors: [], isStream: false)
+                return json.has(.list([records[1]])) ? [.done()] : []
+            })
     }
 }

@@ -1,6 +1,7 @@
 internal import EtcdAPI
 internal import Holdfast
 internal import HoldfastAPI
+internal import MVCC
 internal import ResponseChecks
 internal import Simulation
 internal import Workloads
@@ -11,9 +12,13 @@ extension CommandScript {
 
     /// Of three items, one or two fail. They are then retried or discarded.
     func repairQueue() async throws {
-        let (queue, failed, retries) = (worker.client.queue(name), worker.pick([1, 2]), worker.happens(oneIn: 2))
+        let (own, failed) = (worker.pickFlags([], ["--own-ids"]), worker.pick([1, 2]))
+        let queue = own.isEmpty ? worker.client.queue(name) : worker.client.queue(name).withOwnIDs()
+        let retries = worker.wants("queue retry") || (!worker.wants("queue discard") && worker.happens(oneIn: 2))
         try await change(["queue", "put", name], input: "a")
-        for item in ["b", "c"] { try await queue.put(item) }
+        try await queue.put("b")
+        // This ID is before those that Holdfast chooses.
+        if own.isEmpty { try await queue.put("c") } else { try await worker.client.put(name + "/0", "c") }
         try await worker.client.withSession(timeToLive: .seconds(5)) { session in
             for _ in 0..<failed {
                 try await queue.workOnce(in: session, .init(attempts: 1)) { _ in throw ItemFailure() }
@@ -21,15 +26,15 @@ extension CommandScript {
         }
         let counts = ["waiting": "\(3 - failed)", "taken": "0", "failed": "\(failed)"]
         try await expect(
-            ["queue", "status", name],
+            ["queue", "status", name] + own,
             .done(json: counts.adding(["failed_items.#": "\(failed)"]), table: counts.below("0")))
         try await read(["queue", "list", name]) { [name] result in
-            result.element(of: "queues.", with: "name", name).map { result.has(counts, below: $0) } == true
+            !own.isEmpty || result.element(of: "queues.", with: "name", name).map { result.has(counts, below: $0) } == true
         }
-        try await expect(["queue", retries ? "retry" : "discard", name], .done())
+        try await expect(["queue", retries ? "retry" : "discard", name] + own, .done())
         let left = retries ? 3 : 3 - failed
         try await expect(
-            ["queue", "status", name],
+            ["queue", "status", name] + own,
             .done("\(left) waiting, 0 taken, 0 failed\n", json: ["waiting": "\(left)", "failed": "0"]))
         try await worker.client.delete(.prefix(name + "/"))
     }
@@ -42,15 +47,17 @@ extension CommandScript {
         member.memberName = "a"
         (request.group, request.lease, request.member) = (name, lease.number, member)
         _ = try await worker.client.change(.partitionsJoin, request)
-        let (group, verdict) = (worker.client.partitions(of: name), worker.pick(["approve", "approve", "reject"]))
+        let (group, verdicts) = (worker.client.partitions(of: name), ["approve", "reject", "rollback"])
+        let verdict = verdicts.first { worker.wants("partition \($0)") } ?? worker.pick(verdicts)
         let plan = String(try await group.plan().id, radix: 16)
         let moves = [String: String].list((0..<3).map { ["partition": "\($0)", "to": "a"] })
         try await expect(
             ["partition", "plan", name], .done(json: moves.below("moves").adding(["plan": plan]), table: moves))
         try await expect(["partition", "diff", name], .done(json: moves.below("moves"), table: ["0.after": "3"]))
+        if verdict == "rollback" { try await change(["partition", "approve", name, plan]) }
         try await change(["partition", verdict, name, plan, "--note=why"])
         try await read(["partition", "show", name]) {
-            $0.values?["last decision"].map { $0.hasPrefix("\(verdict) \(plan)") && $0.hasSuffix(": why") } == true
+            $0.values?["last decision"].map { $0.lowercased().hasPrefix("\(verdict) \(plan)") && $0.hasSuffix(": why") } == true
         }
         let table = try await group.table()
         let places = [String: String].list(
@@ -62,6 +69,22 @@ extension CommandScript {
                 return compacted > table.revision.number
                     ? nil : [.done(json: places.below("partitions"), table: places)]
             })
+    }
+
+    /// The command renews the lease in time, until its output is closed.
+    func keepLeaseAlive() async throws {
+        let calm = Calm(worker)
+        let lease = try await worker.client.grantLease(timeToLive: .seconds(3)).id
+        var call = CommandLineCall(["lease", "keep-alive", "\(lease)"], formats: [.json]) { window, _ in
+            let id = MVCC.LeaseID(lease.number)
+            guard let history = window.history, let life = history.lease(id, at: history.now) else {
+                return calm.holds ? [] : nil
+            }
+            let lines = [String: String].list(Array(repeating: ["id": "\(lease.number)", "ttl": "3"], count: 5))
+            return life.deadlines.count > 5 ? [.done(json: lines)] : []
+        }
+        (call.isStream, call.linesMax) = (true, { _ in 5 })
+        try await run(call)
     }
 
     func removeFeed() async throws {

@@ -1,26 +1,38 @@
 internal import Holdfast
+internal import MVCC
 internal import ResponseChecks
+internal import Simulation
 internal import Workloads
 
 /// Commands that follow each other, on things with a new name. No other client changes those, so each result is known in advance.
 ///
 /// It throws at the first outage, after which that is no longer true.
-struct CommandScript {
+struct CommandScript: Sendable {
     let name: String
     let worker: Worker
-    private let workload: CommandWorkload
-    private let window: Window
+    let workload: CommandWorkload
+    let window: Window
 
     init(_ workload: CommandWorkload, _ worker: Worker) {
         (self.workload, self.worker, window) = (workload, worker, worker.beginWindow())
-        name = "script-" + workload.draw.mark().filter(\.isNumber)
+        name = "script-\(workload.lastNumber.next())"
+    }
+
+    /// Thrown after an outage, or if the state of the cluster does not allow the script.
+    var earlyEnd: HoldfastError { HoldfastError(.unavailable, .unknown, "the commands for \(name) end early") }
+
+    func require(_ holds: Bool, _ finding: @autoclosure () -> String) {
+        worker.expect(.command, in: window, finding()) { _ in holds }
+    }
+
+    /// The keys that the model has now.
+    func stored(_ range: MVCC.KeyRange) -> [MVCC.KeyValue] {
+        window.history.map { $0.keys.list(range, at: $0.keys.last) } ?? []
     }
 
     @discardableResult
-    func run(_ call: CommandLineCall) async throws -> CommandOutput {
-        guard let result = try await workload.run(call, worker, since: window) else {
-            throw HoldfastError(.unavailable, .unknown, "the commands for \(name) end early")
-        }
+    func run(_ call: CommandLineCall, variables: [String: String] = [:]) async throws -> CommandOutput {
+        guard let result = try await workload.run(call, worker, variables: variables, since: window) else { throw earlyEnd }
         return result
     }
 

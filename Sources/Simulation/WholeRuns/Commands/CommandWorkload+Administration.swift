@@ -20,8 +20,11 @@ extension CommandWorkload {
                 } ? [.done()] : []
             }
         case 3:
-            let command = worker.pick([["member", "list"], ["alarm", "list"], ["auth", "status"]])
-            return CommandLineCall(command) { _ in [.done()] }.inAllFormats
+            guard worker.happens(oneIn: 2) else { return CommandLineCall(["alarm", "list"]) { _ in [.done()] }.inAllFormats }
+            return CommandLineCall(["auth", "status"]) { window in
+                let isOn = "\(window.history?.hasAuthentication(for: nil, in: window.moments) == false)"
+                return [.done(json: ["enabled": isOn], table: ["0.enabled": isOn])]
+            }.inAllFormats
         case 1:
             let (prefix, owner, limit) = (
                 worker.pick(["", "ann"]), worker.pick([nil, "x"]), worker.pick([nil, 1, 2])
@@ -79,9 +82,10 @@ extension CommandWorkload {
         let (role, key) = (RoleName("commands"), draw.key(worker))
         switch worker.draw(below: 6) {
         case 0:
-            let revision = worker.drawRevision()
+            let (revision, isPhysical) = (worker.drawRevision(), worker.happens(oneIn: 2))
             return call(
-                ["compaction", "\(revision)"], meaning: .compact(Compaction(revision: MVCC.Revision(revision))))
+                ["compaction", "\(revision)"] + (isPhysical ? ["--physical"] : []),
+                meaning: .compact(Compaction(revision: MVCC.Revision(revision), physical: isPhysical)))
         case 1:
             var quota = QuotaUpdate(.prefix(Array("commands-unused/".utf8)))
             (quota.keys, quota.bytes, quota.writesPerSecond) = (

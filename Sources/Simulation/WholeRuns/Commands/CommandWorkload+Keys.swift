@@ -8,15 +8,8 @@ internal import Workloads
 
 /// The commands for keys. Each is drawn as a request, and then written as the manual says.
 extension CommandWorkload {
-    func onKeys(_ worker: Worker) -> CommandLineCall {
-        switch worker.draw(below: 12) {
-        case 0..<4: return get(worker)
-        case 4..<7: return put(worker)
-        case 7: return delete(worker)
-        case 8..<10: return compareAndSet(worker)
-        default: return transaction(worker)
-        }
-    }
+    /// No other workload has keys from here on.
+    static let lastKeys = "\u{10FFFF}"
 
     /// - Parameter printed: the output in the format `simple`, if that is not the whole response.
     private func call(
@@ -46,7 +39,7 @@ extension CommandWorkload {
     }
 
     private func drawNotation(_ worker: Worker) -> Notation {
-        worker.happens(oneIn: 6) ? worker.pick([.hex, .base64]) : .text
+        worker.happens(oneIn: 6) ? worker.pick([.hex, .base64, .escapes]) : .text
     }
 
     func put(_ worker: Worker) -> CommandLineCall {
@@ -60,10 +53,19 @@ extension CommandWorkload {
     }
 
     func delete(_ worker: Worker) -> CommandLineCall {
-        call(RequestOp(request: .deleteRange(draw.deleteRequest(worker))), in: drawNotation(worker))
+        call(
+            RequestOp(request: .deleteRange(draw.deleteRequest(worker))), in: drawNotation(worker),
+            adding: worker.pick([[], [], ["--range"]]))
     }
 
-    private func get(_ worker: Worker) -> CommandLineCall {
+    /// These keys are behind those of ``CommandScript/followFeed()``.
+    func deleteLastKeys(_ worker: Worker) async throws {
+        for name in ["x", "y", "z"] { try await worker.client.put(Self.lastKeys + name, "") }
+        let request = DeleteRangeRequest(key: Array("\(Self.lastKeys)y".utf8), rangeEnd: [0], prevKV: true)
+        try await run(call(RequestOp(request: .deleteRange(request))), worker)
+    }
+
+    func get(_ worker: Worker) -> CommandLineCall {
         var request = draw.rangeRequest(worker)
         (request.minModRevision, request.maxModRevision, request.minCreateRevision, request.maxCreateRevision) = (
             0, 0, 0, 0
@@ -123,7 +125,7 @@ extension CommandWorkload {
         return call
     }
 
-    func transaction(_ worker: Worker) -> CommandLineCall {
+    func transaction(_ worker: Worker, isInteractive: Bool = false) -> CommandLineCall {
         let (key, other) = (Array(draw.key(worker).utf8), Array("\(draw.prefix)other".utf8))
         var request = TxnRequest()
         request.compares = (0...worker.draw(below: 2)).map { _ in draw.compare(worker, ofRange: false) }
@@ -137,12 +139,20 @@ extension CommandWorkload {
             operations[..<3].map { RequestOp(request: $0) },
             [operations[worker.pick([1, 3])]].map { RequestOp(request: $0) }
         )
-        var call = call(RequestOp(request: .txn(request)))
+        let prompts = "compares:\nsuccess requests (get, put, del):\nfailure requests (get, put, del):\n"
+        var call = call(RequestOp(request: .txn(request)), adding: isInteractive ? ["--interactive"] : []) {
+            (isInteractive ? prompts : "") + $0.text(.text)
+        }
         let parts =
             [request.compares.map(Self.line)]
             + [request.success, request.failure].map { $0.map { Self.words(of: $0).joined(separator: " ") } }
         call.compared = parts[0]
         call.input = parts.map { $0.joined(separator: "\n") + "\n" }.joined(separator: "\n")
+        if isInteractive {
+            // The prompts are printed also before an error.
+            (call.input, call.formats) = (call.input + "\n", [.simple])
+            call.endings = { [all = call.endings] in all($0, $1)?.map { $0.code == 0 ? $0 : .init(code: 1, output: prompts) } }
+        }
         return call
     }
 
@@ -165,12 +175,12 @@ extension CommandWorkload {
         func flags(_ all: (String, Bool)...) -> [String] { all.filter(\.1).map(\.0) }
         func selection(_ key: [UInt8], _ end: [UInt8]) -> [String] {
             let isPrefix = end == Array(key.dropLast()) + [(key.last ?? 0) + 1]
-            return [notation.write(key)]
-                + (end.isEmpty ? [] : [end == [0] ? "--from-key" : isPrefix ? "--prefix" : notation.write(end)])
+            return [notation.argument(key)]
+                + (end.isEmpty ? [] : [end == [0] ? "--from-key" : isPrefix ? "--prefix" : notation.argument(end)])
         }
         switch operation.request {
         case .put(let put):
-            return ["put", notation.write(put.key)] + (put.ignoreValue ? [] : [notation.write(put.value)])
+            return ["put", notation.argument(put.key)] + (put.ignoreValue ? [] : [notation.argument(put.value)])
                 + flags(
                     ("--lease=\(String(put.lease, radix: 16))", put.lease != 0), ("--prev-kv", put.prevKV),
                     ("--ignore-value", put.ignoreValue), ("--ignore-lease", put.ignoreLease))

@@ -14,18 +14,24 @@ extension CommandWorkload {
         (["--permits=2"], .semaphore(permits: 2), .permit(of: 2)),
     ]
 
-    /// While this client holds a lock, `lock` gets it only in a mode that fits, and a write with its token succeeds.
-    /// Afterwards that is rejected, also beside a valid token.
+    /// While this client holds a lock, `lock` shows it, and gets it only in a mode that fits.
+    func useHeldLock(_ worker: Worker) async throws {
+        let (name, mode) = ("commands-\(draw.mark().filter(\.isNumber))", worker.pick(Self.modes) { $0.flags })
+        try await holding(name, mode.asked, worker) { holder in
+            switch worker.pickFlags(["--who"], ["--list"], ["--clear"], ["--shared", "--permits", "--wait", "--label", "--ttl"]) {
+            case ["--clear"]: try await clear(beside: holder, worker)
+            case let flags where flags.count == 1: try await showHolder(holder, isList: flags == ["--list"], worker)
+            default: try await lock(beside: holder, in: mode, worker)
+            }
+        }
+    }
+
+    /// While this client holds a lock, a write with its token succeeds. Afterwards that is rejected, also beside a valid token.
     func writeUnderLock(_ worker: Worker) async throws {
         let (name, mode) = ("commands-\(draw.mark().filter(\.isNumber))", worker.pick(Self.modes))
         try await holding("\(name)-outer", .exclusive, worker) { outer in
             let inner = try await holding(name, mode.asked, worker) { inner in
-                switch worker.draw(below: 4) {
-                case 0: try await showHolder(inner, worker)
-                case 2: try await clear(beside: inner, worker)
-                case 1: try await lock(beside: inner, in: mode, worker)
-                default: try await write(under: worker.pick([[inner], [inner, outer]]), worker)
-                }
+                try await write(under: worker.pick([[inner], [inner, outer]]), worker)
             }
             guard let inner else { return }
             try await write(under: worker.pick([[inner], [inner, outer], [outer, inner]]), worker)
@@ -53,7 +59,7 @@ extension CommandWorkload {
     }
 
     private func write(under locks: [HeldLock], _ worker: Worker) async throws {
-        var call = worker.pick([put, put, delete, compareAndSet, transaction])(worker)
+        var call = worker.pick([put, put, delete, compareAndSet, { self.transaction($0) }])(worker)
         call.endings = { [valid = call.endings] window, result in
             let held = window.revisions.map { revision in
                 locks.allSatisfy { window.history?.keys[$0.key, at: revision] != nil }
@@ -64,8 +70,8 @@ extension CommandWorkload {
         try await run(call, worker, variables: ["HOLDFAST_FENCE": locks.map { "\($0.token)" }.joined(separator: " ")])
     }
 
-    private func showHolder(_ lock: HeldLock, _ worker: Worker) async throws {
-        let (shown, isList) = (["token": "\(lock.token.number)", "label": "holder"], worker.happens(oneIn: 2))
+    private func showHolder(_ lock: HeldLock, isList: Bool, _ worker: Worker) async throws {
+        let shown = ["token": "\(lock.token.number)", "label": "holder"]
         let call = CommandLineCall(["lock", lock.name, isList ? "--list" : "--who"], formats: [.json]) { window, _ in
             window.lacks(lock.key) ? nil : [.done(json: shown.below(isList ? "locks.0" : "entries.0"))]
         }
@@ -83,7 +89,7 @@ extension CommandWorkload {
 
     /// The command releases the lock when its output is closed.
     private func lock(beside holder: HeldLock, in held: Mode, _ worker: Worker) async throws {
-        let (mode, time) = (worker.pick([held, Self.modes[0]]), worker.pick(["0s", "300ms"]))
+        let (mode, time) = (worker.pick([held, Self.modes[0]]) { $0.flags }, worker.pick(["0s", "300ms"]))
         let flags = mode.flags + ["--wait", time, "--label=second", "--ttl=4"]
         var call = CommandLineCall(["lock", holder.name] + flags, formats: [.simple, .json]) { window, result in
             // It may lose its session, and a wait may end before the response has arrived.
@@ -120,7 +126,7 @@ extension CommandWorkload {
                 .done("\($0)\n", json: ["token": "\($0)"])
             }
         }
-        if worker.happens(oneIn: 2) {
+        if worker.pickFlags(["--ttl"], ["--observe"]) == ["--observe"] {
             call = CommandLineCall(["elect", name, "--observe"], formats: [.json]) { window, _ in
                 leaders(window).map {
                     .done(json: ["leader.value": $0?.value.base64 ?? "", "leader.token": "\($0?.created.number ?? 0)"])

@@ -59,8 +59,17 @@ extension CommandWorkload {
         }
     }
 
+    /// The topic mostly exists.
+    func useTopic(_ worker: Worker) async throws {
+        let key = Coordination.Topic(Array("commands-\(worker.name)".utf8))?.recordKey ?? []
+        if worker.beginWindow().lacks(key), !worker.happens(oneIn: 4) {
+            try await run(worker.redraw(for: "topic configure", onTopics), worker)
+        }
+        try await run(worker.redraw(onTopics), worker)
+    }
+
     /// Each client has a topic of its own, so that it knows where a subscription ends. A write of an earlier command may still arrive.
-    func onTopics(_ worker: Worker) -> CommandLineCall {
+    private func onTopics(_ worker: Worker) -> CommandLineCall {
         let name = "commands-\(worker.name)"
         guard let topic = Coordination.Topic(Array(name.utf8)) else { return put(worker) }
         func write(_ words: [String], _ isMeant: @escaping (TopicCommand) -> Bool) -> CommandLineCall {
@@ -68,18 +77,16 @@ extension CommandWorkload {
         }
         let keys = worker.beginWindow().history?.keys
         let offsets = keys.map { $0.list(topic.messages, at: $0.last).map { TopicMessage($0, of: topic).offset } } ?? []
-        switch keys.flatMap({ $0[topic.recordKey, at: $0.last] }) == nil
-            ? worker.pick([0, 0, 2]) : worker.draw(below: 14)
-        {
+        switch worker.draw(below: 8) {
         case 0:
             let (count, age) = (worker.pick([0, 2, 20]), worker.pick([nil, 0, 2_500]))
             return write(["configure", "--messages", "\(count)"] + (age.map { ["--age", "\($0)ms"] } ?? [])) {
                 $0.makes(TopicUpdate(messages: UInt64(count), milliseconds: age.map { UInt64($0) }), of: topic)
             }
-        case 1 where worker.happens(oneIn: 3): return write(["delete"]) { $0 == .delete(topic) }
-        case 1..<7: return publish(worker)
-        case 7 where !offsets.isEmpty:
-            let (offset, key) = (worker.pick(offsets), topic.key(ofConsumer: Array("reader".utf8)))
+        case 1: return write(["delete"]) { $0 == .delete(topic) }
+        case 2: return publish(worker)
+        case 3:
+            let (offset, key) = (worker.pick(offsets.isEmpty ? [1] : offsets), topic.key(ofConsumer: Array("reader".utf8)))
             return CommandLineCall(["topic", "reset", name, "reader", "--to", "\(offset)"], changesData: true) {
                 window in
                 guard !window.lacks(key), !window.lacks(topic.key(of: offset)) else { return nil }
@@ -88,7 +95,7 @@ extension CommandWorkload {
             }
         default:
             let start = worker.pick([
-                ["--from", "oldest"], ["--consumer", "reader"],
+                ["--from", "oldest"], ["--consumer", "reader"], ["--consumer", "reader", "--at-most-once"],
                 ["--from", "\(max(1, worker.pick(offsets + [2]) - Int64(worker.draw(below: 2))))"],
             ])
             return subscribe(to: topic, from: start, limit: worker.pick([nil, nil, 1, 3]))

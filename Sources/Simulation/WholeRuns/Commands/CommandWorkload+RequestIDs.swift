@@ -10,7 +10,8 @@ extension CommandWorkload {
     /// A repeated write prints the first result, although the data has changed. `outcome` says what has happened.
     func repeatWrite(_ worker: Worker) async throws {
         let (id, window) = ("command-" + draw.mark().filter(\.isNumber), worker.beginWindow())
-        guard var write = drawWrite(worker) else { return }
+        let paths = ["put", "del", "cas", "txn", "topic publish", "unique claim"]
+        var write = worker.redraw(for: paths.first(where: worker.wants) ?? worker.pick(paths), drawWrite)
         // A later attempt may apply what the first has not.
         (write.arguments, write.changesData, write.formats) = (
             write.arguments + ["--request-id", id], false, [.simple]
@@ -33,7 +34,7 @@ extension CommandWorkload {
         try await run(CommandLineCall(["outcome", id]) { Self.outcomes(of: id, $0, first) }, worker, since: window)
     }
 
-    private func drawWrite(_ worker: Worker) -> CommandLineCall? {
+    private func drawWrite(_ worker: Worker) -> CommandLineCall {
         let call =
             switch worker.draw(below: 6) {
             case 0: put(worker)
@@ -43,8 +44,7 @@ extension CommandWorkload {
             case 4: publish(worker)
             default: onNames(worker)
             }
-        let isClaim = call.arguments.starts(with: ["unique", "claim"]) && !call.arguments.contains("--confirm")
-        return call.arguments[0] != "unique" || isClaim ? call : nil
+        return call.arguments.contains("--confirm") ? drawWrite(worker) : call
     }
 
     private static func outcomes(of id: String, _ window: Window, _ first: CommandOutput?) -> [CommandLineCall.Ending]?

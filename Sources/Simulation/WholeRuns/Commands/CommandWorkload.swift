@@ -9,22 +9,29 @@ internal import Workloads
 /// K10: runs commands of `holdfast` as short-lived clients, and compares their output and exit code with the model.
 final class CommandWorkload: ModelWorkload {
     /// The codes of errors that the checker of responses judges.
-    private static let outages = [
-        "timed out", "unavailable", "exhausted", "cancelled", "session expired", "OPID_FORGOTTEN", "APPLIED", "denied",
-        "LIMIT: the quota", "unsupported",
+    private static let outages: Set<HoldfastError.Code> = [
+        .timedOut, .unavailable, .resourceExhausted, .cancelled, .sessionExpired, .requestForgotten, .applied,
+        .permissionDenied, .unsupported,
     ]
 
-    /// An import that an outage has stopped.
-    private static let interruption = "rows are done, and more may be"
+    /// The steps, each with its part of the table of commands, and as often as its weight says.
+    private static let steps = CommandStep.all.flatMap { step in
+        repeatElement((step: step, uses: CommandCoverage.table.filter(step.declared.contains)), count: step.weight)
+    }
 
     let host: WorkloadHost
     /// The commands that have not ended.
     private let running = Guarded<[[String]]>([])
     let draw = CallParameters(prefix: "commands/")
+    /// Numbers the scripts and their sessions.
+    let lastNumber = Guarded(0)
+    /// `alarm disarm --force` clears the alarms of all scripts, so only one of them may have any.
+    let isDisarming = Guarded(false)
 
     init(_ host: WorkloadHost) { self.host = host }
 
     func prepare(_ client: HoldfastClient) async throws {
+        host.log("PROBLEMS \(CommandCoverage.problems)")  // TEMP
         var policy = NamePolicy(comparing: ["ascii-lowercase"])
         (policy.indexesOwners, policy.claimsPerOwnerMax) = (true, 3)
         try await retryPreparation { try await client.uniqueNames(in: Self.namespace).define(policy) }
@@ -32,14 +39,12 @@ final class CommandWorkload: ModelWorkload {
 
     func work(_ worker: Worker) async throws {
         try await worker.makeCalls(every: .milliseconds(750)) {
-            switch worker.draw(below: 25) {
-            case 0..<8: try await run(onKeys(worker), worker)
-            case 8..<11: try await run(onLeases(worker), worker)
-            case 11..<14: try await run(onNames(worker), worker)
-            case 14..<18: try await run(onTopics(worker), worker)
-            case 18..<20: try await repeatWrite(worker)
-            case 20: try await runScript(worker)
-            default: try await runOthers(worker)
+            let isRoot = worker.client.configuration.user == worker.root.configuration.user
+            let (step, uses) = worker.pick(Self.steps.filter { isRoot || !$0.step.needsRoot })
+            let (goal, window) = (uses.isEmpty ? nil : CommandGoal(worker.pick(uses)), worker.beginWindow())
+            try await CommandGoal.$current.withValue(goal) { try await step.run(self, worker) }
+            if let goal, goal.isOpen, window.history != nil {
+                host.violate(.command, "a step declares `\(goal.use)`, and has not run it")
             }
         }
     }
@@ -61,23 +66,22 @@ final class CommandWorkload: ModelWorkload {
             "`\(call.arguments.map { $0.prefix(40) }.joined(separator: " "))` exits with \(code) in \(result.format): \(result.output.prefix(600).debugDescription), \(errors.debugDescription)"
         // In other formats the output says that a comparison has failed.
         if code == 1, call.changesData, result.format == .simple || result.output.isEmpty {
-            let isUnchanged = errors.contains("Nothing was changed")
-            if isUnchanged {
+            if errors.contains("Nothing was changed") {
                 draw.forbid(call.arguments.joined() + call.input, except: call.compared.joined())
             }
-            worker.expect(.command, in: window, summary) { _ in
-                isUnchanged || errors.contains("may have been applied") || errors.contains("APPLIED")
-                    || errors.contains("Only some of the permissions were changed")
-            }
+            worker.expect(.command, in: window, summary) { _ in Self.statesOutcome(result) }
         }
-        let isOutage =
-            Self.outages.contains { errors.contains(": \($0)") } || errors.contains(Self.interruption)
-        guard code != 1 || !isOutage else {
+        if code == 1, let cause = result.cause, Self.outages.contains(cause.code) || cause.isQuota {
+            if window.history != nil, !call.agreesAfterOutage(result) { host.violate(.command, summary) }
+            CommandGoal.current?.settle()
             host.logFailure(HoldfastError(.unavailable, .unknown, summary))
             return nil
         }
         // A command rejects an interval without keys.
-        if code == 2, call.arguments.count > 2, call.arguments[1] == call.arguments[2] { return result }
+        if code == 2, call.arguments.count > 2, call.arguments[1] == call.arguments[2] {
+            CommandGoal.current?.settle()
+            return result
+        }
         guard window.history != nil, let endings = call.endings(window, result) else { return result }
         let isAdmitted = endings.contains { $0.admits(result) }
         let expected = (isAdmitted ? [] : endings.suffix(3)).map {
@@ -87,11 +91,23 @@ final class CommandWorkload: ModelWorkload {
         return result
     }
 
+    /// Whether the message of a write that has failed says what has become of the data, as the outcome of its error does.
+    private static func statesOutcome(_ result: CommandOutput) -> Bool {
+        let (errors, cause) = (result.errors, result.cause)
+        let (isUnchanged, isInDoubt) = (errors.contains("Nothing was changed"), errors.contains("may have been applied"))
+        guard let cause else { return isUnchanged || isInDoubt }
+        if cause.code == .applied { return !isUnchanged }
+        if result.isCauseWrapped, errors.contains("Only some of the permissions were changed") { return !isUnchanged }
+        guard cause.outcome == .notApplied else { return isInDoubt && !isUnchanged }
+        return !isInDoubt && (isUnchanged || (result.isCauseWrapped && errors.contains("Before that, ")))
+    }
+
     private func execute(
         _ call: CommandLineCall, in format: CommandOutput.Format, _ worker: Worker, _ variables: [String: String]
     ) async throws -> CommandOutput {
-        let environment = variables.merging(worker.commandEnvironment) { $1 }
+        let settings = CommonSettings(for: call, in: format, worker)
         let streams = Guarded((output: [UInt8](), errors: [UInt8]()))
+        let lines = Guarded(Array(call.input.utf8)[...])
         let console = Console(
             write: { [linesMax = call.linesMax(format)] bytes, stream in
                 streams.change { streams in
@@ -103,16 +119,45 @@ final class CommandWorkload: ModelWorkload {
                     }
                     return isRead(streams.output)
                 }
-            }, readInput: { [input = call.input] in Array(input.utf8) }, isTerminal: { _ in false },
-            readSecret: { _ in nil })
+            }, readInput: { [input = call.input] in Array(input.utf8) }, isTerminal: { _ in call.isAtTerminal },
+            readSecret: { [passwords = settings.passwords] prompt in
+                let user = prompt.split { " :".contains($0) }.first { passwords[String($0)] != nil }
+                return user.flatMap { passwords[String($0)] }.map { Array($0.utf8) }
+            },
+            readLine: {
+                lines.change { rest in
+                    let line = rest.isEmpty ? nil : Array(rest.prefix { $0 != UInt8(ascii: "\n") })
+                    rest = rest.dropFirst((line?.count ?? 0) + 1)
+                    return line
+                }
+            })
+        var program = ClientProgram(
+            console: console, environment: variables.adding(settings.variables),
+            others: ProgramCommands(program: "holdfast").entries)
+        let ending = Guarded((cause: HoldfastError?.none, isWrapped: false))
+        program.launcher = call.programs
+        program.observer = { event in
+            switch event {
+            case .ended(let error, let cause): ending.change { $0 = (cause, !(error is HoldfastError)) }
+            case .requestFailed(let error):
+                if error.isExplainedByFaults, error.kind != .cancelled { call.programs?.hasMetFault.change { $0 = true } }
+            }
+        }
+        CommandCoverage.record(call.arguments, host)
         running.change { $0.append(call.arguments) }
         defer { running.change { all in _ = all.firstIndex(of: call.arguments).map { all.remove(at: $0) } } }
-        let code = await ClientProgram(
-            console: console, environment: environment, others: ProgramCommands(program: "holdfast").entries
-        ).run(call.arguments + (format == .simple ? [] : ["-w", format.rawValue]))
+        let areFlagsFirst = call.programs != nil || worker.happens(oneIn: 4)
+        let code = await program.run(
+            areFlagsFirst ? settings.flags + call.arguments : call.arguments + settings.flags,
+            call.programs?.signals ?? SignalHandler())
         try Task.checkCancellation()
-        return CommandOutput(
+        var result = CommandOutput(
             format, code: code, output: streams.value.output, errors: streams.value.errors, isStream: call.isStream)
+        (result.cause, result.isCauseWrapped) = ending.value
+        if code != 2, !["help", "version"].contains(call.arguments[0]), !settings.agree(withErrors: result.errors) {
+            host.violate(.command, "`--debug` prints \(result.errors.debugDescription)")
+        }
+        return result
     }
 }
 

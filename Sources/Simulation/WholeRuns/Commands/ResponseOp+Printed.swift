@@ -3,14 +3,19 @@ internal import EtcdAPI
 /// How keys and values are written in arguments, and in the format `simple`.
 enum Notation {
     case text, hex, base64
+    /// Only for the output.
+    case escapes
 
-    var flags: [String] { self == .text ? [] : ["--\(self)"] }
+    var flags: [String] { self == .text ? [] : [self == .escapes ? "--print-hex" : "--\(self)"] }
+
+    func argument(_ bytes: [UInt8]) -> String { self == .escapes ? bytes.string : write(bytes) }
 
     func write(_ bytes: [UInt8]) -> String {
         switch self {
         case .text: bytes.string
         case .hex: bytes.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
         case .base64: bytes.base64
+        case .escapes: bytes.map { "\\x" + Self.hex.write([$0]) }.joined()
         }
     }
 }

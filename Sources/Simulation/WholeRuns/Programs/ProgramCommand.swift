@@ -1,7 +1,9 @@
 internal import ChildPrograms
 internal import ClientCommands
 internal import Holdfast
+internal import HoldfastAPI
 internal import LinuxSystem
+internal import ResponseChecks
 internal import Workloads
 
 /// One run of a command: its flags, its signals, and its programs.
@@ -14,6 +16,12 @@ final class ProgramCommand: ProgramLauncher {
     struct Record {
         var programs: [SimulatedProgram] = []
         var errors = ""
+        /// With which it has ended, and the error of the cluster behind that.
+        var error: (any Error)?
+        var cause: HoldfastError?
+        /// Whether a request has failed at a limit, which other workloads reach without a fault.
+        var hasMetShortage = false
+        var checks: [(at: Duration, passes: Bool)] = []
         var stoppedAt: Duration?
         /// When a signal for all its processes reaches the last of them.
         var broadcastAt: Duration?
@@ -34,6 +42,7 @@ final class ProgramCommand: ProgramLauncher {
     /// Its program must not begin before.
     let delayEnd: Duration?
     let flags: [String]
+    let window: Window
     let record = Guarded(Record())
     private let pauses: Int
     private unowned let workload: ProgramWorkload
@@ -43,19 +52,32 @@ final class ProgramCommand: ProgramLauncher {
         self.delayEnd = delayEnd
         (self.job, self.label, self.worker, self.workload) = (job, label, worker, workload)
         (began, pauses) = (worker.host.now, worker.host.pausesOfCaller)
-        let (health, delay) = ("--health=check", "--lock-delay=\(Self.lockDelay.components.seconds)s")
-        let finish = worker.pick(["--finish=0s", "--finish=1s"])
-        let choices: [String] =
+        window = worker.beginWindow()
+        let chosen = Self.choices(for: job).filter { _ in worker.happens(oneIn: 3) }
+        flags = chosen.flatMap { worker.pick($0) } + ["--ttl=\(worker.pick([3, 5]))"]
+    }
+
+    /// Of each list, a command has one element or none.
+    private static func choices(for job: ProgramWorkload.Job) -> [[[String]]] {
+        let health = [[], ["--health-failures=2"], ["--health-start=1s"]].map {
+            ["--health=check", "--health-interval=500ms"] + $0
+        }
+        let (delay, finish) = ([["--lock-delay=\(lockDelay.components.seconds)s"]], [["--finish=0s"], ["--finish=1s"]])
+        let own: [[[String]]] =
             switch job {
-            case .lock: [health, delay, "--min-hold=\(Self.minimumTime.components.seconds)s"]
+            case .lock: [health, delay, [["--min-hold=\(minimumTime.components.seconds)s"]]]
             case .elect: [health, delay]
-            case .service: [health, "--keep-running"]
-            case .partition: ["--rejoin=0s"]
+            case .service: [health, [["--keep-running"]]]
+            case .partition: [[["--rejoin=0s"]]]
             case .feed, .queue: [finish]
-            case .consume: [finish, "--batch=4"]
+            case .consume: [finish, [["--batch=4"]]]
             }
-        let chosen = (choices + ["--grace=2s"]).filter { _ in worker.happens(oneIn: 3) }
-        flags = chosen + (chosen.contains(health) ? ["--health-interval=500ms"] : []) + ["--ttl=\(worker.pick([3, 5]))"]
+        return own + [[["--grace=2s"]]]
+    }
+
+    /// For ``CommandCoverage``: each command with all flags that it may draw.
+    static var lines: [[String]] {
+        ProgramWorkload.Job.allCases.map { words(of: $0, label: "", member: "") + choices(for: $0).joined().joined() + ["--ttl"] }
     }
 
     func has(_ flag: String) -> Bool { flags.contains { $0.hasPrefix("--\(flag)") } }
@@ -69,19 +91,21 @@ final class ProgramCommand: ProgramLauncher {
         return !wasPausedOrKilled && !host.hasTinyStore && host.calmSince.map { $0 + .seconds(3) < began } == true
     }
 
-    private var arguments: [String] {
+    private static func words(of job: ProgramWorkload.Job, label: String, member: String) -> [String] {
         let name = ProgramWorkload.name
-        let words =
-            switch job {
-            case .lock: ["lock", name, "--label", label]
-            case .elect: ["elect", name, label]
-            case .service: ["service", "register", name, "host:1", "--metadata", label]
-            case .partition: ["partition", "join", name, worker.name, "--metadata", label]
-            case .feed: ["feed", "follow", name, "\(name)-source"]
-            case .queue: ["queue", "work", "\(name)-queue", "--attempts=1000"]
-            case .consume: ["topic", "consume", name, "\(name)-consumer"] + workload.consumed.flags
-            }
-        return words + flags + ["--", "program"]
+        return switch job {
+        case .lock: ["lock", name, "--label", label]
+        case .elect: ["elect", name, label]
+        case .service: ["service", "register", name, "host:1", "--metadata", label]
+        case .partition: ["partition", "join", name, member, "--metadata", label]
+        case .feed: ["feed", "follow", name, "\(name)-source"]
+        case .queue: ["queue", "work", "\(name)-queue", "--attempts=1000"]
+        case .consume: ["topic", "consume", name, "\(name)-consumer"]
+        }
+    }
+
+    private var arguments: [String] {
+        Self.words(of: job, label: label, member: worker.name) + (job == .consume ? workload.consumed.flags : []) + flags + ["--", "program"]
     }
 
     /// Returns the exit code.
@@ -97,6 +121,17 @@ final class ProgramCommand: ProgramLauncher {
         }
         var program = ClientProgram(console: console, environment: environment)
         program.launcher = self
+        program.observer = { [record] event in
+            record.change { record in
+                switch event {
+                case .ended(let error, let cause): (record.error, record.cause) = (error, cause)
+                case .requestFailed(let error):
+                    let isShortage = [.resourceExhausted, .requestForgotten].contains(error.code) || error.errorClass.action == .wait
+                    record.hasMetShortage = record.hasMetShortage || isShortage
+                }
+            }
+        }
+        CommandCoverage.record(arguments, worker.host)
         let signals = SignalHandler()
         async let _ = send(to: signals)
         return await program.run(arguments, signals)
@@ -127,7 +162,10 @@ final class ProgramCommand: ProgramLauncher {
         let lead = worker.happens(oneIn: 2) ? running.map { (now - $0.began) / 8 }.min() ?? .zero : .zero
         record.change { $0.broadcastAt = now + min(lead, .milliseconds(100)) }
         guard lead > .zero else { return }
-        for program in running { program.terminate() }
+        for program in running {
+            program.record.change { $0.wasSignalledFirst = true }
+            program.terminate()
+        }
         try await worker.client.clock.sleep(for: min(lead, .milliseconds(100)))
     }
 
@@ -146,22 +184,25 @@ final class ProgramCommand: ProgramLauncher {
 
     func start(_ start: ProgramStart) -> any SupervisedProcess {
         guard start.command == ["program"] else {
-            return SimulatedProgram(
-                start, for: .milliseconds(5), code: record.value.unhealthySince == nil ? 0 : 1, childTime: .zero, worker
-            )
+            let passes = record.value.unhealthySince == nil
+            record.change { [now = worker.host.now] in $0.checks.append((now, passes)) }
+            return SimulatedProgram(start, for: .milliseconds(5), code: passes ? 0 : 1, childTime: .zero, worker)
         }
         let longest: Duration =
             job == .consume ? .milliseconds(600) : job == .feed || job == .queue ? .seconds(3) : .seconds(15)
         let time = longest * worker.draw(below: 1_000) / 1_000
         let fails = job == .consume ? worker.happens(oneIn: 5) : start.variables["HOLDFAST_PARTITION"] == "0"
+        let code = fails || (job.runsOnce && worker.happens(oneIn: 4)) ? Self.failure : 0
         let childTime = Duration.seconds(worker.pick([0, 0, 0, 0, 5, 1_000]))
         let program = SimulatedProgram(
-            start, for: fails ? .zero : time, code: fails ? Self.failure : 0, childTime: childTime, worker
+            start, for: fails ? .zero : time, code: code, childTime: childTime, worker
         ) { [weak self] in
             if let self { workload.checkWithdrawal(of: self) }
         }
         record.change { $0.programs.append(program) }
         workload.begin(program, of: self)
+        workload.checkToken(of: program, input: start.input ?? [], self)
+        if job.isWorker { workload.committed.add(program, input: start.input ?? []) }
         // A restored cluster lacks later messages, and serves before the workloads are told of it.
         if job == .consume, !workload.hasRecovered.value, !workload.host.isRecovering {
             workload.consumed.check(start.input ?? [], of: program)

@@ -1,3 +1,4 @@
+internal import ChildPrograms
 internal import Holdfast
 internal import LinuxSystem
 internal import MVCC
@@ -132,15 +133,18 @@ extension ProgramWorkload {
         if [.partition, .consume].contains(command.job), code == ProgramCommand.failure {
             host.violate(.goesOn, "the failure of one program has ended its command: \(summary)")
         }
-        guard command.isUndisturbed, !record.wasRemoved, !Self.shortages.contains(where: { record.errors.contains($0) })
-        else { return }
-        let isUnhealthy = code == 1 && record.errors.contains("the health check has failed")
+        checkExitCode(code, of: command, summary)
+        checkCommittedWork(command.worker.client)
+        guard command.isUndisturbed, !record.wasRemoved, !record.hasMetShortage else { return }
+        let isUnhealthy = record.error is ProgramRunner.Loss && record.cause == nil
+        if isUnhealthy { checkHealthFailure(of: command, summary) }
         let isStopped = code == 143 && record.stoppedAt != nil
-        let isDone =
-            code == 0 && [.lock, .elect, .service].contains(command.job) && record.programs.last?.record.value.code == 0
+        let isDone = [0, ProgramCommand.failure].contains(code) && command.job.runsOnce
         guard isUnhealthy || isStopped || isDone, !record.errors.contains("starting again with a new session") else {
             return host.violate(.command, "without a fault \(summary)")
         }
+        checkSignals(of: command, summary)
+        checkDoneWork(of: command, summary)
         try await checkUnfinishedWork(of: command)
         let isLeft = try await hasEntry(command)
         guard command.isUndisturbed else { return }
@@ -172,9 +176,6 @@ extension ProgramWorkload {
         }
     }
 
-    /// Other workloads cause these without a fault.
-    private static let shortages = ["exhausted", "retry later", "OPID_FORGOTTEN"]
-
     private func hasEntry(_ command: ProgramCommand) async throws -> Bool {
         guard command.job == .partition, command.has("rejoin") else { return try await entry(of: command) != nil }
         return try await command.worker.client.partitions(of: Self.name).table().members.contains {
@@ -200,8 +201,4 @@ extension ProgramWorkload {
         case .partition, .feed, .consume: return nil
         }
     }
-}
-
-extension SimulatedProgram {
-    fileprivate var token: Int64 { variables["HOLDFAST_FENCE"].flatMap { FencingToken($0) }?.number ?? 0 }
 }

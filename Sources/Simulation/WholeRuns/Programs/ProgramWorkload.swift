@@ -10,6 +10,9 @@ final class ProgramWorkload: Workload {
 
         /// Whether the exit code of its program says that a piece of work is done.
         var isWorker: Bool { [.feed, .queue, .consume].contains(self) }
+
+        /// Whether its program runs once, and decides the exit code.
+        var runsOnce: Bool { [.lock, .elect, .service].contains(self) }
     }
 
     static let survivesRecovery = true
@@ -23,6 +26,7 @@ final class ProgramWorkload: Workload {
     /// Whether the cluster has been replaced, which may repeat items and shorten delays.
     let hasRecovered = Guarded(false)
     let consumed: ConsumedMessages
+    let committed = CommittedWork()
     private let jobs: [Job]
     private let commands = Guarded((started: 0, running: 0))
 
@@ -58,6 +62,7 @@ final class ProgramWorkload: Workload {
     }
 
     func unfinished(_ client: HoldfastClient) async throws -> (Promise, String)? {
+        checkCommittedWork(client)
         guard commands.value.running == 0 else { return (.goesOn, "a command that runs programs has not ended") }
         return try await client.lockStatus(Self.name).holders.isEmpty ? nil : (.goesOn, "a program still has its lock")
     }

@@ -14,6 +14,11 @@ final class SimulatedProgram: SupervisedProcess {
         var doneAt: Duration?
         /// Those from its command.
         var signals: [Signal] = []
+        /// When each of them first arrived, if the program itself still ran.
+        var arrivals: [Signal: Duration] = [:]
+        var endedAt: Duration?
+        /// Whether it has had a signal for all processes before its command. A command that is paused then cannot tell.
+        var wasSignalledFirst = false
         var childEnd = Duration.zero
         /// When its machine was killed, if the program ran until then.
         var crashedAt: Duration?
@@ -39,6 +44,10 @@ final class SimulatedProgram: SupervisedProcess {
 
     var hasChildren: Bool { worker.host.now < record.value.childEnd }
 
+    var token: Int64 { variables["HOLDFAST_FENCE"].flatMap { FencingToken($0) }?.number ?? 0 }
+
+    var mayCountAsDone: Bool { record.value.doneAt != nil || (record.value.code == 0 && record.value.wasSignalledFirst) }
+
     var isRunning: Bool { record.value.crashedAt == nil && (record.value.code == nil || hasChildren) }
 
     func send(_ signal: Signal, to receivers: SignalReceivers) {
@@ -46,6 +55,7 @@ final class SimulatedProgram: SupervisedProcess {
         record.change { [plan] record in
             if isDead, record.code == nil, record.signals.isEmpty { record.crashedAt = now }
             record.signals.append(signal)
+            if record.code == nil, record.arrivals[signal] == nil { record.arrivals[signal] = now }
             if signal == .kill || isDead { record.childEnd = .zero }
             if signal == .terminate, !plan.childIgnoresTerminate {
                 record.childEnd = min(record.childEnd, now + .milliseconds(300))
@@ -67,7 +77,7 @@ final class SimulatedProgram: SupervisedProcess {
     private func exit(_ code: Int32, isAtEnd: Bool = false) {
         record.change { [now = worker.host.now] record in
             if record.code == nil, code == 0, isAtEnd { record.doneAt = now }
-            record.code = record.code ?? code
+            (record.code, record.endedAt) = (record.code ?? code, record.endedAt ?? now)
         }
         end.continuation.finish()
     }

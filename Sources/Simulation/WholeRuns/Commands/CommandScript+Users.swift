@@ -1,0 +1,93 @@
+internal import Holdfast
+internal import ResponseChecks
+internal import Simulation
+internal import Workloads
+
+/// The commands for users, roles and authentication.
+extension CommandScript {
+    /// If the member accepts it, the command that adds the user next fails.
+    private func addWithLongPassword() async throws {
+        do throws(HoldfastError) {
+            try await worker.client.users.add(name, password: String(repeating: "é", count: 37))
+        } catch {
+            guard error.code == .invalidArgument else { throw error }
+        }
+    }
+
+    func manageUser() async throws {
+        let kinds = ["queue", "feed", "consume", "topic", "lock", "namespace", "group", "fence"]
+        let kind = worker.pick(kinds) { ["--\($0)"] }
+        try await change(["role", "add", name])
+        try await change(["role", "grant-permission", name, "readwrite", "--\(kind)", "x"])
+        try await addWithLongPassword()
+        try await change(["user", "add", name, "--no-password"])
+        try await change(["user", "grant-role", name, name])
+        try await expect(["user", "get", name, "--detail"], line: "\t\(kind == "consume" ? "consumers of topic" : kind) x")
+        if worker.wants("role revoke-permission") || worker.wants("user revoke-role") || worker.happens(oneIn: 4) {
+            try await change(["role", "revoke-permission", name, "--\(kind)", "x"])
+            try await read(["role", "get", name]) { $0.has(["perm.#": "0"]) }
+            try await change(["user", "revoke-role", name, name])
+            try await expect(["user", "get", name], .done("User: \(name)\nRoles:\n", json: ["roles.#": "0"]))
+        }
+        for kind in ["role", "user"] {
+            try await expect([kind, "list"], line: name)
+            try await change([kind, "delete", name])
+            try await expect([kind, "get", name], .failed)
+        }
+    }
+
+    /// With authentication the user can log in with each new password, and no longer with the one before.
+    func changePassword() async throws {
+        for (verb, password) in [("add", "first:1"), ("passwd", "second")] {
+            let flags = worker.pickFlags([], ["--new-user-password", password], ["--interactive=false"])
+            var call = CommandLineCall(["user", verb, name] + flags, changesData: true) { _ in [.done()] }
+            (call.input, call.passwords) = (flags.count == 1 ? password + "\r\nother\n" : "", [name: flags.isEmpty ? password : "other"])
+            if verb == "add", flags.isEmpty, worker.happens(oneIn: 2) {
+                (call.arguments[2], call.passwords) = ("\(name):\(password)", [:])
+            }
+            try await run(call)
+            try await logIn(with: password, .done("User: \(name)\nRoles:\n"))
+        }
+        try await logIn(with: "first:1", .failed)
+        try await change(["user", "delete", name])
+    }
+
+    private func logIn(with password: String, _ ending: CommandLineCall.Ending) async throws {
+        guard hasAuthentication else { return }
+        var call = CommandLineCall(["user", "get", name]) { _ in [ending] }
+        call.user = .init(name, password: password)
+        try await run(call)
+    }
+
+    private var hasAuthentication: Bool { worker.root.configuration.user != nil }
+
+    /// The other clients depend on the setting, so these commands must leave it as it is.
+    func repeatAuthentication() async throws {
+        let flags = worker.pickFlags([], ["--add-root"])
+        guard let root = worker.root.configuration.user else {
+            guard !worker.wants("auth enable --add-root") else { throw earlyEnd }
+            try await expect(["auth", "enable"], .failed)
+            return try await expect(["auth", "disable"], .done("Authentication Disabled\n", json: ["enabled": "false"]))
+        }
+        guard !worker.wants("auth disable") else { throw earlyEnd }
+        let isRight = flags.isEmpty || worker.happens(oneIn: 2)
+        var call = CommandLineCall(["auth", "enable"] + flags) { _ in
+            [isRight ? .done("Authentication Enabled\n", json: ["enabled": "true"]) : .failed]
+        }
+        call.passwords = [root.name: isRight ? root.password : "wrong"]
+        try await run(call)
+    }
+
+    /// One member responds, which may be behind after a fault.
+    func listMembers() async throws {
+        let calm = Calm(worker)
+        let before = try await worker.client.members()
+        let result = try await run(CommandLineCall(["member", "list"]) { _ in [.done()] }.inAllFormats)
+        guard try await worker.client.members() == before, calm.holds, result.format == .simple else { return }
+        let listed = result.output.split(separator: "\n").map { $0.split(separator: ", ", omittingEmptySubsequences: false) }
+        let expected = before.map { "\(String($0.id.number, radix: 16)) \($0.name) \($0.clientURLs.joined(separator: ","))" }
+        require(
+            listed.map { $0.count == 6 ? "\($0[0]) \($0[2]) \($0[4])" : "" } == expected,
+            "`member list` prints \(result.output) for \(expected)")
+    }
+}

@@ -1,0 +1,4 @@
+enum OperatorCommands {
+    static let lines: [String: [String]] = [:]
+    static let exceptions: [String: String] = [:]
+}
