@@ -2,6 +2,7 @@
     internal import Mutations
 #endif
 
+internal import Bytes
 internal import Coordination
 internal import EtcdAPI
 internal import Holdfast
@@ -234,6 +235,7 @@ final class MirrorCopy {
     }
 
     private func beginScan() async throws {
+        invariant(scan == nil && followed.isEmpty, "an attempt begins one scan, before its watches")
         let size = try await measureNewCopy()
         let revision = try await position().revision
         try await checkSource()
@@ -362,6 +364,7 @@ final class MirrorCopy {
     }
 
     private func flush(through revision: MVCC.Revision) async throws {
+        invariant(revision >= complete, "the copy never goes back")
         try await send(.mirror(batch.versions, completing: scan == nil ? revision : .zero))
         (batch, complete) = (emptyBatch, revision)
     }

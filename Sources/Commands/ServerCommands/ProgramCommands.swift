@@ -1,10 +1,13 @@
 package import ClientCommands
 internal import Forwarder
-internal import Server
+package import Server
 internal import ServerConfiguration
 
 /// The commands that `holdfast` adds to those of the client. They depend on the name with which the program was started.
 package struct ProgramCommands: Sendable {
+    /// The limits of the members that `snapshot restore` creates in this task. A simulation makes their files small.
+    @TaskLocal package static var restoreLimits = MemberLimits()
+
     package let dialect: Dialect
     /// `etcdctl` or `etcdutl`, if the program was started through a link of that name.
     private let etcdTool: String?

@@ -1,7 +1,5 @@
-internal import EtcdAPI
+internal import ClientCommands
 internal import Holdfast
-internal import LiveMigration
-internal import MVCC
 internal import Simulation
 internal import WholeSimulation
 internal import Workloads
@@ -17,14 +15,10 @@ extension Operator {
         let (second, switchesAt) = (try world.startSecondSite(), world.elapsed + part(of: time))
         let finished = Guarded<Int64?>(nil)
         world.addClient("migrate") { source in
-            try await HoldfastClient.connected(with: second) { target in
-                let etcd = EtcdSource(source, timeout: .seconds(5), alarm: .noSpace)
-                let migrator = Migrator(from: etcd, to: HoldfastTarget(target)) { event in
-                    if case .following = event { return }
-                    world.log("migration: \(event)")
-                    if case .finished(let summary) = event { finished.change { $0 = summary.revision.number } }
-                }
-                while finished.value == nil { try await runOnce(migrator, switchingAt: switchesAt) }
+            let flags = source.configuration.flags(as: "from") + second.flags(as: "to")
+            while finished.value == nil {
+                let revision = try await runOnce(flags, switchingAt: switchesAt)
+                finished.change { $0 = revision }
             }
         }
         try await withThrowingTaskGroup(of: Void.self) { group in
@@ -65,26 +59,29 @@ extension Operator {
     }
 
     /// One run of the command: with `--follow-only` until the time of the switch, with `--abort`, or without a flag.
-    private func runOnce(_ migrator: Migrator, switchingAt time: Duration) async throws {
-        do {
-            if world.elapsed >= time {
-                return try await migrator.move(leaseGraceMilliseconds: 10_000)
-            } else if run.choose(below: 4) == 0 {
-                return try await migrator.abort()
+    ///
+    /// - Returns: the revision that it has printed, if the migration is finished.
+    private func runOnce(_ flags: [String], switchingAt time: Duration) async throws -> Int64? {
+        var commands = commands
+        commands.instruments.standsInForEtcd = true
+        let switches = world.elapsed >= time
+        let result: CommandOutput
+        if switches || commands.happens(oneIn: 4) {
+            result = try await commands.execute("migrate", flags + [switches ? "--lease-grace=10s" : "--abort"])
+        } else {
+            let end = world.elapsed + part(of: .seconds(10))
+            result = try await commands.running("migrate", flags + ["--follow-only"]) { command in
+                repeat { try await sleep(for: .milliseconds(100)) } while !command.hasEnded && world.elapsed < end
             }
-            try await withThrowingTaskGroup(of: Void.self) { race in
-                race.addTask { try await migrator.follow(every: .milliseconds(500)) }
-                race.addTask { try await sleep(for: part(of: .seconds(10))) }
-                defer { race.cancelAll() }
-                try await race.next()
-            }
-        } catch {
-            try Task.checkCancellation()
-            switch error as? MigrationError {
-            case .different, .sourceChanged: run.violate(.oneState, "the migration failed: \(error)")
-            default: world.log("the migration failed: \(error)")
-            }
-            try await sleep(for: .seconds(1))
         }
+        if ["differ, so the copy was dropped", "lacks the writes since"].contains(where: { result.errors.contains($0) })
+        {
+            run.violate(.oneState, "the migration failed: \(result.errors)")
+        }
+        let revision = result.number(after: "at revision ")
+        commands.require(
+            (revision != nil) == (switches && result.code == 0), "only a switch prints its revision", result)
+        if result.code == 1 { try await sleep(for: .seconds(1)) }
+        return revision
     }
 }

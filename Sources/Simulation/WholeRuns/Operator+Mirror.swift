@@ -1,3 +1,4 @@
+internal import ClientCommands
 internal import Holdfast
 internal import HoldfastAPI
 internal import Mirroring
@@ -19,7 +20,7 @@ extension Operator {
             try await sleep(for: max(beginning - world.elapsed, .zero))
             try await HoldfastClient.connected(with: second) { target in
                 let mirror: @Sendable () async throws -> Void = {
-                    try await follow(source, SecondSite(target), stepBytes: stepBytes, mayEnd: mayEnd)
+                    try await follow(source, to: second, stepBytes: stepBytes, mayEnd: mayEnd)
                 }
                 guard let firstCopy else { return try await mirror() }
                 try await firstCopy.copy(from: source, to: SecondSite(target), by: mirror)
@@ -50,9 +51,10 @@ extension Operator {
             world.startCluster()
             return run.setRecovering(false)
         }
-        var copy = RecoveredCopy(of: rebuildsFirstSite ? nil : 0, at: Revision(done.keptThrough), keys: [:])
-        copy.keepsBefore = world.elapsed - Duration.milliseconds(done.lagMilliseconds) * 1.02
-        if done.authenticates != (world.user != nil) {
+        let (kept, lag) = (done.number(at: "kept_through") ?? 0, done.number(at: "lag_milliseconds") ?? 0)
+        var copy = RecoveredCopy(of: rebuildsFirstSite ? nil : 0, at: Revision(kept), keys: [:])
+        copy.keepsBefore = world.elapsed - Duration.milliseconds(lag) * 1.02
+        if !done.has(["authenticates": "\(world.user != nil)"]) {
             run.violate(.permission, "the takeover has changed authentication")
         }
         world.restartClients(atSecondSite: true)
@@ -85,20 +87,15 @@ extension Operator {
         run.violate(.watchContents, "a cache keeps the keys from before its cluster was rebuilt")
     }
 
-    private func follow(_ source: HoldfastClient, _ site: SecondSite, stepBytes: Int, mayEnd: Guarded<Bool>)
-        async throws
-    {
-        let observer = MirrorObserver(note: { world.log($0) }, showProgress: { _ in })
-        var options = MirrorOptions()
-        options.stepBytes = stepBytes
+    private func follow(
+        _ source: HoldfastClient, to second: HoldfastClient.Configuration, stepBytes: Int, mayEnd: Guarded<Bool>
+    ) async throws {
+        var commands = commands
+        commands.instruments.mirrorStepBytes = stepBytes
         while !run.isStopping {
-            do {
-                try await site.follow(source, options, observer)
-            } catch {
-                try Task.checkCancellation()
-                if !mayEnd.value { run.violate(.goesOn, "the mirror ended: \(error)") }
-                world.log("the mirror ends: \(error)")
-            }
+            let result = try await commands.execute(
+                "mirror start", source.configuration.flags(as: "from") + second.flags(as: "to"))
+            if !mayEnd.value { run.violate(.goesOn, "the mirror ended: \(result.errors)") }
             try await sleep(for: .seconds(1))
         }
     }
@@ -121,19 +118,17 @@ extension Operator {
         }
     }
 
-    /// Nil if the second site has no complete copy.
-    private func takeOver(at second: HoldfastClient.Configuration) async throws -> SecondSite.Takeover? {
-        var first = try world.configuration()
-        first.requestTimeout = .seconds(2)
-        return try await HoldfastClient.connected(with: first) { source in
-            try await HoldfastClient.connected(with: second) { target in
-                guard (try? await SecondSite(target).status())?.revision ?? 0 > 0 else { return nil }
-                do {
-                    return try await SecondSite(target).takeOver(from: source, isForced: false)
-                } catch let error as HoldfastError where error.code == .stalePlan {
-                    return nil
-                }
-            }
+    /// Returns the output of the command in JSON; nil if the second site has no complete copy.
+    private func takeOver(at second: HoldfastClient.Configuration) async throws -> CommandOutput? {
+        try await HoldfastClient.connected(with: second) { target in
+            func hasCopy() async -> Bool { (try? await SecondSite(target).status())?.revision ?? 0 > 0 }
+            guard await hasCopy() else { return nil }
+            let flags = try world.configuration().flags(as: "from") + second.flags(as: "to") + ["--timeout=2s"]
+            let result = try await commands.execute("mirror takeover", flags, in: .json)
+            guard result.code != 0 else { return result }
+            // A late step of the mirror may have begun a new copy.
+            commands.require(await !hasCopy(), "a takeover must succeed when the first site is stopped", result)
+            return nil
         }
     }
 }

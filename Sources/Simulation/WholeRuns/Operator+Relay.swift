@@ -1,5 +1,4 @@
 internal import Holdfast
-internal import Server
 internal import Simulation
 internal import WholeSimulation
 internal import Workloads
@@ -22,7 +21,7 @@ extension Operator {
         for name in ["r1", "r2"] { world.addClient(name) { try await withClusters($0, transfers.work) } }
         async let faults: Void = world.injectFaults(for: time)
         try await interruptSecondSite(for: part(of: time / 2))
-        let backup = paysSecond ? try await saveBackup(as: "payees", of: second) : nil
+        let backup = paysSecond ? try await commands.saveBackup(of: second, world.historyOfSecondSite) : nil
         try await interruptSecondSite(for: part(of: time / 3))
         // An idle relay has to notice the restore too.
         if run.choose(below: 2) == 0 { transfers.stopSending() }
@@ -31,7 +30,7 @@ extension Operator {
             transfers.noteRestore()
             world.setSecondSite(isUp: false)
             try await sleep(for: second.requestTimeout + .seconds(2))
-            if let settings = world.wipeSecondSite() { try restore(try StoredBackup(backup), with: settings) }
+            if let settings = world.wipeSecondSite() { try await commands.restore(RestoreSource(backup), as: settings) }
             world.setSecondSite(isUp: true)
         }
         try await faults

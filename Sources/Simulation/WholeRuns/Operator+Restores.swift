@@ -1,3 +1,4 @@
+internal import Age
 internal import BackupArchive
 internal import Coordination
 internal import EtcdFiles
@@ -22,7 +23,9 @@ extension Operator {
             async let faults: Void = world.injectFaults(for: part)
             if history == 0 || run.choose(below: 2) == 0 {
                 try await sleep(for: self.part(of: part))
-                backup = (try await saveBackup(as: "backup-\(history)"), history, world.history)
+                backup = (
+                    try await commands.saveBackup(of: world.configuration(), world.history), history, world.history
+                )
             }
             try await faults
             if history == 1, world.options.has(.forcedCluster) {
@@ -31,9 +34,12 @@ extension Operator {
             }
             try await loseCluster()
             let stored = try StoredBackup(backup.file)
+            let file = try RestoreSource(backup.file)
+            try await commands.checkStatus(of: backup.file)
+            try await commands.tryRestores(of: file, count: 2)
             let token = history == 0 && run.choose(below: 2) == 0 ? nil : "restored-\(history)"
             try await restore(
-                stored, of: backup.source, token: token, copy(of: stored, history: backup.history, backup.source))
+                file, of: backup.source, token: token, copy(of: stored, history: backup.history, backup.source))
         }
         try await world.injectFaults(for: time / 4)
     }
@@ -56,23 +62,6 @@ extension Operator {
         try await goOn(with: copy, from: [])
     }
 
-    /// - Parameter cluster: nil for the one that serves the workloads.
-    func saveBackup(as name: String, of cluster: HoldfastClient.Configuration? = nil) async throws -> String {
-        while true {
-            var bytes: [UInt8] = []
-            do {
-                try await HoldfastClient.connected(with: cluster ?? world.configuration()) {
-                    try await $0.downloadSnapshot { bytes += $0 }
-                }
-                try Directory.open("/").open(name, .createNew).write(bytes, at: 0)
-                return "/\(name)"
-            } catch let error as HoldfastError where error.isExplainedByFaults {
-                world.log("no backup: \(error)")
-                try await sleep(for: .milliseconds(500))
-            }
-        }
-    }
-
     func restoreMoment(within time: Duration) async throws {
         let began = world.elapsed
         try await world.injectFaults(for: time * 3 / 4)
@@ -82,7 +71,7 @@ extension Operator {
         try await loseCluster()
         let identities = [world.options.backupIdentity].compactMap(\.self)
         if !identities.isEmpty { try checkEncryption() }
-        var chosen: (stored: StoredBackup, copy: RecoveredCopy)?
+        var chosen: (path: String, target: RecoveryPoint.Target, copy: RecoveredCopy)?
         for _ in 0..<8 {
             let moment = run.choose(below: 4) == 0 ? nil : began + part(of: ended - began)
             let target: RecoveryPoint.Target =
@@ -110,13 +99,16 @@ extension Operator {
                 workloads.check(copy)
                 // The workloads need what they have prepared.
                 if copy.keys.keys.contains(where: { $0.bytes.starts(with: "journal/".utf8) }) {
-                    chosen = (stored, copy)
+                    chosen = (path, target, copy)
                 }
             }
         }
         if let chosen {
+            let moment = try RestoreSource(chosen.path, at: chosen.target, identity: identities.first)
+            try await commands.checkList(of: chosen.path, identity: identities.first)
+            try await commands.tryRestores(of: moment, count: 1)
             try await restore(
-                chosen.stored, of: world.history, token: run.choose(below: 2) == 0 ? nil : "restored", chosen.copy)
+                moment, of: world.history, token: run.choose(below: 2) == 0 ? nil : "restored", chosen.copy)
         } else {
             world.startCluster()
             run.setRecovering(false)
@@ -133,22 +125,21 @@ extension Operator {
     }
 
     /// - Parameter token: nil for the usual one. A member of the old cluster then comes back.
-    private func restore(_ stored: StoredBackup, of source: CommittedHistory?, token: String?, _ copy: RecoveredCopy)
+    private func restore(_ backup: RestoreSource, of source: CommittedHistory?, token: String?, _ copy: RecoveredCopy)
         async throws
     {
         let startStray = world.keepStrayCopy(of: world.memberNames[0])
-        for settings in world.wipeCluster(token: token) { try restore(stored, with: settings) }
+        // Without users in the backup, damaged later files ask for the flag too.
+        let flags = world.user == nil ? ["--allow-no-auth"] : []
+        let raise: Int64 = commands.pick([0, 0, 1_000, 1 << 41])
+        var printed: [UInt64?] = []
+        for settings in world.wipeCluster(token: token) {
+            printed.append(try await commands.restore(backup, as: settings, flags: flags, raise: raise))
+        }
         if token == nil { startStray() }
         world.startCluster()
         try await goOn(with: copy, from: [source])
-    }
-
-    func restore(_ stored: StoredBackup, with settings: ServerSettings) throws {
-        guard let member = settings.memberID else { return }
-        try RestoreTarget.reserving(settings.dataDirectory) {
-            _ = try stored.restore(
-                .newHistory(raisedBy: 0, keepsLeases: false), as: member, in: $0, settings,
-                limits: world.features.limits)
-        }
+        guard let id = try? await world.withClient({ try await $0.status().cluster }) else { return }
+        commands.require(printed.allSatisfy { $0 == id }, "the restored cluster has the ID \(id), not \(printed)")
     }
 }

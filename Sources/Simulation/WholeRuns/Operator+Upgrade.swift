@@ -24,7 +24,7 @@ extension Operator {
 
     private func waitForLevel(_ wanted: UInt32, _ situation: String) async throws {
         let end = world.elapsed + .seconds(60)
-        while case let level = world.history?.moments.last?.featureLevel ?? 0, level != wanted {
+        while case let level = committedLevel, level != wanted {
             if level > wanted || world.elapsed > end {
                 return world.violate(.e2, "the feature level is \(level), although \(situation)")
             }
@@ -34,6 +34,8 @@ extension Operator {
 
     func upgrade(within time: Duration) async throws {
         let (names, level) = (world.memberNames, world.options.levelBeforeUpgrade)
+        // The rise to the floor has upgraded the first member.
+        if names.count > 1 || level >= CommandSet.floor { try await checkCommands(finishes: false, advice: nil) }
         // The first member goes back once.
         let steps = [(names[0], false), (names[0], true)] + names.dropLast().map { ($0, false) }
         async let faults: Void = world.injectFaults(for: time / 2)
@@ -43,11 +45,43 @@ extension Operator {
         }
         try await faults
         try await expectLevel(Command.featureLevel - 1, after: .upgradeFinish, "a member has the previous release")
+        try await checkCommands(finishes: false, advice: names.count > 1 ? "left to upgrade: " : nil)
         world.restart(names[names.count - 1]) { $0.olderLevel = nil }
         try await world.injectFaults(for: time / 4)
         try await expectLevel(Command.featureLevel - 1, after: .upgradeStatus, "the upgrade was not finished")
-        try await expectLevel(Command.featureLevel, after: .upgradeFinish, "the upgrade was finished")
+        try await waitForStatus(with: "all members are upgraded")
+        try await checkCommands(finishes: true, advice: "no upgrade is in progress")
+        try await expectLevel(Command.featureLevel, after: .upgradeStatus, "the upgrade was finished")
         try await world.injectFaults(for: time / 4)
+    }
+
+    private var committedLevel: UInt32 { world.history?.moments.last?.featureLevel ?? 0 }
+
+    /// `upgrade finish` succeeds if, and only if, it has raised the level.
+    ///
+    /// - Parameter advice: what `upgrade status` must print afterwards.
+    private func checkCommands(finishes: Bool, advice: String?) async throws {
+        let end = world.elapsed + .seconds(60)
+        while true {
+            let result = try await commands.execute("upgrade finish", world.configuration().flags())
+            let isRaised = committedLevel == Command.featureLevel
+            commands.require(finishes || !isRaised, "a member has the previous release", result)
+            commands.require(isRaised || result.code == 1, "the feature level is \(committedLevel)", result)
+            guard finishes, result.code != 0 else { break }
+            guard world.elapsed < end else { return world.violate(.e2, "`upgrade finish` fails: \(result.errors)") }
+            try await sleep(for: .milliseconds(500))
+        }
+        if let advice { try await waitForStatus(with: advice) }
+    }
+
+    /// The leader learns the release of a member only when that reaches it.
+    private func waitForStatus(with advice: String) async throws {
+        try await commands.waitUntilNil {
+            let result = try await commands.execute("upgrade status", world.configuration().flags())
+            let line = "feature level \(committedLevel): \(advice)"
+            return result.output.hasPrefix(line)
+                ? nil : "`upgrade status` lacks `\(line)`: \(result.output)\(result.errors)"
+        }
     }
 
     private func expectLevel(

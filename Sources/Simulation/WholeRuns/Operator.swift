@@ -10,9 +10,21 @@ struct Operator: Sendable {
 
     var world: WholeWorld { run.world }
 
+    var commands: CommandRunner { CommandRunner(run: run) }
+
     func play(_ plan: OperatorPlan, for time: Duration) async throws {
+        let scenarios = OperatorScenario.draw(for: world.options)
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            for scenario in scenarios { group.addTask { try await scenario.play(in: run) } }
+            group.addTask { try await follow(plan, for: time) }
+            for try await _ in group {}
+        }
+    }
+
+    private func follow(_ plan: OperatorPlan, for time: Duration) async throws {
         switch plan {
-        case .nothing, .makeMirror: try await world.injectFaults(for: time)
+        case .nothing: try await world.injectFaults(for: time)
+        case .makeMirror: try await makeMirror(within: time)
         case .backup: try await restoreBackups(within: time)
         case .archive: try await restoreMoment(within: time)
         case .mirror: try await takeOver(after: time, rebuildsFirstSite: false)

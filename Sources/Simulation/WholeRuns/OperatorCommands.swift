@@ -1,4 +1,37 @@
+/// The commands that the operator runs. ``CommandRunner`` fails a run that uses another command or flag.
 enum OperatorCommands {
-    static let lines: [String: [String]] = [:]
-    static let exceptions: [String: String] = [:]
+    /// Each command, with the long names of the flags that are drawn for it.
+    static let lines: [String: [String]] = [
+        "snapshot status": ["write-out", "identity"],
+        "snapshot list": ["write-out", "identity"],
+        "snapshot restore": [
+            "name", "data-dir", "initial-cluster", "initial-cluster-token", "initial-advertise-peer-urls",
+            "single-member", "to-time", "to-revision", "bump-revision", "keep-revisions", "expire-leases",
+            "keep-registries", "drop-registries", "allow-no-auth", "skip-hash-check", "mark-compacted",
+            "initial-memory-map-size", "wal-dir", "identity",
+        ],
+        "make-mirror": ["prefix", "rev", "max-txn-ops", "dest-prefix", "no-dest-prefix", "allow-no-auth"] + destination,
+        "mirror start": ["from", "to", "prefix", "allow-no-auth"] + destination,
+        "mirror status": ["to"] + destination,
+        "mirror takeover": ["from", "to", "force"] + destination,
+        "mirror drop": ["to"] + destination,
+        "migrate": ["from", "to", "follow-only", "abort", "lease-grace", "drop-registries"] + destination,
+        "relay": ["from", "to", "into", "name", "wait-for", "reset"] + destination,
+        "upgrade status": [],
+        "upgrade finish": [],
+        "member list": [],
+        "member add": ["peer-urls", "learner"],
+        "member remove": [],
+        "member promote": [],
+        "member update": ["peer-urls"],
+        "move-leader": [],
+    ]
+
+    /// Why a `command`, or a `command --flag`, cannot run in a simulation.
+    static let exceptions = Dictionary(
+        uniqueKeysWithValues: lines.filter { $0.value.contains("dest-user") }.keys.flatMap { command in
+            ["dest-cacert", "dest-cert", "dest-key"].map { ("\(command) --\($0)", "TLS is not simulated") }
+        })
+
+    private static let destination = ["dest-user", "dest-password", "dest-insecure-transport"]
 }

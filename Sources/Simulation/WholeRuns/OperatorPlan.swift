@@ -29,7 +29,7 @@ enum OperatorPlan: String, CaseIterable, Sendable {
         guard options.profile == .whole else { return .nothing }
         guard options.focus.names.isEmpty else { return options.focus.named(Self.self).first ?? .nothing }
         var random = options.stream(named: "plan")
-        return switch random.draw(below: 15) {
+        return switch random.draw(below: 16) {
         case 0..<5:
             random.pick([.backup, .backup, .archive, .archive, .mirror, .mirror, .mirror, .mirrorOfRebuiltSite])
         case 5: .migration
@@ -37,6 +37,7 @@ enum OperatorPlan: String, CaseIterable, Sendable {
         case 7: .fullStore
         case 8: .relay
         case 9: .setBack
+        case 10: .makeMirror
         default: .nothing
         }
     }

@@ -142,7 +142,7 @@ struct RelayedTransfers: Sendable {
 
     private func unfinished(_ clusters: Clusters) async throws -> String? {
         let (transfers, refusals) = (clusters.payers.topic(Self.transfers), clusters.payees.topic(Self.refusals))
-        let sent = try await messages(of: transfers)
+        let sent = try await transfers.values()
         let relays = [
             (transfers, transfers.relay(to: clusters.payees)), (refusals, refusals.relay(to: clusters.payers)),
             (transfers, transfers.relay(to: clusters.payees, named: "copy")),
@@ -158,9 +158,9 @@ struct RelayedTransfers: Sendable {
             total += try await client.list(.prefix("transfer-accounts/")).content.flatMap { Self.numbers($0.value) }
                 .reduce(0, +)
         }
-        let copies = try await messages(of: clusters.payees.topic(Self.transfers))
+        let copies = try await clusters.payees.topic(Self.transfers).values()
         // A debit with an unknown outcome may have come late.
-        guard try await messages(of: transfers) == sent else { return "transfers are still sent" }
+        guard try await transfers.values() == sent else { return "transfers are still sent" }
         if total != 2 * Self.accounts * Self.opening {
             run.violate(.once, "after \(sent.count) transfers the accounts of both clusters have \(total) together")
         }
@@ -170,10 +170,13 @@ struct RelayedTransfers: Sendable {
         let hasMissedRestore = state.value.wasRestored && !state.value.hasStopped
         return hasMissedRestore ? "the relay of the refusals has not stopped, although its source was restored" : nil
     }
+}
 
-    private func messages(of topic: Topic) async throws -> [Value] {
-        guard let last = try await topic.newestOffset() else { return [] }
-        return try await topic.withMessages(from: .oldest) { messages in
+extension Topic {
+    /// Its stored messages.
+    func values() async throws -> [Value] {
+        guard let last = try await newestOffset() else { return [] }
+        return try await withMessages(from: .oldest) { messages in
             var values: [Value] = []
             for try await message in messages {
                 values.append(message.value)

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import EtcdAPI
 internal import Holdfast
 internal import JSON
@@ -31,6 +35,12 @@ struct MemberAddCommand: ResponseCommand {
             throw line.problem("missing --peer-urls")
         }
         peerURLs = urls
+        #if Mutations
+            if try line.has(Self.isLearner), hasMutation(.z544) {
+                isLearner = false
+                return
+            }
+        #endif
         isLearner = try line.has(Self.isLearner)
     }
 

@@ -64,13 +64,15 @@ struct MigrateCommand: TwoClusterCommand {
         do {
             try await context.withClient(of: sourceEndpoints) { source in
                 try await other.withClient { target in
-                    let etcd = EtcdSource(source, timeout: context.options.timeout)
+                    let isStandIn = CommandInstruments.current.standsInForEtcd
+                    let etcd = EtcdSource(
+                        source, timeout: context.options.timeout, alarm: isStandIn ? .noSpace : .corrupt)
                     let migrator = Migrator(
                         from: etcd, to: HoldfastTarget(target), dropsRegistries: dropsRegistries,
                         report: progress.report)
                     // The clients outlive the cancellation, so that the source can be opened again.
                     try await context.interruption.cancelling {
-                        try await etcd.checkIsEtcd()
+                        if !isStandIn { try await etcd.checkIsEtcd() }
                         if try await HoldfastTarget(target).hasOwnAuthentication() {
                             context.note(
                                 "the new cluster keeps its authentication; it takes the users of etcd only if etcd has it enabled too"

@@ -1,3 +1,4 @@
+internal import Holdfast
 internal import LiveMigration
 internal import MVCC
 internal import Synchronization
@@ -6,8 +7,8 @@ internal import Synchronization
 final class MigrationProgress: Sendable {
     private struct State {
         var lastLine = ""
-        var lastPrinted: ContinuousClock.Instant?
-        var stoppedAt: ContinuousClock.Instant?
+        var lastPrinted: HoldfastClock.Instant?
+        var stoppedAt: HoldfastClock.Instant?
         var mayCloseAgain = false
         var situation =
             "This run has not stopped the writes of etcd. If an earlier one has finished, the new cluster has etcd's users, and etcd must stay closed."

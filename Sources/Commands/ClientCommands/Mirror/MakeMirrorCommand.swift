@@ -136,7 +136,7 @@ struct MakeMirrorCommand: TwoClusterCommand {
         return try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask {
                 while true {
-                    try await Task.sleep(for: .seconds(30))
+                    try await source.clock.sleep(for: .seconds(30))
                     try context.write(Lines("\(copy.count)"))
                 }
             }

@@ -1,3 +1,8 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import Bytes
 internal import EtcdAPI
 internal import Holdfast
 internal import HoldfastAPI
@@ -147,6 +152,7 @@ final class MakeMirrorCopy: Sendable {
                     var rest = batch.events[...]
                     while !rest.isEmpty {
                         let events = Self.firstRevisions(of: rest, atMost: operationsMax)
+                        invariant(!events.isEmpty, "each transaction copies a change")
                         rest = rest.dropFirst(events.count)
                         try await write(revisions: events) { unconfirmed = $0 }
                     }
@@ -172,6 +178,9 @@ final class MakeMirrorCopy: Sendable {
                 )
             } else if let done {
                 next.revision = done.number + 1
+                #if Mutations
+                    if hasMutation(.z540) { next.revision += 1 }
+                #endif
                 note("All changes up to revision \(done) were copied: continue with --rev \(next).")
             } else if count > 0 {
                 note(
@@ -323,6 +332,8 @@ final class MakeMirrorCopy: Sendable {
     private func writeInParts(_ part: ArraySlice<Operation>, mayDivide: Bool = true) async throws {
         do {
             let fence = fence.withLock { $0 }
+            invariant(fence != nil, "a run has created its key before it copies")
+            invariant(part.count <= operationsMax, "a transaction has at most --max-txn-ops keys")
             let outcome = try await target.transaction {
                 if let fence { $0.when(fence.isHeld) }
                 $0.then {

@@ -32,6 +32,7 @@ struct MirrorCommand: TwoClusterCommand {
                 var options = MirrorOptions()
                 options.prefix = try line.bytes(of: prefix) ?? []
                 options.allowsNoAuthentication = try line.has(allowsNoAuthentication)
+                options.stepBytes = CommandInstruments.current.mirrorStepBytes ?? options.stepBytes
                 return .start(options)
             },
             entry(

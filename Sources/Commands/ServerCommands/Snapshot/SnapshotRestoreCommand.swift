@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Arguments
 internal import BackupArchive
 internal import ClientCommands
@@ -180,7 +184,8 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
         let continuation: StoredBackup.Continuation =
             keepsRevisions
             ? .sameRevision : .newHistory(raisedBy: raise, keepsLeases: keepsLeases(of: stored.contents.source))
-        let state = try stored.restore(continuation, as: member, in: directory, settings)
+        let state = try stored.restore(
+            continuation, as: member, in: directory, settings, limits: ProgramCommands.restoreLimits)
         let report = RestoreReport(stored: stored, restored: state, options: self)
         return """
             restored member \(settings.name) (\(String(member.rawValue, radix: 16))) of cluster \
@@ -193,6 +198,9 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
     ///
     /// - Parameter latest: nil if the later files cannot be read.
     private func checkIsLatest(_ stored: StoredBackup, among latest: [CoordinationState]?) throws(SnapshotError) {
+        #if Mutations
+            if hasMutation(.z541) { return }
+        #endif
         let revision = stored.contents.state.revision
         let cause: String
         if let last = latest?.map(\.revision).max(), last > revision {

@@ -1,0 +1,161 @@
+internal import ClientCommands
+internal import Holdfast
+internal import MVCC
+internal import Simulation
+internal import WholeSimulation
+internal import Workloads
+
+/// A mirror is started, asked, dropped or continued, and takes over. Commands that must be rejected come in between.
+struct MirrorScenario {
+    private let sites: TwoSites
+    private var commands: CommandRunner
+    private let prefix: String
+
+    private var source: SpareSite { sites.source }
+    private var destination: SpareSite { sites.destination }
+
+    init(_ sites: TwoSites) {
+        (self.sites, commands, prefix) = (sites, sites.commands, sites.commands.pick(["", "k/"]))
+        commands.instruments.mirrorStepBytes = commands.pick([nil, 200])
+    }
+
+    func play() async throws {
+        try await sites.changeKeys()
+        let path = commands.pick(["mirror status", "mirror drop", "mirror takeover"])
+        try await commands.expect(1, path, sites.destinationFlags + (path == "mirror takeover" ? ["--force"] : []))
+        try await commands.expect(2, commands.pick(["mirror start", "mirror takeover"]), sites.destinationFlags)
+        try await commands.expect(1, "mirror start", sites.looped.flags())
+        let hasUsers = prefix.isEmpty || source.user == nil || commands.happens(oneIn: 2)
+        let flags =
+            try await (hasUsers ? sites.flags() : flagsOfReader()) + (prefix.isEmpty ? [] : ["--prefix=\(prefix)"])
+        let first = try await commands.running("mirror start", flags) { command in
+            try await catchUp()
+            try await tryRejectedCommands()
+            try await catchUp()
+            commands.require(!command.hasEnded, "a rejected command has ended the mirror")
+            if commands.happens(oneIn: 3) { try await drop(ending: command) }
+        }
+        commands.require([1, CommandRunner.interrupted].contains(first.code), "a mirror has no end", first)
+        try await sites.changeKeys()
+        if commands.happens(oneIn: 2) {
+            try await source.connected { try await $0.compact(to: .init(source.revision)) }
+        }
+        let event = commands.pick([nil, nil] + SiteEvent.allCases)
+        var (history, kept) = (source.history, Int64(0))
+        let second = try await commands.running("mirror start", flags) { command in
+            try await catchUp()
+            let happen = try await commands.prepare(event ?? .restart, at: source)
+            try await catchUp()
+            kept = source.revision
+            guard let event else { return }
+            try await happen()
+            if event.losesWrites {
+                for _ in 0..<2 { try await sites.changeKeys() }
+                return try await commands.waitForEnd(of: command, "its first site has lost writes")
+            }
+            try await catchUp()
+            (history, kept) = (source.history, source.revision)
+        }
+        let isLost = event?.losesWrites == true
+        commands.require(second.code == (isLost ? 1 : CommandRunner.interrupted), "wrong end of a mirror", second)
+        if isLost { try await commands.expect(1, "mirror start", flags) }
+        try await takeOver(
+            through: kept, of: history, knowsSource: event == nil || event == .restart, hasUsers: hasUsers)
+    }
+
+    /// A user without the role root cannot read the users.
+    private func flagsOfReader() async throws -> [String] {
+        try await source.connected { client in
+            try await client.users.add("reader", password: "reader")
+            try await client.users.addRole("reader")
+            try await client.users.grantPermission(.read, on: .prefix(Key(prefix)), to: "reader")
+            try await client.users.grant("reader", to: "reader")
+        }
+        let flags = ["--from=\(source.endpoint)", "--user=reader:reader"] + sites.destinationFlags
+        try await commands.expect(1, "mirror start", flags + ["--prefix=\(prefix)"])
+        return flags + ["--allow-no-auth"]
+    }
+
+    private func catchUp() async throws {
+        try await sites.changeKeys()
+        try await commands.waitUntilNil {
+            let format = commands.pick(CommandOutput.Format.common)
+            let status = try await commands.execute("mirror status", sites.destinationFlags, in: format)
+            let revision =
+                status.number(after: "At revision ") ?? status.number(at: format == .json ? "revision" : "0.revision")
+            commands.require(revision ?? 0 <= source.revision, "a mirror is ahead of its first site", status)
+            guard revision == source.revision else { return "the mirror is at \(revision ?? 0) of \(source.revision)" }
+            let isRight =
+                switch format {
+                case .json: status.number(at: "source_revision") ?? 0 <= source.revision
+                case .table: status.has(["0.behind": "0"])
+                default:
+                    status.output.contains(" 0 behind") && status.output.contains("only the keys") != prefix.isEmpty
+                }
+            commands.require(isRight, "a mirror with the prefix `\(prefix)` has caught up", status)
+            return nil
+        }
+    }
+
+    private func tryRejectedCommands() async throws {
+        try await commands.expect(1, "mirror start", sites.flags() + (prefix.isEmpty ? ["--prefix=k/"] : []))
+        try await commands.expect(1, "mirror takeover", sites.flags())
+        var migration = commands
+        migration.instruments.standsInForEtcd = true
+        try await migration.expect(1, "migrate", sites.flags() + commands.some(of: ["--abort"]))
+        guard commands.happens(oneIn: 3) else { return }
+        // The first site does not listen at this port, but the mirror still reaches it.
+        let wrong = "--from=\(source.endpoint.dropLast())8"
+        try await commands.expect(1, "mirror takeover", [wrong, "--timeout=1s"] + sites.destinationFlags)
+    }
+
+    private func drop(ending mirror: CommandRunner.Running) async throws {
+        try await commands.expect(0, "mirror drop", sites.destinationFlags)
+        try await commands.waitForEnd(of: mirror, "its copy was dropped")
+        let left = try await destination.connected { try await $0.count(.all).content }
+        commands.require(left == 0, "\(left) keys remain after `mirror drop`")
+    }
+
+    /// - Parameter knowsSource: whether the cluster at the first site is still the one that was copied.
+    private func takeOver(through kept: Int64, of history: CommittedHistory?, knowsSource: Bool, hasUsers: Bool)
+        async throws
+    {
+        try await sites.changeKeys()
+        let (isForced, asksSource) = commands.pick([(true, true), (true, true), (true, false), (false, true)])
+        if !isForced { source.stop() }
+        let flags = try (asksSource ? sites.flags() : sites.destinationFlags) + [isForced ? "--force" : "--timeout=1s"]
+        let format = commands.pick(CommandOutput.Format.common)
+        let result = try await commands.expect(0, "mirror takeover", flags, in: format)
+        if hasUsers { destination.user = source.user ?? destination.user }
+        let words: [(simple: String, json: String, table: String)] = [
+            ("from revision ", "revision", "0.revision"), ("up to revision ", "kept_through", "0.kept through"),
+            ("last seen ", "known_lost_revisions", "0.known lost"),
+        ]
+        let numbers = words.map {
+            result.number(after: $0.simple) ?? result.number(at: format == .json ? $0.json : $0.table)
+        }
+        let responds = isForced && asksSource
+        let lost = responds ? (knowsSource ? source.revision - kept : numbers[2]) : 0
+        let expected = [destination.history?.keys.first, kept, lost]
+        commands.require(numbers == expected, "a takeover must print the revisions \(expected)", result)
+        let authenticates = destination.user != nil
+        let isRight =
+            switch format {
+            case .json: result.has(["authenticates": "\(authenticates)", "has_alarm": "false"])
+            case .table: true
+            default:
+                result.output.contains("Authentication is enabled") == authenticates
+                    && result.output.contains("still responds") == responds
+            }
+        commands.require(isRight, "a takeover must print whether clients log in and the first site responds", result)
+        let mustLogIn = try await destination.connected { try await $0.users.status().mustLogIn }
+        commands.require(mustLogIn == authenticates, "the takeover has the wrong authentication", result)
+        let copied = history?.keys.list(.all, at: kept).filter { $0.lease == .none && $0.key.starts(with: prefix.utf8) }
+        commands.require(
+            destination.history?.keys.list(.all, at: destination.revision) == copied,
+            "the second site must have the keys of revision \(kept)", result)
+        try await commands.expect(1, commands.pick(["mirror status", "mirror drop"]), sites.destinationFlags)
+        if isForced { try await commands.expect(1, "mirror start", sites.flags()) }
+        commands.require(try await destination.serves(), "the second site must serve after the takeover")
+    }
+}

@@ -1,0 +1,99 @@
+internal import Age
+internal import BackupArchive
+internal import Coordination
+internal import EtcdFiles
+internal import Holdfast
+internal import LinuxSystem
+internal import MVCC
+internal import Server
+internal import Simulation
+internal import WholeSimulation
+internal import Workloads
+
+/// Restores moments before and after changes of users, and backups that are damaged or are etcd's.
+struct RestoreScenario {
+    private let commands: CommandRunner
+    private let identity: AgeIdentity?
+    private let site: SpareSite
+
+    init(_ commands: CommandRunner) {
+        (self.commands, identity) = (commands, commands.run.world.options.backupIdentity)
+        let encryption = identity.map { ["--backup-recipient=\($0.recipient)", "--backup-log-interval=2s"] } ?? []
+        site = SpareSite(
+            in: commands.run.world, flags: ["--backup-directory=/backups", "--backup-interval=15s"] + encryption)
+    }
+
+    func play() async throws {
+        try await commands.start(site)
+        let directory = "/\(site.name)/backups"
+        try await waitForArchive(directory)
+        let revisions = try await changeUsers()
+        let file = try await commands.saveBackup(of: site.configuration(), site.history)
+        try await waitForArchive(directory)
+        site.stop()
+        try await commands.checkList(of: directory, identity: identity)
+        for revision in revisions + [site.revision + 1] {
+            let source = try RestoreSource(directory, at: .revision(revision), identity: identity)
+            let found = source.stored?.contents.revision.number
+            commands.require(
+                found == (revision > site.revision ? nil : revision), "revision \(revision) is not restored")
+            try await commands.tryRestores(of: source, count: 3)
+        }
+        try await commands.tryRestores(of: RestoreSource(directory, at: .revision(site.revision)), count: 1)
+        try await commands.tryRestores(of: RestoreSource(directory, identity: identity), count: 1)
+        try await restoreVariants(of: file)
+    }
+
+    private func waitForArchive(_ directory: String) async throws {
+        try await commands.waitUntilNil {
+            let ranges = try? RestorableRange.all(at: directory, identities: [identity].compactMap(\.self))
+            return ranges?.last?.lastRevision == site.revision ? nil : "the backup directory lacks the last write"
+        }
+    }
+
+    /// Returns a revision from before, between and after the changes.
+    private func changeUsers() async throws -> [Int64] {
+        var revisions: [Int64] = []
+        try await site.connected { client in
+            let lease = try await client.grantLease(timeToLive: .seconds(3_600)).id
+            revisions.append(try await client.put("leased", "", lease: lease).number)
+        }
+        if !commands.happens(oneIn: 4) { try await commands.enableAuthentication(at: site) }
+        try await site.connected { client in
+            try await client.users.add("guest", password: "guest")
+            revisions.append(try await client.put("between", "").number)
+            switch commands.run.choose(below: 3) {
+            case 0: try await client.users.remove("guest")
+            case 1: try await client.users.addRole("guest")
+            default: break
+            }
+            revisions.append(try await client.put("after", "").number)
+        }
+        return revisions
+    }
+
+    private func restoreVariants(of file: String) async throws {
+        let bytes = try File.contents(of: file, bytesMax: .max) ?? []
+        let database = Array(bytes.dropLast(32))
+        let variants = [bytes, database, database + bytes.suffix(32).map { ~$0 }, Self.asEtcd(database)]
+        for (number, variant) in variants.enumerated() {
+            let path = "\(file)-\(number)"
+            try File.open(path, .createNew).write(variant, at: 0)
+            try await commands.checkStatus(of: path)
+            try await commands.tryRestores(of: RestoreSource(path), count: 1)
+            try await commands.tryRestores(of: RestoreSource(path, skipsHash: true), count: number == 3 ? 5 : 1)
+        }
+    }
+
+    /// A backup without its own bucket is a snapshot of etcd.
+    private static func asEtcd(_ database: [UInt8]) -> [UInt8] {
+        for range in database.ranges(of: Array("holdfast".utf8)) {
+            var renamed = database
+            renamed[range.upperBound - 1] += 1
+            if (try? BackupFile(FileContents(renamed), .init(hash: .ignored)))?.source == .etcd(.none) {
+                return renamed
+            }
+        }
+        return database
+    }
+}
