@@ -3,7 +3,7 @@
 
     extension Mutation {
         var row: Row {
-            coreRow ?? wholeRow ?? Row("reserved", whole: "lock", seeds: 0)
+            coreRow ?? wholeRow ?? clientRow ?? Row("reserved", whole: "lock", seeds: 0)
         }
 
         private var wholeRow: Row? {

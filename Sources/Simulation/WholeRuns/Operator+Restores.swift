@@ -50,14 +50,12 @@ extension Operator {
         try await world.withRecoveredCluster { _ in }
         try await loseCluster()
         let source = world.history
-        try await world.forceNewCluster(losingPowerBefore: 1 + run.choose(below: 40))
+        let last = try await world.forceNewCluster(losingPowerBefore: 1 + run.choose(below: 40))
         let records = try await world.withRecoveredCluster { try await $0.list(.prefix("journal/"), withValues: false) }
         var copy = RecoveredCopy(of: history, at: records.content.map(\.modified).max() ?? .init(0), keys: [:])
         copy.keepsBefore = began
-        if let successor = world.history {
-            expectOne(of: [source], "the forced cluster") {
-                $0.difference(ofForced: successor, from: copy.revision.number)
-            }
+        if let successor = world.history, let last {
+            expectOne(of: [source], "the forced cluster") { $0.difference(ofForced: successor, after: last) }
         }
         try await goOn(with: copy, from: [])
     }

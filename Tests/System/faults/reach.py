@@ -20,7 +20,9 @@ SIMULATE = ROOT / ".build/reach/release/simulate"
 REPORT = ROOT / ".build/system/unreached.txt"
 # The tools of Debian's LLVM cannot read the counts of Swift's.
 TOOLCHAIN = Path(shutil.which("swift") or "swift").resolve().parent
-PUBLIC_CALL = re.compile(r"^\s*public (?:static |mutating )?func (\w+)[^{]*?\basync\b[^{]*\{", re.MULTILINE)
+# A loop calls only one of the two forms of an iterator's `next`.
+PUBLIC_CALL = re.compile(r"^\s*public (?:static |mutating )?func (?!next\b)(\w+)[^{]*?\basync\b[^{]*\{", re.MULTILINE)
+DEFAULT_CLOSURE = re.compile(r"= \{[^{}\n]*\}")
 
 # For each file, how often each of its lines has run.
 Counts = dict[str, dict[int, int]]
@@ -73,7 +75,7 @@ def table(counts: Counts) -> list[str]:
 def calls_never_made(counts: Counts) -> list[str]:
     found = []
     for file, lines in sorted(counts.items()):
-        text = (ROOT / file).read_text() if file.startswith("Sources/Client/Holdfast/") else ""
+        text = DEFAULT_CLOSURE.sub("", (ROOT / file).read_text()) if file.startswith("Sources/Client/Holdfast/") else ""
         for call in PUBLIC_CALL.finditer(text):
             if lines.get(text.count("\n", 0, call.end()) + 1) == 0:
                 found.append(f"{Path(file).name} {call[1]}")

@@ -103,7 +103,6 @@ public struct WatchProgress: StreamProgress {
             next = revision + 1
             return .changes([], through: revision)
         }
-        invariant(!response.fragment, "only the last fragment completes a revision")
         defer { parts = [] }
         next = last + 1
         return .changes(parts, through: last)

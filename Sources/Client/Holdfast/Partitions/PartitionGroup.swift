@@ -186,7 +186,7 @@ extension PartitionGroup {
         guard let table else {
             return try await update(settings.update) { old throws(HoldfastError) in
                 guard let old else { return settings.message }
-                return settings.merged(into: try PartitionSettings(old)).message
+                return try settings.merged(into: PartitionSettings(old)).message
             }
         }
         guard try await !replace(table, by: settings.message) else { return }

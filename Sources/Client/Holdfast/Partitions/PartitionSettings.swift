@@ -122,7 +122,7 @@ public struct PartitionSettings: Hashable, Sendable {
     }
 
     /// What ``update`` makes of the settings of a group.
-    func merged(into old: PartitionSettings) -> PartitionSettings {
+    func merged(into old: PartitionSettings) throws(HoldfastError) -> PartitionSettings {
         var next = old
         next.partitions = partitions
         if given.all.contains(.balance), balance == .count { (next.splits, next.round) = (false, nil) }
@@ -142,6 +142,12 @@ public struct PartitionSettings: Hashable, Sendable {
             case .movesMax: next.movesMax = movesMax
             case .round: next.round = round
             }
+        }
+        // The two are stored as one setting.
+        let hasAssignor = next.assignor != .sticky || (given.all.contains(.assignor) && balance != .load)
+        guard next.balance == .count || !hasAssignor else {
+            throw HoldfastError(
+                .policyRejected, .notApplied, "a group has either an assignor or a balance by load: assign both settings")
         }
         return next
     }

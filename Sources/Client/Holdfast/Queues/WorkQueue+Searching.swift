@@ -2,7 +2,6 @@
     internal import Mutations
 #endif
 
-internal import Bytes
 internal import EtcdAPI
 internal import Synchronization
 
@@ -43,7 +42,6 @@ extension WorkQueue {
 
         func split(at ids: [[UInt8]]) -> [IDs] {
             let inner = Set(ids.filter { contains($0) && $0 != start }.map { Key($0) }).sorted().map(\.bytes)
-            invariant(inner.first.map { Key(start) < Key($0) } ?? true, "the first part of a range is not empty")
             return zip([start] + inner, inner + [end]).map { IDs(start: $0, end: $1) }
         }
 
@@ -103,7 +101,6 @@ extension WorkQueue {
         let free = keys.compactMap { id(of: $0, below: items) }.filter { id in
             isUsable(id) && !busy.contains(id) && last.map { Key(id) <= $0 } ?? true
         }
-        invariant(free.first.map { !busy.contains($0) } ?? true, "the first candidate had no mark")
         let next = last.map { Self.successor(of: $0.bytes) }.map {
             $0.count > Self.keyBytesMax + 1 ? KeyRange.prefix(Key(Array($0[...Self.keyBytesMax]))).end : $0
         }

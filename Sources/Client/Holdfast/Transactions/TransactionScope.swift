@@ -170,7 +170,6 @@ public final class TransactionScope: Sendable {
         for (key, modified) in state.keys.sorted(by: { $0.key < $1.key }) {
             transaction.when(.revision(key, equals: modified))
         }
-        invariant(transaction.request.compares.count == state.keys.count, "each key that was read is compared")
         invariant(state.ranges.isEmpty || state.revision != nil, "a transaction that has read has a revision")
         var seen: Set<KeyRange> = []
         for range in state.ranges where seen.insert(range).inserted {

@@ -40,7 +40,13 @@ final class WatchReader: Sendable {
         // The reader of a spare watch reads the keys again whenever it resumes.
         let checksHistory = !isSpare
         try await stream.begin(checksHistory: checksHistory)
-        while try await step() != .begun {}
+        do throws(HoldfastError) {
+            while try await step() != .begun {}
+        } catch {
+            guard error.code == .compacted else { throw error }
+            // Readers deal with a gap in their loop, also with one that comes this early.
+            return pending.withLock { $0 = .failed(error) }
+        }
         guard checksHistory, !stream.hasHistory else { return }
         let isOrdered = try await stream.client.whenAvailable(stream.client.etcdOrdersProgress)
         stream.changeCourse { ($0.trustsRequestedProgress, $0.resumesEarlier) = (isOrdered, true) }

@@ -18,7 +18,10 @@ extension KeyCallWorkload {
         if outcome == .notApplied { draw.forbid(value) }
         worker.expect(.notApplied, in: window, "the outcome of \(id) is \(outcome)") { history in
             let written = window.revisions.dropFirst().filter { revision in
-                history.keys.changes(at: revision).contains { $0.current.value.starts(with: value.utf8) }
+                // A put that ignores the value writes it again.
+                history.keys.changes(at: revision).contains {
+                    $0.current.value.starts(with: value.utf8) && $0.previous?.value != $0.current.value
+                }
             }
             guard case .applied(let revision) = outcome else { return written.isEmpty || outcome == .forgotten }
             // A deletion does not write the value.

@@ -31,6 +31,41 @@ extension CommandScript {
         try await worker.client.topic(name).delete()
     }
 
+    /// A consumer or a group that runs gets the messages from the new position again, and cannot be forgotten.
+    func resetRunningConsumer() async throws {
+        let (topic, isGroup, calm) = (worker.client.topic(name), worker.happens(oneIn: 2), Calm(worker))
+        try await topic.configure()
+        let first = try await topic.publish((0..<6).map { Value("\($0)") })
+        let seen = Guarded<Set<Int64>>([])
+        let process: @Sendable (Message) async throws -> Void = { message in
+            seen.change { _ = $0.insert(message.offset - first) }
+        }
+        async let _ =
+            isGroup
+            ? topic.consume(inGroup: name, partitions: 2, timeToLive: .seconds(5), process)
+            : topic.consume(as: name, timeToLive: .seconds(5), process)
+        func wait(for what: String, _ isReached: () async throws -> Bool) async throws {
+            for _ in 0..<20 {
+                try await worker.client.clock.sleep(for: .milliseconds(700))
+                if try await isReached() { return }
+            }
+            require(!calm.holds, "a consumer does not \(what): it has got \(seen.value.sorted())")
+            throw earlyEnd
+        }
+        try await wait(for: "commit") { try await topic.status().consumers.values.count { $0 > first + 4 } == (isGroup ? 2 : 1) }
+        try await run(
+            CommandLineCall(["topic", "reset", name, name, "--forget"]) { _ in calm.holds ? [.failed] : nil })
+        guard calm.holds else { throw earlyEnd }
+        seen.change { $0 = [] }
+        try await run(CommandLineCall(["topic", "reset", name, name, "--to=\(first + 2)"]) { _ in [.done()] })
+        // It notices the reset at its next commit.
+        try await wait(for: "start again") {
+            try await topic.publish([Value("a"), Value("b")])
+            return seen.value.isSuperset(of: 2..<6)
+        }
+        require(seen.value.isDisjoint(with: 0..<2), "a reset to offset \(first + 2) repeats earlier messages")
+    }
+
     /// A signal or the end of its reader stops the command. It commits what it has printed, and nothing else.
     func stopSubscriber() async throws {
         guard let topic = Coordination.Topic(Array(name.utf8)) else { throw earlyEnd }

@@ -59,6 +59,57 @@ extension CommandScript {
         try await run(call)
     }
 
+    /// A new user is denied a command, and root grants what the error prints. In the end the command succeeds.
+    func grantAsPrinted() async throws {
+        guard hasAuthentication else { throw earlyEnd }
+        let (client, user) = (worker.client, HoldfastClient.Configuration.User(name, password: name))
+        let uses: [(words: [String], prepare: () async throws -> Void)] = [
+            (["get", name, "--prefix"], {}), (["put", name, "a", "--prev-kv"], {}), (["del", name, name + "z"], {}),
+            (["cas", name, "a", "--missing"], {}), (["queue", "put", name, "a"], {}), (["queue", "status", name], {}),
+            (["lock", name, "--who"], {}),
+            (["topic", "publish", name, "a"], { try await client.topic(name).configure() }),
+            (["topic", "info", name], { try await client.topic(name).configure() }),
+            (["unique", "claim", name, "a", "b"], { try await client.uniqueNames(in: name).define(NamePolicy()) }),
+            (["partition", "show", name], { try await client.partitions(of: name).configure(partitions: 1) }),
+        ]
+        let (words, prepare) = worker.pick(uses)
+        try await prepare()
+        try await client.users.add(user.name, password: user.password)
+        var granted: Set<[String]> = []
+        while let lines = try await printedGrants(of: words, as: user) {
+            require(
+                !lines.isEmpty && granted.isDisjoint(with: lines) && granted.count < 8,
+                "`\(words.joined(separator: " "))` asks for \(lines) after \(granted.count) grants")
+            guard granted.isDisjoint(with: lines), !lines.isEmpty else { throw earlyEnd }
+            for line in lines { try await change(line) }
+            granted.formUnion(lines)
+        }
+        require(!granted.isEmpty, "a user without roles may run `\(words.joined(separator: " "))`")
+        var list = CommandLineCall(["partition", "list"], formats: [.simple]) { [name] _, _ in
+            [.done(words[0] == "partition" ? name + "\n" : "")]
+        }
+        list.user = user
+        try await run(list)
+        try await change(["user", "delete", name])
+    }
+
+    /// The commands that the error of a denied command names; nil if it has succeeded.
+    private func printedGrants(of words: [String], as user: HoldfastClient.Configuration.User) async throws -> [[String]]? {
+        let (denial, calm) = (Guarded<String?>(nil), Calm(worker))
+        var call = CommandLineCall(words, formats: [.simple]) { _, _ in [.done()] }
+        call.user = user
+        call.agreesAfterOutage = { (result: CommandOutput) in
+            if result.cause?.code == .permissionDenied { denial.change { $0 = result.errors } }
+            return true
+        }
+        guard try await workload.run(call, worker, since: window) == nil else { return nil }
+        guard let errors = denial.value else { throw earlyEnd }
+        let lines = errors.split(separator: "\n").filter { $0.hasPrefix("  holdfast ") }
+        // The command asks the cluster what is missing.
+        guard !lines.isEmpty || calm.holds else { throw earlyEnd }
+        return lines.map { $0.split(separator: " ").dropFirst().filter { $0 != "&&" }.map(String.init) }
+    }
+
     private var hasAuthentication: Bool { worker.root.configuration.user != nil }
 
     /// The other clients depend on the setting, so these commands must leave it as it is.

@@ -31,6 +31,10 @@ extension CommandScript {
         try await read(["queue", "list", name]) { [name] result in
             !own.isEmpty || result.element(of: "queues.", with: "name", name).map { result.has(counts, below: $0) } == true
         }
+        // A copy by `make-mirror` has marks without a lease, which a retry removes too.
+        if retries, let item = stored(.prefix(Array((name + "/").utf8))).last {
+            try await worker.client.put(Key(Array((name + ".taken").utf8) + item.key.dropFirst(name.utf8.count)), "")
+        }
         try await expect(["queue", retries ? "retry" : "discard", name] + own, .done())
         let left = retries ? 3 : 3 - failed
         try await expect(

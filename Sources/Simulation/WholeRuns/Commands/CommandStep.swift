@@ -113,6 +113,7 @@ struct CommandStep: Sendable {
         script(2, "unique import --columns --header --separator --no-quotes --verbatim") { try await $0.importTable() },
         script(1, "unique import --keep-rules; unique block --for") { try await $0.importByOtherRules() },
         script(1, "unique export") { try await $0.copyClaims() },
+        script(2, "topic reset") { try await $0.resetRunningConsumer() },
         script(1, "topic publish") { try await $0.publishManyLines() },
         script(2, "topic subscribe --consumer") { try await $0.stopSubscriber() },
         script(1, "unique allocate --count --request-id") { try await $0.allocateNumbers() },
@@ -168,6 +169,7 @@ struct CommandStep: Sendable {
         script(
             2, needsRoot: true, "user add --new-user-password --interactive; user passwd --new-user-password --interactive"
         ) { try await $0.changePassword() },
+        script(5, needsRoot: true, "") { try await $0.grantAsPrinted() },
         script(2, needsRoot: true, "auth enable --add-root; auth disable") { try await $0.repeatAuthentication() },
         call(
             8, needsRoot: true,

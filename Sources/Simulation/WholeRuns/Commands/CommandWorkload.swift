@@ -31,7 +31,6 @@ final class CommandWorkload: ModelWorkload {
     init(_ host: WorkloadHost) { self.host = host }
 
     func prepare(_ client: HoldfastClient) async throws {
-        host.log("PROBLEMS \(CommandCoverage.problems)")  // TEMP
         var policy = NamePolicy(comparing: ["ascii-lowercase"])
         (policy.indexesOwners, policy.claimsPerOwnerMax) = (true, 3)
         try await retryPreparation { try await client.uniqueNames(in: Self.namespace).define(policy) }

@@ -94,6 +94,8 @@ final class GroupShift: Sendable {
         guard let error = result.holdfastError, error.kind != .cancelled else {
             return observed.isExcused(failure, since: start)
         }
+        // A cluster that was rebuilt lacks the group.
+        if error.code == .notFound, model(at: start.window.revisions.lowerBound, history) == nil { return true }
         guard let session else { return error.isOfCluster && !error.isPassing && !observed.isUndisturbed(since: start) }
         // A member that has lost its lease is rejected in several ways.
         if error.kind == .lost || error.kind == .notFound || error.code == .notOwner {

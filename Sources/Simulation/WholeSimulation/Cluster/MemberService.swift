@@ -13,6 +13,8 @@ final class MemberService: Service, @unchecked Sendable {
     var features: MemberFeatures
     /// That of its cluster.
     var model: ClusterModel?
+    /// The last entry of the log from which it has forced a new cluster, as its warning says.
+    nonisolated(unsafe) private(set) var forcedEntry: (index: UInt64, term: UInt64)?
     /// Whether its disk may have returned an error to the current process.
     var hadDiskFault = false
     /// The number of disk faults that have not ended.
@@ -90,6 +92,13 @@ final class MemberService: Service, @unchecked Sendable {
         ] + features.arguments
     }
 
+    private func noteForcedEntry(in line: String) {
+        func number(_ field: String) -> UInt64? {
+            line.firstRange(of: " \(field)=").flatMap { UInt64(line[$0.upperBound...].prefix(while: \.isNumber)) }
+        }
+        if let index = number("last_index"), let term = number("last_term") { forcedEntry = (index, term) }
+    }
+
     override func run(in process: SimulatedProcess) {
         // As the manual says, the operator removes the flag once it has taken effect.
         if data.disk.fileNames.contains(FileName("force-new-cluster.done")) {
@@ -98,10 +107,15 @@ final class MemberService: Service, @unchecked Sendable {
         guard let settings = settings() else { return }
         hadDiskFault = diskFaults > 0
         let (kernel, name) = (kernel, machine.name)
-        let log = Logger(component: name, level: kernel.trace.listener == nil ? .error : .info, now: { 0 }) { line in
+        let isForced = features.flags.contains("--force-new-cluster")
+        let log = Logger(
+            component: name, level: kernel.trace.listener != nil ? .info : isForced ? .warn : .error, now: { 0 }
+        ) { [unowned self] line in
             guard !process.isDead else { return }
             // Without the time of day and the end of the line.
-            kernel.log(name + String(decoding: line.drop { $0 != UInt8(ascii: " ") }.dropLast(), as: UTF8.self))
+            let text = String(decoding: line.drop { $0 != UInt8(ascii: " ") }.dropLast(), as: UTF8.self)
+            if isForced { noteForcedEntry(in: text) }
+            kernel.log(name + text)
         }
         process.startThread { [self] in
             var limits = features.limits

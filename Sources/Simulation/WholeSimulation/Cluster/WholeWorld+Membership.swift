@@ -67,7 +67,9 @@ extension WholeWorld {
     /// Starts the first of the stopped members with `--force-new-cluster`, and adds the others again, one after the other.
     ///
     /// - Parameter change: the change of its disk, counted from 1, before which the survivor loses power once.
-    package func forceNewCluster(losingPowerBefore change: Int) async throws {
+    ///
+    /// - Returns: the last entry of its old log; nil if it has lost power before it could say that.
+    package func forceNewCluster(losingPowerBefore change: Int) async throws -> (index: UInt64, term: UInt64)? {
         let survivor = members[0]
         var left = change
         survivor.machine.beforeDiskChange = { [unowned survivor] _ in
@@ -88,6 +90,7 @@ extension WholeWorld {
             replace(member, throughLearner: true)
             while member.isBeingReplaced { try await HoldfastClock().sleep(for: .milliseconds(200)) }
         }
+        return survivor.forcedEntry
     }
 
     /// Adds a further member through a learner, and removes it after a time.

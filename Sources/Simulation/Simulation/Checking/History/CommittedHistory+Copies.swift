@@ -39,19 +39,10 @@ extension CommittedHistory {
         quotas.versions.contains(found) ? nil : "has quotas that its source did not have"
     }
 
-    /// The same for a cluster that was forced from one member's log, which has at least this revision.
-    package func difference(ofForced other: CommittedHistory, from revision: Int64) -> String? {
-        let newest = difference(ofSuccessor: other, from: keys.last)
-        // The log may end with entries that no member had committed.
-        let isAhead = other.keys.everything(at: other.keys.first).contains {
-            (keys.last + 1..<keys.last + 1_000).contains($0.modified.number)
-        }
-        let isEarlier = {
-            stride(from: self.keys.last, through: revision, by: -1).contains {
-                self.difference(ofSuccessor: other, from: $0) == nil
-            }
-        }
-        return newest == nil || isAhead || isEarlier() ? nil : newest
+    /// The same for a cluster that was forced from a log with this last entry. Nothing is known about entries that no member had committed.
+    package func difference(ofForced other: CommittedHistory, after last: (index: UInt64, term: UInt64)) -> String? {
+        guard let entry = entries[last.index], entry.term ?? last.term == last.term else { return nil }
+        return difference(ofSuccessor: other, from: moments[entry.moment].revision)
     }
 
     /// - Parameter moment: nil if users and roles may be older than the keys.

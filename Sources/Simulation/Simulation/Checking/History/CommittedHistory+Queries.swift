@@ -40,7 +40,7 @@ extension CommittedHistory {
     ///
     /// - Parameter isWhole: whether to compare all keys, leases and indexes, and not only the hash.
     package func check(_ state: CoordinationState, of member: String, isWhole: Bool) {
-        guard !state.isApplying, let (hash, moment) = entries[state.appliedIndex] else { return }
+        guard !state.isApplying, let (hash, moment, _) = entries[state.appliedIndex] else { return }
         guard state.hash == hash else {
             return violate(.s13, "\(member) has another hash at entry \(state.appliedIndex)")
         }

@@ -36,8 +36,8 @@ package final class CommittedHistory {
     package private(set) var requests: RequestIDModel
     private(set) var reference: ReferenceState
     private(set) var lives: [LeaseID: [LeaseLife]] = [:]
-    /// The hash and the moment of each entry.
-    private(set) var entries: [UInt64: (hash: UInt64, moment: Int)] = [:]
+    /// The hash and the moment of each entry. The term of the one before the first is not known.
+    private(set) var entries: [UInt64: (hash: UInt64, moment: Int, term: UInt64?)] = [:]
     private(set) var registries = RegistryModel()
     private(set) var quotas: QuotaModel
     /// Each with the moment from which it holds.
@@ -55,7 +55,7 @@ package final class CommittedHistory {
         (reference, keys, requests) = (ReferenceState(state), KeyVersions(state.view), RequestIDModel(state))
         (quotas, leases) = (QuotaModel(state), LeaseModel(electionNanoseconds: electionNanoseconds))
         load(state)
-        entries[state.appliedIndex] = (state.hash, now)
+        entries[state.appliedIndex] = (state.hash, now, nil)
     }
 
     /// The latest moment.
@@ -77,7 +77,7 @@ package final class CommittedHistory {
                 violate(.e1, "entry \(index) is not understood")
             }
             reference = applying
-            entries[index] = (reference.state.hash, now)
+            entries[index] = (reference.state.hash, now, entry.term.number)
         }
     }
 
