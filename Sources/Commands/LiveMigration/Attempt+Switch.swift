@@ -119,6 +119,9 @@ extension Attempt {
             case .copying(_, let number, _) where claim != nil:
                 last = Attempt(migrator, sourceID: sourceID, WriteStop(target: stop.target, attempt: number))
             default:
+                #if Mutations
+                    if hasMutation(.z659) { break }
+                #endif
                 migrator.report(.undecided)
                 return false
             }

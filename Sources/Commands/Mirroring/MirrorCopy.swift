@@ -154,6 +154,9 @@ final class MirrorCopy {
         if history == 0 { try await checkPosition() }
         let rules = rulesReader.rules
         guard rulesVersion != rules?.version ?? 0 else { return }
+        #if Mutations
+            if rulesVersion != nil, rules != nil, hasMutation(.z657) { return }
+        #endif
         if let rules {
             try await send(rules)
             claimed.authenticates = claimed.authenticates || rules.auth.isEnabled

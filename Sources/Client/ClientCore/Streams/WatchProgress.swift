@@ -58,8 +58,8 @@ public struct WatchProgress: StreamProgress {
 
     public mutating func begin() -> WatchRequest {
         #if Mutations
-            let kept = !parts.isEmpty && hasMutation(.z600) ? parts : []
-            defer { parts = kept }
+            let received = parts
+            defer { if !received.isEmpty, hasMutation(.z648) { parts = received } }
         #endif
         parts = []
         var create = WatchCreateRequest(key: key, rangeEnd: rangeEnd)

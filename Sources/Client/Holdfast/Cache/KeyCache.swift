@@ -78,10 +78,15 @@ public final class KeyCache: Sendable {
                 return snapshot.content.filter { old.keys[$0.key] != $0 }.map { .put($0, previous: nil) }
             }
         #endif
-        return old.keys.keys.filter { keys[$0] == nil }.sorted().map {
+        let deletions: [WatchEvent] = old.keys.keys.filter { keys[$0] == nil }.sorted().map {
             .deleted($0, at: snapshot.revision, previous: nil)
         }
-            + snapshot.content.filter { old.keys[$0.key] != $0 }.map { .put($0, previous: nil) }
+        let puts: [WatchEvent] = snapshot.content.filter { old.keys[$0.key] != $0 }.map { .put($0, previous: nil) }
+        #if Mutations
+            let added = puts.filter { old.keys[$0.key] == nil }
+            if added.count < puts.count, hasMutation(.z649) { return deletions + added }
+        #endif
+        return deletions + puts
     }
 
     func take(_ batch: WatchEventBatch) {

@@ -48,7 +48,12 @@ struct ElectionCandidate {
     func win(since entered: Revision) async throws {
         let client = session.client
         while let before = try await last(before: entered) {
-            try await client.waitForChange(of: .key(before.content.key), after: before.revision, where: \.isDeletion)
+            let hasLeft = try await client.waitForChange(
+                of: .key(before.content.key), after: before.revision, where: \.isDeletion)
+            if hasLeft { continue }
+            #if Mutations
+                if hasMutation(.z643) { break }
+            #endif
         }
         guard try await client.get(key).content?.created == entered else {
             throw HoldfastError(

@@ -71,6 +71,9 @@ extension Engine {
     /// Ends a call whose task no longer waits for it.
     func withdraw(_ ticket: RoutedCallID) {
         guard let call = calls[ticket] else { return }
+        #if Mutations
+            if call.request.isWrite, call.attempts > 0, call.place == nil, hasMutation(.z640) { call.attempts = 0 }
+        #endif
         let mayBeApplied = call.request.isWrite && call.attempts > 0
         if let (channel, attempt) = call.place.take() { channel.cancel(attempt) }
         numbering.remove(ticket)

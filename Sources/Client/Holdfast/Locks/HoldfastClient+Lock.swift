@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 extension HoldfastClient {
     /// Holds a lock while `body` runs, in a session of its own: combines ``withSession(timeToLive:lockDelay:isolation:_:)`` and
     /// ``Session/withLock(_:_:waitAtMost:label:isolation:_:)``.
@@ -87,8 +91,7 @@ extension Session {
         _ names: [String], _ mode: LockMode = .exclusive, timeout: Duration? = nil, label: String = "",
         isolation: isolated (any Actor)? = #isolation, _ body: ([String: HeldLock]) async throws -> Result
     ) async throws -> Result {
-        // By bytes, as the cluster compares names.
-        let ordered = Set(names.map { Key($0) }).sorted().map(\.description)
+        let ordered = Self.lockOrder(of: names)
         guard ordered.count <= 16 else {
             throw HoldfastError(
                 .invalidArgument, .notApplied, "at most 16 locks can be held together, not \(ordered.count)")
@@ -106,6 +109,15 @@ extension Session {
             guard let finished else { throw error }
             return finished
         }
+    }
+
+    /// By bytes, as the cluster compares names.
+    private static func lockOrder(of names: [String]) -> [String] {
+        let sorted: [String] = Set(names.map { Key($0) }).sorted().map(\.description)
+        #if Mutations
+            if sorted.count == names.count, sorted != names, hasMutation(.z642) { return names }
+        #endif
+        return sorted
     }
 
     private func withLocks<Result>(

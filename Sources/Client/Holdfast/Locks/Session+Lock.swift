@@ -213,6 +213,9 @@ extension Session {
             if wasHeld { await beginDelay(after: place.lock, isLoss: isLoss) }
             // Clients behind this entry should not wait for a client that has left.
             if !leavesDelay { await place.leave() }
+            #if Mutations
+                if leavesDelay, hasMutation(.z641) { await place.leave() }
+            #endif
             throw error
         }
     }

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import EtcdAPI
 package import HoldfastAPI
 
@@ -67,6 +71,9 @@ public struct UniqueNames: Sendable {
     ) async throws(HoldfastError) -> Claim? {
         var change = change(.confirm, value, owner)
         change.lease = lease?.number ?? 0
+        #if Mutations
+            if lease != nil, hasMutation(.z651) { change.lease = 0 }
+        #endif
         change.milliseconds = try Self.milliseconds(lasting: time)
         return try await make(change)
     }

@@ -235,6 +235,9 @@ struct PartitionWorker {
             } catch {
                 if mayBeApplied || error.outcome == .unknown, error.code == .notOwner { return }
                 guard error.isPassing else { throw error }
+                #if Mutations
+                    if error.outcome == .unknown, hasMutation(.z644) { return }
+                #endif
                 mayBeApplied = mayBeApplied || error.outcome == .unknown
                 try await backoff.pause(after: error)
             }

@@ -127,6 +127,13 @@ package struct ConsumerShare: Sendable {
                     for message in batch.prefix(while: { $0.offset != own.first?.offset }) { commits.skipped(message) }
                     guard !own.isEmpty else { continue }
                     #if Mutations
+                        if let other = batch.last(where: { !isOwn($0) }), other.offset > own[0].offset,
+                            hasMutation(.z647)
+                        {
+                            commits.skipped(other)
+                        }
+                    #endif
+                    #if Mutations
                         if hasMutation(.commitsBatchBeforeProgram) { try await commits.commit(end) }
                     #endif
                     try await topic.client.run({ try await process(own) }, until: { await reset() }).get()

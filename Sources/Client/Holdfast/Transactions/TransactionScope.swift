@@ -165,6 +165,9 @@ public final class TransactionScope: Sendable {
         guard !state.wasCompacted else { return false }
         // Reads at one revision are serializable by themselves.
         guard !state.writes.isEmpty || !state.published.payloads.isEmpty else { return true }
+        #if Mutations
+            if state.writes.isEmpty, hasMutation(.z650) { return true }
+        #endif
         var transaction = Transaction()
         // A comparison of a range finds added and changed keys. It visits only keys that exist, so each key that was read is compared too.
         for (key, modified) in state.keys.sorted(by: { $0.key < $1.key }) {

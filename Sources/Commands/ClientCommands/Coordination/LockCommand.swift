@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import ChildPrograms
 internal import EtcdAPI
 internal import Holdfast
@@ -149,6 +153,15 @@ struct LockCommand: SupervisingCommand {
             }
         }
         guard timeLimit != .zero else {
+            #if Mutations
+                if mode != .exclusive, hasMutation(.z653) {
+                    let result = try await session.tryLock(name, label: label) {
+                        try await work($0, key: nil, attempt, context)
+                    }
+                    guard let result else { throw busy }
+                    return result
+                }
+            #endif
             let code = try await session.tryLock(name, mode, label: label) {
                 try await work($0, key: nil, attempt, context)
             }

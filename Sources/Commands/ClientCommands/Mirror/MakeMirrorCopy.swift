@@ -150,6 +150,9 @@ final class MakeMirrorCopy: Sendable {
                     try await check(changes, before: latest)
                     next = checked
                     var rest = batch.events[...]
+                    #if Mutations
+                        if !rest.isEmpty, hasMutation(.z658) { done = batch.revision }
+                    #endif
                     while !rest.isEmpty {
                         let events = Self.firstRevisions(of: rest, atMost: operationsMax)
                         invariant(!events.isEmpty, "each transaction copies a change")

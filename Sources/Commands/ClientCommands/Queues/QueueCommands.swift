@@ -226,6 +226,11 @@ private struct QueueWorkCommand: SupervisingCommand {
                 invariant(left > 0, "no attempt begins after --limit is reached")
                 left -= 1
                 if knowsTokens { variables[CommandContext.fenceVariable] = context.fenceText(adding: item.token) }
+                #if Mutations
+                    if knowsTokens, left < limit - 1, hasMutation(.z654) {
+                        variables[CommandContext.fenceVariable] = nil
+                    }
+                #endif
                 do {
                     try await runner.runToCompletion(in: session, variables: variables, input: item.value.bytes)
                 } catch  where error is CommandError || error is HoldfastError {

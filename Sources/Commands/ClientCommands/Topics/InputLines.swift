@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Holdfast
 internal import LinuxSystem
 
@@ -31,6 +35,9 @@ struct InputLines {
                 throw CommandError(
                     "line \(count + 1) has more than 64 MiB. The \(count) lines before it were published.")
             }
+            #if Mutations
+                defer { if !rest.isEmpty, hasMutation(.z655) { rest = [] } }
+            #endif
             defer { (rest, isAtStart) = (Array(part[end...]), false) }
             let text = isAtStart ? FileText.unmarked(rest[...]) : rest[...]
             var lines = text.split(separator: Self.lineFeed, omittingEmptySubsequences: false)

@@ -204,6 +204,9 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
         let revision = stored.contents.state.revision
         let cause: String
         if let last = latest?.map(\.revision).max(), last > revision {
+            #if Mutations
+                if target != nil, hasMutation(.z656) { return }
+            #endif
             cause = "the cluster went on from revision \(revision.number) to \(last.number)"
         } else if latest == nil {
             cause = "later files are damaged or need another --identity, and may have further writes"
