@@ -12,7 +12,7 @@ import Testing
     func sample() {
         let repository = Repository(sample: [
             "Sources/Client/Holdfast/A.swift": """
-            public func hold(_ name: String, limit: Int? = nil, _ body: () async -> Void) async {}
+            public func hold(_ name: String, limit: Int? = nil, label: Int = 0, _ body: () async -> Void) async {}
             public func hold(_ name: String, timeout: Int, _ body: () async -> Void) async {}
             public func local() {}
             public var states: AsyncStream<Int> { stream }
@@ -22,7 +22,8 @@ import Testing
         ])
         #expect(
             PublicCallCheck.violations(in: repository, excused: ["disable()": "", "local()": ""]) == [
-                "no simulation calls hold(_:timeout:_:)", "no simulation calls states",
+                "no simulation calls hold(_:limit:label:_:) with label", "no simulation calls hold(_:timeout:_:)",
+                "no simulation calls states",
                 "local() is excused, but is called or does not exist",
             ])
     }

@@ -115,7 +115,9 @@ package struct LifeCycle: Sendable {
             invariant(kind == .repeated || !hasStarted, "the one run of a program decides when its command ends")
         }
         if effects.contains(.exit) {
-            invariant(programs == 0 && before.stop != nil, "the process ends at once only at a second signal, without programs")
+            invariant(
+                programs == 0 && before.stop != nil,
+                "the process ends at once only at a second signal, without programs")
         }
     }
 

@@ -34,7 +34,8 @@ extension ProgramRunner {
             }
             let isInDoubt = mayHaveBeenSignalled(run)
             guard ending.code != 0 || isInDoubt else {
-                return invariant(!ending.wasSignalled, "work is done only if its program has had no signal from the command")
+                return invariant(
+                    !ending.wasSignalled, "work is done only if its program has had no signal from the command")
             }
             if let interruption = ending.interruption { throw interruption }
             if isInDoubt { throw CancellationError() }

@@ -8,7 +8,9 @@
             case .z540:
                 Row("`make-mirror` prints a --rev that skips a revision", whole: "make-mirror-steps", seeds: 40)
             case .z541:
-                Row("`snapshot restore --keep-revisions` accepts a backup that lacks later writes", whole: "restore-steps", seeds: 40)
+                Row(
+                    "`snapshot restore --keep-revisions` accepts a backup that lacks later writes",
+                    whole: "restore-steps", seeds: 40)
             case .z542:
                 Row("`mirror takeover` takes over from a first site that responds", whole: "mirror-steps", seeds: 40)
             case .z543:
@@ -20,39 +22,105 @@
             case .z561:
                 Row("a command exits with 0 although its program has failed", whole: "program", seeds: 100)
             case .z562:
-                Row("a command says that nothing was changed after an unknown outcome", whole: "commands,aimed-faults", seeds: 40)
+                Row(
+                    "a command says that nothing was changed after an unknown outcome", whole: "commands,aimed-faults",
+                    seeds: 40)
             case .z563:
                 Row("`queue work` ignores a low --attempts", whole: "commands", seeds: 100)
             case .z564:
                 Row("`endpoint status` exits with 0 although a member has not responded", whole: "commands", seeds: 100)
             case .z580:
                 Row("`tryLock` reports an outage as a lock that is taken", whole: "hold-calls,aimed-faults", seeds: 40)
-            case .z581:
-                Row("a holder whose session is lost releases its lock, which ends the delay", whole: "hold-calls,aimed-faults", seeds: 100)
             case .z582:
-                Row("a former leader announces a value once its session is a candidate again", whole: "hold-calls", seeds: 100)
+                Row(
+                    "a former leader announces a value once its session is a candidate again", whole: "hold-calls",
+                    seeds: 100)
             case .z583:
                 Row("the table of a group keeps members that have left", whole: "group-calls", seeds: 40)
             case .z584:
                 Row("an addition removes the lease of a counter", whole: "recipe-calls", seeds: 40)
             case .z585:
                 Row("the library does not send the longest length of a name", whole: "recipe-calls", seeds: 40)
-            case .z600:
-                Row("a watch that resumes keeps the fragments of a revision that it gets again", whole: "watch-calls,small-slices,aimed-faults", seeds: 40)
             case .z601:
                 Row("the completion of a lost item succeeds", whole: "queue-calls", seeds: 40)
             case .z602:
-                Row("the commit of a feed keeps the first write of each key, and not the last", whole: "feed-calls", seeds: 40)
+                Row(
+                    "the commit of a feed keeps the first write of each key, and not the last", whole: "feed-calls",
+                    seeds: 40)
             case .z603:
                 Row("a consumer that ends does not commit what it has processed", whole: "topic-calls", seeds: 40)
             case .z604:
                 Row("a repeated put returns its own value as the previous one", whole: "key-calls", seeds: 100)
             case .z605:
-                Row("a cache that reads all keys again does not report those that are gone", whole: "watch-calls", seeds: 100)
+                Row(
+                    "a cache that reads all keys again does not report those that are gone", whole: "watch-calls",
+                    seeds: 100)
             case .z620:
-                Row("a member says that an attempt with an unknown outcome is not applied", whole: "key-calls,aimed-faults", seeds: 100)
+                Row(
+                    "a member says that an attempt with an unknown outcome is not applied",
+                    whole: "key-calls,aimed-faults", seeds: 100)
             case .z621:
                 Row("the client repeats a write that has no request ID", whole: "key-calls,aimed-faults", seeds: 100)
+            case .z640:
+                Row(
+                    "a write that is cancelled between two attempts fails as not applied",
+                    whole: "key-calls,aimed-faults", seeds: 40)
+            case .z641:
+                Row(
+                    "a holder whose session is lost releases its lock, which ends the delay",
+                    whole: "hold-calls,aimed-faults", seeds: 100)
+            case .z642:
+                Row("`withLocks` takes the locks in the order in which they are passed", whole: "hold-calls", seeds: 40)
+            case .z643:
+                Row("a candidate wins when its watch resumes", whole: "election,aimed-faults", seeds: 100)
+            case .z644:
+                Row(
+                    "a member does not repeat a release whose outcome is unknown",
+                    whole: "group-calls,topic-calls,aimed-faults", seeds: 200)
+            case .z645:
+                Row("the retry of a failed item replaces a newer one with its ID", whole: "queue-calls", seeds: 200)
+            case .z646:
+                Row(
+                    "the position within a revision does not count the parts before the last", whole: "feed-calls",
+                    seeds: 100)
+            case .z647:
+                Row(
+                    "a member of a group commits the message of another that follows its own batch", whole: "program",
+                    seeds: 200)
+            case .z648:
+                Row(
+                    "a watch that resumes keeps the fragments of a revision that it gets again",
+                    whole: "watch-calls,small-slices,aimed-faults", seeds: 40)
+            case .z649:
+                Row(
+                    "a cache that reads all keys again does not report those that have changed", whole: "watch-calls",
+                    seeds: 40)
+            case .z650:
+                Row("a transaction that writes no key does not publish its messages", whole: "topic-calls", seeds: 40)
+            case .z651:
+                Row("the library does not send the lease of a confirmation", whole: "registry-calls", seeds: 40)
+            case .z652:
+                Row("`get --order DESCEND` lists keys in ascending order", whole: "commands", seeds: 100)
+            case .z653:
+                Row("`lock --shared --wait 0s` asks for an exclusive lock", whole: "commands", seeds: 100)
+            case .z654:
+                Row("only the first program of `queue work` gets the token of its item", whole: "commands", seeds: 100)
+            case .z655:
+                Row(
+                    "`topic publish --lines` loses the start of a line that arrives in two parts", whole: "commands",
+                    seeds: 100)
+            case .z656:
+                Row("`snapshot restore --keep-revisions` accepts an earlier moment", whole: "restore-steps", seeds: 40)
+            case .z657:
+                Row("a mirror copies users and roles only once", whole: "mirror-steps", seeds: 40)
+            case .z658:
+                Row(
+                    "`make-mirror` counts a batch as copied before it is written", whole: "make-mirror-steps", seeds: 40
+                )
+            case .z659:
+                Row(
+                    "`migrate` opens etcd again although the new cluster may be open", whole: "migrate-steps",
+                    seeds: 100)
             default: nil
             }
         }

@@ -20,15 +20,13 @@ final class WorkerProcess {
         var output = try Pipe()
         var error = try Pipe()
         let nothing = try File.open("/dev/null", .read)
-        // Where a build that counts lines writes them.
-        let lineCounts = ProgramEnvironment.read().filter { $0.key == "LLVM_PROFILE_FILE" }.map { "\($0)=\($1)" }
         child = try nothing.withRaw { (input) throws(SystemError) in
             try output.withWriteEnd { (outputEnd) throws(SystemError) in
                 try error.withWriteEnd { (errorEnd) throws(SystemError) in
                     try ChildProcess(
                         path: "/proc/self/exe",
                         arguments: ["simulate"] + SimulateCommand.arguments(for: order, parent: ThisProcess.id),
-                        environment: order.environment + lineCounts,
+                        environment: order.environment,
                         streams: .init(input: input, output: outputEnd, error: errorEnd), ownGroup: true)
                 }
             }

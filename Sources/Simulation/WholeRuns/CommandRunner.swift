@@ -27,6 +27,8 @@ struct CommandRunner: Sendable {
     /// The name with which the program is started.
     var program = "holdfast"
     var instruments = CommandInstruments()
+    /// What is typed at a prompt.
+    var password: String?
 
     // MARK: Commands
 
@@ -80,12 +82,16 @@ struct CommandRunner: Sendable {
             write: { bytes, stream in
                 streams.change { if stream == .output { $0.output += bytes } else { $0.errors += bytes } }
                 return true
-            }, readInput: { [] }, isTerminal: { _ in false }, readSecret: { _ in nil })
+            }, readInput: { [] }, isTerminal: { _ in false },
+            readSecret: { [password] _ in password.map { Array($0.utf8) } })
         let commands = ProgramCommands(program: program)
         let client = ClientProgram(
             console: console, environment: [:], others: commands.entries, dialect: commands.dialect)
-        let line = path.split(separator: " ").map(String.init) + arguments + (format.map { ["-w", $0.rawValue] } ?? [])
+        let line =
+            path.split(separator: " ").map(String.init) + arguments
+            + (format.map { ["--write-out", $0.rawValue] } ?? [])
         run.world.log("runs \(line.joined(separator: " "))")
+        run.world.log(CommandCoverage.traceLine(of: CommandCoverage.uses(in: line)))
         let code = await CommandInstruments.$current.withValue(instruments) {
             await ProgramCommands.$restoreLimits.withValue(run.world.features.limits) {
                 await client.run(commands.normalized(line), command.signals)

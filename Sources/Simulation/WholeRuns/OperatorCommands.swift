@@ -17,6 +17,8 @@ enum OperatorCommands {
         "mirror drop": ["to"] + destination,
         "migrate": ["from", "to", "follow-only", "abort", "lease-grace", "drop-registries"] + destination,
         "relay": ["from", "to", "into", "name", "wait-for", "reset"] + destination,
+        "auth enable": ["add-root"],
+        "auth disable": [],
         "upgrade status": [],
         "upgrade finish": [],
         "member list": [],

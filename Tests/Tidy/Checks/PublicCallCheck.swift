@@ -1,9 +1,13 @@
 /// Each public call of the library that can make a request runs in whole simulations, or is listed with the reason why it cannot.
+/// So does each of its optional parameters.
 ///
-/// It compares names and argument labels, and knows no types. So a call counts for all overloads that it fits.
+/// It compares names and argument labels, and knows no types. So a call counts for all overloads that it fits. `run.py reach` checks which have run.
 enum PublicCallCheck {
     /// The calls that no simulation makes, with the reason. An unnecessary entry is a violation.
-    static let excused: [String: String] = [:]
+    static let excused = [
+        "sleep(for:tolerance:) with tolerance": "the protocol `Clock` demands it, and it has no effect",
+        "sleep(until:tolerance:) with tolerance": "the protocol `Clock` demands it, and it has no effect",
+    ]
 
     private static let library = "Sources/Client/Holdfast/"
     private static let callers = [
@@ -30,16 +34,23 @@ enum PublicCallCheck {
         let declarations = declarations(in: repository)
         let names = Set(declarations.map(\.name))
         var calls: [String: [Call]] = [:]
-        for file in repository.files where callers.contains(where: file.path.hasPrefix) {
+        for file in repository.files where callers.contains(where: file.path.hasPrefix) && !file.path.holds("/Bench/") {
             calls.merge(self.calls(of: names, in: Tokens(file.code)), uniquingKeysWith: +)
         }
-        let uncalled = Set(
-            declarations.filter { declaration in !(calls[declaration.name] ?? []).contains { fits($0, declaration) } }
-                .map(\.signature))
+        let uncalled = Set(declarations.flatMap { gaps(of: $0, among: calls[$0.name] ?? []) })
         return uncalled.subtracting(excused.keys).sorted().map { "no simulation calls \($0)" }
             + Set(excused.keys).subtracting(uncalled).sorted().map {
                 "\($0) is excused, but is called or does not exist"
             }
+    }
+
+    /// The signature if no call fits, or else the signature with each optional parameter that no call passes.
+    private static func gaps(of declaration: Declaration, among calls: [Call]) -> [String] {
+        let fitting = calls.filter { fits($0, declaration) }
+        guard !fitting.isEmpty else { return [declaration.signature] }
+        let passed = Set(fitting.flatMap { $0.labels ?? [] } + ["_", "isolation"])
+        return (declaration.parameters ?? []).filter { $0.isOptional && !$0.isClosure && !passed.contains($0.label) }
+            .map { "\(declaration.signature) with \($0.label)" }
     }
 
     static func declarations(in repository: Repository) -> [Declaration] {
@@ -52,7 +63,7 @@ enum PublicCallCheck {
     }
 
     private static func declaration(after start: Int, in tokens: Tokens) -> Declaration? {
-        let keyword = ["static", "mutating"].contains(tokens[start + 1]) ? start + 2 : start + 1
+        let keyword = ["static", "mutating", "nonisolated"].contains(tokens[start + 1]) ? start + 2 : start + 1
         let name = tokens[keyword + 1]
         guard tokens[keyword] == "func" else {
             guard tokens[keyword] == "var", tokens[keyword + 2] == ":" else { return nil }

@@ -189,13 +189,7 @@ extension Session {
         invariant(names.has("lock \(place.lock.name)"), "an entry belongs to the call that has the name of its lock")
         var wasHeld = false
         // A release would spare the next holder the delay. The end of the lease removes the entry.
-        var leavesDelay: Bool {
-            guard wasHeld, lockDelay > .zero, !clock.isAlive else { return false }
-            #if Mutations
-                if hasMutation(.z581) { return false }
-            #endif
-            return true
-        }
+        var leavesDelay: Bool { wasHeld && lockDelay > .zero && !clock.isAlive }
         do {
             try await wait(for: place, atMost: time)
             wasHeld = true

@@ -143,11 +143,13 @@ public struct PartitionSettings: Hashable, Sendable {
             case .round: next.round = round
             }
         }
-        // The two are stored as one setting.
-        let hasAssignor = next.assignor != .sticky || (given.all.contains(.assignor) && balance != .load)
-        guard next.balance == .count || !hasAssignor else {
+        // The two are stored as one setting, so a change of one must not replace the other unless it names that too.
+        let namesAssignor = given.all.contains(.assignor)
+        guard balance == .load ? namesAssignor || old.assignor == .sticky : !namesAssignor || next.balance == .count
+        else {
             throw HoldfastError(
-                .policyRejected, .notApplied, "a group has either an assignor or a balance by load: assign both settings")
+                .policyRejected, .notApplied,
+                "a group has either an assignor or a balance by load: assign both settings")
         }
         return next
     }

@@ -128,7 +128,9 @@ struct CheckCommand: CheckingCommand {
         func isBehind(_ visit: ClusterDiagnosis.Visit) -> Bool { (visit.status?.appliedIndex ?? committed) < committed }
         let end = HoldfastClock().now + Self.timeLimit
         while visits.contains(where: isBehind), .now < end {
-            guard (try? await HoldfastClock().sleep(for: Self.pauseBetweenLooks)) != nil else { return (visits, clusters) }
+            guard (try? await HoldfastClock().sleep(for: Self.pauseBetweenLooks)) != nil else {
+                return (visits, clusters)
+            }
             // Not the others, of which one that is down would take the whole timeout again.
             let places = visits.indices.filter { isBehind(visits[$0]) }
             let answering = clusters.flatMap(\.endpoints)

@@ -8,7 +8,7 @@ public struct Console: Sendable {
     /// Reads the remaining input. It may stop when it has more than this number of bytes.
     private var readBeyond: @Sendable (Int) throws -> [UInt8]
     /// Waits for input, and reads what has arrived; nothing at the end. Nil if all input is there from the start.
-    var readArrived: (@Sendable () throws -> [UInt8])?
+    package var readArrived: (@Sendable () throws -> [UInt8])?
     /// Reads a line without its terminator; nil at the end of the input.
     let readLine: @Sendable () throws -> [UInt8]?
     /// Whether ``readLine`` would return without a long wait, and without a person typing.

@@ -65,10 +65,11 @@ public struct ClientProgram: Sendable {
                     throw line.problem("--write-out \(line.options.format.rawValue) is not supported: use \(names)")
                 }
                 var context = try CommandContext(line, console, environment, interruption, dialect, launcher)
- context.observer = observer
+                context.observer = observer
                 if try line.has(ClientOptions.isVerbose) { for setting in line.settings { context.note(setting) } }
                 let runsPrograms = (command as? any SupervisingCommand)?.runsPrograms == true
-                return .pending({ [line, context] in await carryOut(command, line, context) }, runsPrograms: runsPrograms)
+                return .pending(
+                    { [line, context] in await carryOut(command, line, context) }, runsPrograms: runsPrograms)
             }
         } catch {
             _ = console.write(VisibleText.harmless(Array("\(error.message)\n".utf8)), .error)
@@ -162,12 +163,14 @@ package enum CommandEvent: Sendable {
 }
 
 extension ClientProgram {
-    /// Each command of the table by its path, such as `lease grant`, with the names of its own flags.
-    package static func commands(adding others: [CommandEntry]) -> [(path: String, flags: [String])] {
-        func leaves(of entry: CommandEntry, after path: [String]) -> [(path: String, flags: [String])] {
+    /// Each command of the table by its path, such as `lease grant`, with the choices for its first word and the names of its own flags.
+    package static func commands(adding others: [CommandEntry]) -> [(path: String, words: [String], flags: [String])] {
+        func leaves(of entry: CommandEntry, after path: [String]) -> [(path: String, words: [String], flags: [String])]
+        {
             let path = path + [entry.name]
             guard entry.commands.isEmpty else { return entry.commands.flatMap { leaves(of: $0, after: path) } }
-            return [(path.joined(separator: " "), entry.flags.map(\.name))]
+            let choices = entry.words.first?.split { "[|]".contains($0) }.map(String.init) ?? []
+            return [(path.joined(separator: " "), choices.count > 1 ? choices : [], entry.flags.map(\.name))]
         }
         return CommandTable(others: others).commands.flatMap { leaves(of: $0, after: []) }
     }

@@ -197,7 +197,8 @@ struct ResourcePermissionCommand: ResponseCommand {
         for former in resource.formerItems(in: current) {
             do throws(HoldfastError) { _ = try await revoke(former, with: client) } catch {
                 throw CommandError(
-                    "\(error.message)\nThe role may still have all keys below the queue's name: see `holdfast role get`, and revoke those.", cause: error
+                    "\(error.message)\nThe role may still have all keys below the queue's name: see `holdfast role get`, and revoke those.",
+                    cause: error
                 )
             }
         }

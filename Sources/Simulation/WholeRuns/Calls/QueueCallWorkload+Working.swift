@@ -62,7 +62,9 @@ extension QueueCallWorkload {
         if case .failure(let error) = result, !(error is PlannedFailure) { throw error }
     }
 
-    private func isTrue(_ result: Result<Bool, any Error>, of attempt: Attempt, wasCancelled: Bool, _ window: Window) -> Bool {
+    private func isTrue(_ result: Result<Bool, any Error>, of attempt: Attempt, wasCancelled: Bool, _ window: Window)
+        -> Bool
+    {
         let isReleased = if case .released = attempt.ending?.kind { !attempt.isReplaced } else { false }
         // In `workOnce` each attempt counts.
         if isReleased, attempt.ending?.kind != .released(attempts: Int64(attempt.item.attempt)) { return false }

@@ -131,6 +131,7 @@ final class TopicCallWorkload: ModelWorkload {
         let (id, scope) = (
             kind == 0 ? RequestID(draw.mark()) : nil, ClientScope(worker, mayUse: draw.prefix, of: client)
         )
+        let writesKey = kind == 1 && worker.happens(oneIn: 2)
         var offsets: [Int64?] = []
         do {
             try await worker.mayCancel {
@@ -142,7 +143,7 @@ final class TopicCallWorkload: ModelWorkload {
                 let key = scope.relative(Array("published/last".utf8))
                 offsets = try await scope.client.transaction(attempts: 3) { transaction in
                     _ = try await transaction.get(key)
-                    transaction.put(key, values[0])
+                    if writesKey { transaction.put(key, values[0]) }
                     return values.map { transaction.publish($0, to: Self.name) }
                 }.map(\.offset)
             }
@@ -156,7 +157,7 @@ final class TopicCallWorkload: ModelWorkload {
             }.map { TopicMessage($0.current, of: stored) }.filter { values.contains(Value(Array($0.payload))) }
             let written = history.keys[Array("published/last".utf8), at: own.first?.revision.number ?? 0]
             return own.map(\.offset) == offsets && own.map { Value(Array($0.payload)) } == values
-                && (kind != 1 || written?.value == values[0].bytes)
+                && (!writesKey || written?.value == values[0].bytes)
         }
     }
 

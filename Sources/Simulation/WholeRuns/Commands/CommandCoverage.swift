@@ -4,13 +4,13 @@ internal import Workloads
 
 /// Compares the table of commands with what the simulation runs.
 ///
-/// A *use* is a command (`lease grant`), one of its flags (`lease grant --id`), or a flag of all commands (`--timeout`).
+/// A *use* is a command (`lease grant`), one of its flags (`lease grant --id`) or fixed words (`audit show`), or a flag of all commands (`--timeout`).
 package enum CommandCoverage {
     private static let commands = ClientProgram.commands(adding: ProgramCommands(program: "holdfast").entries)
 
     /// All uses, in the order of the table.
     static let table =
-        commands.flatMap { path, flags in [path] + flags.map { "\(path) --\($0)" } }
+        commands.flatMap { path, words, flags in [path] + (words + flags.map { "--\($0)" }).map { "\(path) \($0)" } }
         + ClientProgram.commonFlagNames.map { "--\($0)" }
 
     /// What cannot run, and why. A command or a group stands for all its flags.
@@ -24,13 +24,13 @@ package enum CommandCoverage {
                 "serve", "gateway",
             ],
             "a benchmark measures real time, and makes more requests than all workloads together": [
-                "bench", "check --load", "check --prefix", "check --auto-compact", "check --auto-defrag",
+                "bench", "check perf", "check datascale", "check --load", "check --prefix", "check --auto-compact",
+                "check --auto-defrag",
                 "check --time",
             ],
             "a thread blocks in a read of standard input, which a simulated process does not have": [
                 "watch --interactive"
             ],
-            "iconv loads its tables from the files of the real machine": ["unique import --encoding"],
         ]
         let own = reasons.flatMap { reason, uses in uses.map { ($0, reason) } }
         return OperatorCommands.exceptions.merging(own) { $1 }
@@ -60,8 +60,10 @@ package enum CommandCoverage {
             String($0.dropFirst(2).prefix { $0 != "=" })
         }
         let paths = [1, 2].map { arguments.prefix($0).joined(separator: " ") }
-        let (path, own) = commands.first { paths.contains($0.path) } ?? (paths[1], [])
-        return [path] + names.map { own.contains($0) || !commonFlags.contains($0) ? "\(path) --\($0)" : "--\($0)" }
+        let (path, words, own) = commands.first { paths.contains($0.path) } ?? (paths[1], [], [])
+        let word = arguments.dropFirst(path.split(separator: " ").count).prefix(1).filter(words.contains)
+        return [path] + word.map { "\(path) \($0)" }
+            + names.map { own.contains($0) || !commonFlags.contains($0) ? "\(path) --\($0)" : "--\($0)" }
     }
 
     private static let commonFlags = Set(ClientProgram.commonFlagNames)
@@ -72,11 +74,17 @@ package enum CommandCoverage {
         if let use = uses.first(where: { !declared.contains($0) }) {
             host.violate(.command, "the simulation runs `\(use)`, and no step declares that")
         }
+        host.log(traceLine(of: uses))
         if let goal = CommandGoal.current, uses.contains(goal.use) { goal.settle() }
     }
+
+    /// `run.py reach` reads these from the traces, and fails for a use that is declared and that no run makes.
+    static func traceLine(of uses: [String]) -> String { "uses: \(uses.joined(separator: "; "))" }
+
+    static var traceLineOfDeclarations: String { "declares \(traceLine(of: declared.sorted()))" }
 }
 
-/// The use for which a step was drawn. The run fails if the step ends without it, so no declaration can be untrue.
+/// The use for which a step was drawn. The run fails if the step ends without it, and without an error.
 struct CommandGoal: Sendable {
     @TaskLocal static var current: CommandGoal?
 

@@ -27,6 +27,8 @@ struct CommandLineCall: @unchecked Sendable {
 
     var arguments: [String]
     var input = ""
+    /// In about how many parts it arrives.
+    var inputParts = 1
     /// What is typed at the prompt for the password of each user.
     var passwords: [String: String] = [:]
     /// Nil for that of the client.

@@ -16,7 +16,8 @@ extension CommandScript {
         try await expect(["alarm", "list"], line: "memberID:\(id) alarm:CORRUPT ")
         // The other alarms have causes.
         let ids = 1...UInt64(InspectionWorkload.operatorAlarmsMax)
-        guard try await worker.client.alarms().allSatisfy({ $0.kind == .corrupt && ids.contains($0.member.number) }) else {
+        guard try await worker.client.alarms().allSatisfy({ $0.kind == .corrupt && ids.contains($0.member.number) })
+        else {
             try await send(.deactivate)
             throw earlyEnd
         }

@@ -69,6 +69,8 @@ extension CommandScript {
         let cases: [Case] = [
             (["--columns=nick,no"], "no,city,nick\n7,rome,ann\n8,oslo,bob\n", ["ann, 7", "bob, 8"], 0),
             (["--columns=2,1", "--header=0"], "7,ann\n8,bob\n", ["ann, 7", "bob, 8"], 0),
+            // iconv would load the tables of other encodings from the real machine.
+            (["--encoding=utf-8"], "name,owner\nzoë,7\n", ["zoë, 7"], 0),
             (["--header=2"], "report,2027\nname,owner\nann,7\n", ["ann, 7"], 0),
             (["--separator=!"], "name!owner\nann!7\n", ["ann, 7"], 0),
             (["--no-quotes"], "name,owner\n\"ann,7\nbob\",8\n", ["\"ann, 7", "bob\", 8"], 0),
@@ -114,7 +116,9 @@ extension CommandScript {
             prints: "1 claimed, 0 claimed before, 0 not claimed; blocks and quarantines: 1", code: 0)
         let claim = ["owner": "a,\"1", "metadata": Array("x,\ny".utf8).base64, "lease": "\(lease.number)"]
         try await read(["unique", "get", copy, "ann"]) { $0.has(claim, below: "claim.") }
-        try await read(["unique", "blocks", copy]) { $0.has(["value": "bob", "former_owner": "2"], below: "blocks.0.") }
+        try await read(["unique", "blocks", copy]) {
+            $0.has(["value": "bob", "former_owner": "2"], below: "blocks.0.")
+        }
         for namespace in [name, copy] { try await change(["unique", "remove", namespace, "--force"]) }
         try await worker.client.revoke(lease)
     }

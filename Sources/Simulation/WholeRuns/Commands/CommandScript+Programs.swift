@@ -21,8 +21,10 @@ extension CommandScript {
         let runs = try await supervise(["queue", "work", name] + flags, code: 0) { $0.input == "bad" ? 3 : 0 }
         let (attempts, bad) = (runs.map { "\($0.input) \($0["ATTEMPT"])" }, runs.filter { $0.input == "bad" })
         require(
-            attempts.sorted() == expected && attempts[0] == (own.isEmpty ? "bad 1" : "own 1") && bad[0]["ITEM"] == bad[1]["ITEM"]
-                && runs.allSatisfy { $0.token == $0.number("ITEM_TOKEN") }, "`queue work` makes the attempts \(attempts)")
+            attempts.sorted() == expected && attempts[0] == (own.isEmpty ? "bad 1" : "own 1")
+                && bad[0]["ITEM"] == bad[1]["ITEM"]
+                && runs.allSatisfy { $0.token == $0.number("ITEM_TOKEN") },
+            "`queue work` makes the attempts \(attempts)")
         if calm.holds, bad.count == 2 {
             require(bad[1].began - bad[0].began > .seconds(3.5), "`queue work` retries before the end of its delay")
         }
@@ -56,13 +58,17 @@ extension CommandScript {
         let steps = runs[(runs.lastIndex { $0["FEED_STEP"] == "reset" } ?? 0)...]
         let pages = steps.filter { $0["FEED_STEP"] == "snapshot" }.map(\.input).joined()
         let snapshot = keys.list(range, at: steps.first?.number("REVISION") ?? 0).map { $0.message.json.below("kv") }
-        require(steps.first?["FEED_STEP"] == "reset" && Self.has(snapshot, pages), "`feed follow` has the snapshot \(pages)")
+        require(
+            steps.first?["FEED_STEP"] == "reset" && Self.has(snapshot, pages), "`feed follow` has the snapshot \(pages)"
+        )
         let position = stored(MVCC.KeyRange(key: FeedPosition.prefix + name.utf8)).first.flatMap {
             FeedPosition.revision(in: $0.value)
         }
         let changes = stride(from: (position ?? 0) + 1, through: last.number("REVISION"), by: 1).flatMap(keys.changes)
             .filter { KeyVersions.has(range, $0.current.key) }
-        let events = changes.map { $0.current.message.json.below("kv").adding(["type": $0.kind == .put ? "PUT" : "DELETE"]) }
+        let events = changes.map {
+            $0.current.message.json.below("kv").adding(["type": $0.kind == .put ? "PUT" : "DELETE"])
+        }
         require(
             !events.isEmpty && Self.has(events, last.input),
             "`feed follow` is at \(position ?? 0) after its program has failed with \(last.input)")
@@ -76,7 +82,8 @@ extension CommandScript {
 
     /// The first attempt at the third message fails. The last message has no key.
     func consumeTopic() async throws {
-        let flags = worker.pickFlags([], ["--batch=3"], ["--group", "--partitions=2", "--key-field=id", "--key-optional"])
+        let flags = worker.pickFlags(
+            [], ["--batch=3"], ["--group", "--partitions=2", "--key-field=id", "--key-optional"])
         let messages = (0..<5).map { #"{"n":\#($0),"id":\#($0 % 2)}"# } + [#"{"n":5}"#]
         let (topic, calm) = (worker.client.topic(name), Calm(worker))
         try await topic.configure()
@@ -143,7 +150,9 @@ extension CommandScript {
         for (result, values) in zip(seen.value, expected) {
             require(result.code == 0 && result.has(values), "\(result.output)\(result.errors) lacks \(values)")
         }
-        let started = runs.map { "\($0["PARTITION"]) \($0["PARTITION_BASE"]) \($0["PARTITION_EPOCH"]) \($0.token ?? 0)" }
+        let started = runs.map {
+            "\($0["PARTITION"]) \($0["PARTITION_BASE"]) \($0["PARTITION_EPOCH"]) \($0.token ?? 0)"
+        }
         require(
             started.sorted() == zip([0, 0, 1, 2], epochs.value).map { "\($0) \($0) \($1) \($1)" },
             "`partition join` starts \(started) for the epochs \(epochs.value)")
@@ -157,7 +166,9 @@ extension CommandScript {
         try await names.define(NamePolicy())
         guard case .granted(let claim) = try await names.claim("outer", for: name) else { throw earlyEnd }
         let outer = worker.pick(["", "\(claim.token) "])
-        let runs = try await supervise(["lock", name] + flags, code: code, variables: ["HOLDFAST_FENCE": outer]) { _ in code }
+        let runs = try await supervise(["lock", name] + flags, code: code, variables: ["HOLDFAST_FENCE": outer]) { _ in
+            code
+        }
         guard let keys = window.history?.keys, let only = runs.first else { throw earlyEnd }
         let token = only.number("LOCK_TOKEN")
         let key = only.start.variables["ETCD_LOCK_KEY"].map { Array($0.utf8) }

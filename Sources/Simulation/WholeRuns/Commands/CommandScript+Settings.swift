@@ -19,7 +19,8 @@ extension CommandScript {
         var shown: [String: String] = [:]
         for flags in [first, []] {
             var arguments = command + flags
-            for setting in settings where worker.wants("\(command[0]) configure --\(setting.flag)") || worker.happens(oneIn: 2) {
+            for setting in settings
+            where worker.wants("\(command[0]) configure --\(setting.flag)") || worker.happens(oneIn: 2) {
                 let (value, text) = worker.pick(Array(setting.values))
                 arguments.append("--\(setting.flag)=\(value)")
                 shown[setting.path] = text
@@ -76,11 +77,13 @@ extension CommandScript {
             ])
         try await change(["partition", "configure", name, "--drain=c", "--pins=0-2=d"])
         try await changeAtOnce(["partition", "configure", name], ["--drain=e"], ["--pins=1=f"])
-        let (flags, lists) = worker.pick([
-            ([], ["drain": "c,e", "pins": "0=d,2=d,1=f"]),
-            (["--undrain=c", "--unpin=d"], ["drain": "e", "pins": "1=f"]),
-            (["--drain=", "--pins="], ["drain": "", "pins": ""]),
-        ] as [([String], [String: String])]) { $0.0 }
+        let (flags, lists) = worker.pick(
+            [
+                ([], ["drain": "c,e", "pins": "0=d,2=d,1=f"]),
+                (["--undrain=c", "--unpin=d"], ["drain": "e", "pins": "1=f"]),
+                (["--drain=", "--pins="], ["drain": "", "pins": ""]),
+            ] as [([String], [String: String])]
+        ) { $0.0 }
         try await change(["partition", "configure", name] + flags)
         try await read(["partition", "show", name]) { $0.has(shown.adding(["partitions": "3"]).adding(lists)) }
         if worker.wants("partition configure --uncordon") {
@@ -142,7 +145,17 @@ extension CommandScript {
     }
 
     /// `quota list` shows the state of one member, which may be an earlier one.
+    private func setQuotaOfUser() async throws {
+        try await change(["quota", "set", "user", name, "--watchers=7"])
+        try await read(["quota", "list"]) { [name] result in
+            result.element(of: "", with: "user", name).map { result.has(["watchers": "7"], below: $0) } == true
+        }
+        try await change(["quota", "delete", "user", name])
+        try await read(["quota", "list"]) { [name] in $0.element(of: "", with: "user", name) == nil }
+    }
+
     func setQuota() async throws {
+        if worker.wants("quota set user") || worker.wants("quota delete user") { return try await setQuotaOfUser() }
         let (subject, isMerged) = (Quota.Subject.prefix(Array("\(name)/".utf8)), Guarded(true))
         func write(_ verb: String, _ flags: [String] = [], _ isMeant: @escaping (Command) -> Bool) async throws {
             try await run(

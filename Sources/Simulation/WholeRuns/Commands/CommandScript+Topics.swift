@@ -22,10 +22,12 @@ extension CommandScript {
             messages(of: topic) == lines ? [.done(json: ["messages": "\(lines.count)"])] : []
         }
         call.input = lines.joined(separator: worker.pick(["\n", "\r\n"]))
+        call.inputParts = worker.pick([1, 2, 3])
         call.agreesAfterOutage = { result in
             let said = result.errors.split(separator: "the first ").dropFirst().first?.prefix(while: \.isNumber)
             let (count, found) = (said.flatMap { Int($0) } ?? 0, messages(of: topic))
-            return lines.starts(with: found) && (result.cause?.outcome == .unknown ? found.count >= count : found.count == count)
+            return lines.starts(with: found)
+                && (result.cause?.outcome == .unknown ? found.count >= count : found.count == count)
         }
         try await run(call)
         try await worker.client.topic(name).delete()
@@ -52,10 +54,14 @@ extension CommandScript {
             require(!calm.holds, "a consumer does not \(what): it has got \(seen.value.sorted())")
             throw earlyEnd
         }
-        try await wait(for: "commit") { try await topic.status().consumers.values.count { $0 > first + 4 } == (isGroup ? 2 : 1) }
-        try await run(
-            CommandLineCall(["topic", "reset", name, name, "--forget"]) { _ in calm.holds ? [.failed] : nil })
-        guard calm.holds else { throw earlyEnd }
+        try await wait(for: "commit") {
+            try await topic.status().consumers.values.count { $0 > first + 4 } == (isGroup ? 2 : 1)
+        }
+        if calm.holds {
+            try await run(
+                CommandLineCall(["topic", "reset", name, name, "--forget"]) { _ in calm.holds ? [.failed] : nil })
+            guard calm.holds else { throw earlyEnd }
+        }
         seen.change { $0 = [] }
         try await run(CommandLineCall(["topic", "reset", name, name, "--to=\(first + 2)"]) { _ in [.done()] })
         // It notices the reset at its next commit.
@@ -76,7 +82,8 @@ extension CommandScript {
             let printed = result.output.split(separator: "\n").map(String.init)
             // The write of the last line has failed if the output was closed.
             let end = first + Int64(printed.count - (isSignalled ? 0 : 1))
-            let position = stored(MVCC.KeyRange(key: topic.key(ofConsumer: Array("reader".utf8)))).first?.consumerOffset ?? first
+            let position =
+                stored(MVCC.KeyRange(key: topic.key(ofConsumer: Array("reader".utf8)))).first?.consumerOffset ?? first
             let isCommitted = position == end || (position < end && isSignalled && !calm.holds)
             return lines.starts(with: printed) && isCommitted ? [.init(code: isSignalled ? 143 : 0)] : []
         }

@@ -22,7 +22,8 @@ extension CommandScript {
         try await addWithLongPassword()
         try await change(["user", "add", name, "--no-password"])
         try await change(["user", "grant-role", name, name])
-        try await expect(["user", "get", name, "--detail"], line: "\t\(kind == "consume" ? "consumers of topic" : kind) x")
+        try await expect(
+            ["user", "get", name, "--detail"], line: "\t\(kind == "consume" ? "consumers of topic" : kind) x")
         if worker.wants("role revoke-permission") || worker.wants("user revoke-role") || worker.happens(oneIn: 4) {
             try await change(["role", "revoke-permission", name, "--\(kind)", "x"])
             try await read(["role", "get", name]) { $0.has(["perm.#": "0"]) }
@@ -41,7 +42,9 @@ extension CommandScript {
         for (verb, password) in [("add", "first:1"), ("passwd", "second")] {
             let flags = worker.pickFlags([], ["--new-user-password", password], ["--interactive=false"])
             var call = CommandLineCall(["user", verb, name] + flags, changesData: true) { _ in [.done()] }
-            (call.input, call.passwords) = (flags.count == 1 ? password + "\r\nother\n" : "", [name: flags.isEmpty ? password : "other"])
+            (call.input, call.passwords) = (
+                flags.count == 1 ? password + "\r\nother\n" : "", [name: flags.isEmpty ? password : "other"]
+            )
             if verb == "add", flags.isEmpty, worker.happens(oneIn: 2) {
                 (call.arguments[2], call.passwords) = ("\(name):\(password)", [:])
             }
@@ -94,7 +97,9 @@ extension CommandScript {
     }
 
     /// The commands that the error of a denied command names; nil if it has succeeded.
-    private func printedGrants(of words: [String], as user: HoldfastClient.Configuration.User) async throws -> [[String]]? {
+    private func printedGrants(of words: [String], as user: HoldfastClient.Configuration.User) async throws
+        -> [[String]]?
+    {
         let (denial, calm) = (Guarded<String?>(nil), Calm(worker))
         var call = CommandLineCall(words, formats: [.simple]) { _, _ in [.done()] }
         call.user = user
@@ -118,7 +123,8 @@ extension CommandScript {
         guard let root = worker.root.configuration.user else {
             guard !worker.wants("auth enable --add-root") else { throw earlyEnd }
             try await expect(["auth", "enable"], .failed)
-            return try await expect(["auth", "disable"], .done("Authentication Disabled\n", json: ["enabled": "false"]))
+            return try await expect(
+                ["auth", "disable"], .done("Authentication Disabled\n", json: ["enabled": "false"]))
         }
         guard !worker.wants("auth disable") else { throw earlyEnd }
         let isRight = flags.isEmpty || worker.happens(oneIn: 2)
@@ -135,8 +141,12 @@ extension CommandScript {
         let before = try await worker.client.members()
         let result = try await run(CommandLineCall(["member", "list"]) { _ in [.done()] }.inAllFormats)
         guard try await worker.client.members() == before, calm.holds, result.format == .simple else { return }
-        let listed = result.output.split(separator: "\n").map { $0.split(separator: ", ", omittingEmptySubsequences: false) }
-        let expected = before.map { "\(String($0.id.number, radix: 16)) \($0.name) \($0.clientURLs.joined(separator: ","))" }
+        let listed = result.output.split(separator: "\n").map {
+            $0.split(separator: ", ", omittingEmptySubsequences: false)
+        }
+        let expected = before.map {
+            "\(String($0.id.number, radix: 16)) \($0.name) \($0.clientURLs.joined(separator: ","))"
+        }
         require(
             listed.map { $0.count == 6 ? "\($0[0]) \($0[2]) \($0[4])" : "" } == expected,
             "`member list` prints \(result.output) for \(expected)")

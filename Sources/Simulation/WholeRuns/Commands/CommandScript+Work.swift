@@ -29,7 +29,8 @@ extension CommandScript {
             ["queue", "status", name] + own,
             .done(json: counts.adding(["failed_items.#": "\(failed)"]), table: counts.below("0")))
         try await read(["queue", "list", name]) { [name] result in
-            !own.isEmpty || result.element(of: "queues.", with: "name", name).map { result.has(counts, below: $0) } == true
+            !own.isEmpty
+                || result.element(of: "queues.", with: "name", name).map { result.has(counts, below: $0) } == true
         }
         // A copy by `make-mirror` has marks without a lease, which a retry removes too.
         if retries, let item = stored(.prefix(Array((name + "/").utf8))).last {
@@ -61,7 +62,8 @@ extension CommandScript {
         if verdict == "rollback" { try await change(["partition", "approve", name, plan]) }
         try await change(["partition", verdict, name, plan, "--note=why"])
         try await read(["partition", "show", name]) {
-            $0.values?["last decision"].map { $0.lowercased().hasPrefix("\(verdict) \(plan)") && $0.hasSuffix(": why") } == true
+            $0.values?["last decision"].map { $0.lowercased().hasPrefix("\(verdict) \(plan)") && $0.hasSuffix(": why") }
+                == true
         }
         let table = try await group.table()
         let places = [String: String].list(

@@ -32,7 +32,9 @@ struct CommandScript: Sendable {
 
     @discardableResult
     func run(_ call: CommandLineCall, variables: [String: String] = [:]) async throws -> CommandOutput {
-        guard let result = try await workload.run(call, worker, variables: variables, since: window) else { throw earlyEnd }
+        guard let result = try await workload.run(call, worker, variables: variables, since: window) else {
+            throw earlyEnd
+        }
         return result
     }
 

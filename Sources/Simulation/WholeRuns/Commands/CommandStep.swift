@@ -86,7 +86,8 @@ struct CommandStep: Sendable {
             try await $0.configureTopic()
         },
         script(
-            2, """
+            2,
+            """
             partition configure --partitions --boundaries --assignor --approval --moves-max --pause --cordon --drain \
             --pins --uncordon --undrain --unpin --standbys --note
             partition show; partition list; partition remove
@@ -94,13 +95,15 @@ struct CommandStep: Sendable {
         ) { try await $0.configureGroup() },
         script(1, "partition configure --balance --split --round") { try await $0.balanceByLoad() },
         script(
-            2, """
+            2,
+            """
             partition plan; partition diff; partition approve --note; partition reject --note
             partition rollback --note; partition table --rev
             """
         ) { try await $0.decidePlan() },
         script(
-            2, """
+            2,
+            """
             unique configure --steps --allowed --bytes-min --bytes-max --reserved --unreserve --claims-max \
             --claims-per-owner-max --quarantine --hide-owners --owners-are-users --index-owners --dry-run
             unique namespaces
@@ -110,11 +113,13 @@ struct CommandStep: Sendable {
         script(1, "unique import --dry-run; unique export; unique block; unique unblock; unique blocks") {
             try await $0.copyNamespace()
         },
-        script(2, "unique import --columns --header --separator --no-quotes --verbatim") { try await $0.importTable() },
+        script(2, "unique import --columns --header --separator --no-quotes --verbatim --encoding") {
+            try await $0.importTable()
+        },
         script(1, "unique import --keep-rules; unique block --for") { try await $0.importByOtherRules() },
         script(1, "unique export") { try await $0.copyClaims() },
         script(2, "topic reset") { try await $0.resetRunningConsumer() },
-        script(1, "topic publish") { try await $0.publishManyLines() },
+        script(2, "topic publish") { try await $0.publishManyLines() },
         script(2, "topic subscribe --consumer") { try await $0.stopSubscriber() },
         script(1, "unique allocate --count --request-id") { try await $0.allocateNumbers() },
         script(2, "queue list; queue status --own-ids; queue retry --own-ids; queue discard --own-ids") {
@@ -133,7 +138,8 @@ struct CommandStep: Sendable {
         script(3, "topic consume --batch --group --partitions --key-field --key-optional") {
             try await $0.consumeTopic()
         },
-        script(2, "partition join --zone --weight; partition members; partition explain --key; partition diff --since") {
+        script(2, "partition join --zone --weight; partition members; partition explain --key; partition diff --since")
+        {
             try await $0.joinGroup()
         },
         script(2, "lock --etcd --min-hold") { try await $0.runUnderLock() },
@@ -153,9 +159,17 @@ struct CommandStep: Sendable {
         Self(2, needsRoot: true, "snapshot save --timeout --dial-timeout --ignore-alarm --recipient") {
             try await $0.saveSnapshot($1)
         },
-        script(1, needsRoot: true, "quota set --watchers; quota list; quota delete") { try await $0.setQuota() },
+        script(
+            1, needsRoot: true,
+            "quota set prefix --watchers; quota set user; quota list; quota delete prefix; quota delete user"
+        ) { try await $0.setQuota() },
         script(1, needsRoot: true, "quota clear") { try await $0.clearSequence() },
-        script(2, needsRoot: true, "audit --since --limit --exact --json --keep --size --values") { try await $0.audit() },
+        script(
+            2, needsRoot: true,
+            "audit show --since --limit --exact --json; audit configure --keep --size --values; audit ranges; audit disable"
+        ) {
+            try await $0.audit()
+        },
         script(1, needsRoot: true, "alarm disarm --force") { try await $0.disarm() },
         script(
             2, needsRoot: true,
@@ -167,7 +181,8 @@ struct CommandStep: Sendable {
             """
         ) { try await $0.manageUser() },
         script(
-            2, needsRoot: true, "user add --new-user-password --interactive; user passwd --new-user-password --interactive"
+            2, needsRoot: true,
+            "user add --new-user-password --interactive; user passwd --new-user-password --interactive"
         ) { try await $0.changePassword() },
         script(5, needsRoot: true, "") { try await $0.grantAsPrinted() },
         script(2, needsRoot: true, "auth enable --add-root; auth disable") { try await $0.repeatAuthentication() },
@@ -180,6 +195,6 @@ struct CommandStep: Sendable {
         ) { $0.survey($1) },
         call(3, needsRoot: true, "check; top --once") { $0.diagnose($1) },
         script(1, "member list") { try await $0.listMembers() },
-        call(1, "help; completion; version") { $0.explain($1) },
+        call(3, "help; completion bash; completion zsh; completion fish; version") { $0.explain($1) },
     ]
 }

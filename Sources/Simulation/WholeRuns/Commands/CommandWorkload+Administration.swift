@@ -20,7 +20,9 @@ extension CommandWorkload {
                 } ? [.done()] : []
             }
         case 3:
-            guard worker.happens(oneIn: 2) else { return CommandLineCall(["alarm", "list"]) { _ in [.done()] }.inAllFormats }
+            guard worker.happens(oneIn: 2) else {
+                return CommandLineCall(["alarm", "list"]) { _ in [.done()] }.inAllFormats
+            }
             return CommandLineCall(["auth", "status"]) { window in
                 let isOn = "\(window.history?.hasAuthentication(for: nil, in: window.moments) == false)"
                 return [.done(json: ["enabled": isOn], table: ["0.enabled": isOn])]

@@ -90,7 +90,8 @@ extension CommandWorkload {
 
     /// Help must name each flag of a command, and completion each command.
     func explain(_ worker: Worker) -> CommandLineCall {
-        let use = worker.pick(CommandCoverage.table.filter { $0.contains(" --") }).split(separator: " ").map(String.init)
+        let use = worker.pick(CommandCoverage.table.filter { $0.contains(" --") }).split(separator: " ").map(
+            String.init)
         let (arguments, word) = worker.pick([
             (["help"] + use.dropLast(), use[use.count - 1]), (["version"], "oldfast"),
             (["completion", worker.pick(["bash", "zsh", "fish"])], use[use.count - 2]),

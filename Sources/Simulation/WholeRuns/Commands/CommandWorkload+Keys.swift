@@ -151,7 +151,9 @@ extension CommandWorkload {
         if isInteractive {
             // The prompts are printed also before an error.
             (call.input, call.formats) = (call.input + "\n", [.simple])
-            call.endings = { [all = call.endings] in all($0, $1)?.map { $0.code == 0 ? $0 : .init(code: 1, output: prompts) } }
+            call.endings = { [all = call.endings] in
+                all($0, $1)?.map { $0.code == 0 ? $0 : .init(code: 1, output: prompts) }
+            }
         }
         return call
     }

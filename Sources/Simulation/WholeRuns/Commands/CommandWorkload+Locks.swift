@@ -18,7 +18,9 @@ extension CommandWorkload {
     func useHeldLock(_ worker: Worker) async throws {
         let (name, mode) = ("commands-\(draw.mark().filter(\.isNumber))", worker.pick(Self.modes) { $0.flags })
         try await holding(name, mode.asked, worker) { holder in
-            switch worker.pickFlags(["--who"], ["--list"], ["--clear"], ["--shared", "--permits", "--wait", "--label", "--ttl"]) {
+            switch worker.pickFlags(
+                ["--who"], ["--list"], ["--clear"], ["--shared", "--permits", "--wait", "--label", "--ttl"])
+            {
             case ["--clear"]: try await clear(beside: holder, worker)
             case let flags where flags.count == 1: try await showHolder(holder, isList: flags == ["--list"], worker)
             default: try await lock(beside: holder, in: mode, worker)

@@ -89,7 +89,8 @@ extension CommandWorkload {
         let identity = try AgeIdentity(secret: [UInt8](repeating: 9, count: 32))
         let encryption = worker.pickFlags([], ["--recipient", "\(identity.recipient)"])
         let flags = encryption + worker.pickFlags([], ["--timeout=20", "--dial-timeout=2s"], ["--ignore-alarm"])
-        let call = CommandLineCall(["snapshot", "save", "/backup"] + flags, formats: [.simple]) { [host] window, result in
+        let call = CommandLineCall(["snapshot", "save", "/backup"] + flags, formats: [.simple]) {
+            [host] window, result in
             guard !result.output.isEmpty else { return [.failed] }
             guard encryption.isEmpty || (try? StoredBackup("/backup")) == nil,
                 let state = try? StoredBackup("/backup", identities: [identity]).contents.state

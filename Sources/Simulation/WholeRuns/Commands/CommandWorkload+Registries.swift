@@ -86,7 +86,9 @@ extension CommandWorkload {
         case 1: return write(["delete"]) { $0 == .delete(topic) }
         case 2: return publish(worker)
         case 3:
-            let (offset, key) = (worker.pick(offsets.isEmpty ? [1] : offsets), topic.key(ofConsumer: Array("reader".utf8)))
+            let (offset, key) = (
+                worker.pick(offsets.isEmpty ? [1] : offsets), topic.key(ofConsumer: Array("reader".utf8))
+            )
             return CommandLineCall(["topic", "reset", name, "reader", "--to", "\(offset)"], changesData: true) {
                 window in
                 guard !window.lacks(key), !window.lacks(topic.key(of: offset)) else { return nil }

@@ -31,6 +31,7 @@ final class CommandWorkload: ModelWorkload {
     init(_ host: WorkloadHost) { self.host = host }
 
     func prepare(_ client: HoldfastClient) async throws {
+        host.log(CommandCoverage.traceLineOfDeclarations)
         var policy = NamePolicy(comparing: ["ascii-lowercase"])
         (policy.indexesOwners, policy.claimsPerOwnerMax) = (true, 3)
         try await retryPreparation { try await client.uniqueNames(in: Self.namespace).define(policy) }
@@ -93,7 +94,9 @@ final class CommandWorkload: ModelWorkload {
     /// Whether the message of a write that has failed says what has become of the data, as the outcome of its error does.
     private static func statesOutcome(_ result: CommandOutput) -> Bool {
         let (errors, cause) = (result.errors, result.cause)
-        let (isUnchanged, isInDoubt) = (errors.contains("Nothing was changed"), errors.contains("may have been applied"))
+        let (isUnchanged, isInDoubt) = (
+            errors.contains("Nothing was changed"), errors.contains("may have been applied")
+        )
         guard let cause else { return isUnchanged || isInDoubt }
         if cause.code == .applied { return !isUnchanged }
         if result.isCauseWrapped, errors.contains("Only some of the permissions were changed") { return !isUnchanged }
@@ -107,7 +110,7 @@ final class CommandWorkload: ModelWorkload {
         let settings = CommonSettings(for: call, in: format, worker)
         let streams = Guarded((output: [UInt8](), errors: [UInt8]()))
         let lines = Guarded(Array(call.input.utf8)[...])
-        let console = Console(
+        var console = Console(
             write: { [linesMax = call.linesMax(format)] bytes, stream in
                 streams.change { streams in
                     func isRead(_ output: [UInt8]) -> Bool { output.count { $0 == UInt8(ascii: "\n") } < linesMax }
@@ -130,6 +133,16 @@ final class CommandWorkload: ModelWorkload {
                     return line
                 }
             })
+        // A pipe ends its parts anywhere.
+        let partBytes = 1 + call.input.utf8.count / call.inputParts
+        if call.inputParts > 1 {
+            console.readArrived = {
+                lines.change { rest in
+                    defer { rest = rest.dropFirst(partBytes) }
+                    return Array(rest.prefix(partBytes))
+                }
+            }
+        }
         var program = ClientProgram(
             console: console, environment: variables.adding(settings.variables),
             others: ProgramCommands(program: "holdfast").entries)
@@ -139,7 +152,9 @@ final class CommandWorkload: ModelWorkload {
             switch event {
             case .ended(let error, let cause): ending.change { $0 = (cause, !(error is HoldfastError)) }
             case .requestFailed(let error):
-                if error.isExplainedByFaults, error.kind != .cancelled { call.programs?.hasMetFault.change { $0 = true } }
+                if error.isExplainedByFaults, error.kind != .cancelled {
+                    call.programs?.hasMetFault.change { $0 = true }
+                }
             }
         }
         CommandCoverage.record(call.arguments, host)

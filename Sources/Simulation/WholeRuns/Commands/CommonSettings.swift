@@ -39,7 +39,8 @@ struct CommonSettings {
             flags += ["--user", user.name, "--password", user.password]
             variables["HOLDFAST_PASSWORD"] = "wrong"
         case 2: variables.merge(["HOLDFAST_USER": user.name, "HOLDFAST_PASSWORD": user.password]) { $1 }
-        case 3 where passwords[user.name] == nil: (flags, passwords[user.name]) = (flags + ["--user", user.name], user.password)
+        case 3 where passwords[user.name] == nil:
+            (flags, passwords[user.name]) = (flags + ["--user", user.name], user.password)
         default: variables["HOLDFAST_USER"] = whole
         }
     }

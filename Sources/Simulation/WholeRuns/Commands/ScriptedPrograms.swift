@@ -91,7 +91,8 @@ extension CommandScript {
     ///
     /// The session outlasts the faults. The script ends early if it is lost all the same, or if a request fails.
     func supervise(
-        _ arguments: [String], code: Int32, variables: [String: String] = [:], programs exitCode: @escaping @Sendable (ScriptedPrograms.Run) -> Int32?,
+        _ arguments: [String], code: Int32, variables: [String: String] = [:],
+        programs exitCode: @escaping @Sendable (ScriptedPrograms.Run) -> Int32?,
         meanwhile: @escaping @Sendable (ScriptedPrograms) async throws -> Void = { _ in }
     ) async throws -> [ScriptedPrograms.Run] {
         let (programs, calm) = (ScriptedPrograms(worker, exitCode: exitCode), Calm(worker))
@@ -116,7 +117,8 @@ extension CommandScript {
             return try await race.next() ?? nil
         }
         guard !programs.hasMetFault.value, result?.cause?.code != .compacted,
-            result == nil ? calm.holds : seconds.map({ hadOneSession(of: $0, until: programs.lastMoment.value) }) ?? true
+            result == nil
+                ? calm.holds : seconds.map({ hadOneSession(of: $0, until: programs.lastMoment.value) }) ?? true
         else { throw earlyEnd }
         require(
             result?.code == code,

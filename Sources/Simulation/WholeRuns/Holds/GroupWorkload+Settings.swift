@@ -85,6 +85,7 @@ extension GroupWorkload {
         if settings.balance == .load {
             assign("splits", \.splits, [false, true])
             assign("round", \.round, [nil, .seconds(7), .seconds(60)])
+            assign("assignor", \.assignor, [.sticky])
         } else {
             assign("assignor", \.assignor, [.sticky] + Holdfast.PartitionSettings.Assignor.allCases)
         }

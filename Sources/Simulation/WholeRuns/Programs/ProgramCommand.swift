@@ -77,7 +77,9 @@ final class ProgramCommand: ProgramLauncher {
 
     /// For ``CommandCoverage``: each command with all flags that it may draw.
     static var lines: [[String]] {
-        ProgramWorkload.Job.allCases.map { words(of: $0, label: "", member: "") + choices(for: $0).joined().joined() + ["--ttl"] }
+        ProgramWorkload.Job.allCases.map {
+            words(of: $0, label: "", member: "") + choices(for: $0).joined().joined() + ["--ttl"]
+        }
     }
 
     func has(_ flag: String) -> Bool { flags.contains { $0.hasPrefix("--\(flag)") } }
@@ -105,7 +107,8 @@ final class ProgramCommand: ProgramLauncher {
     }
 
     private var arguments: [String] {
-        Self.words(of: job, label: label, member: worker.name) + (job == .consume ? workload.consumed.flags : []) + flags + ["--", "program"]
+        Self.words(of: job, label: label, member: worker.name) + (job == .consume ? workload.consumed.flags : [])
+            + flags + ["--", "program"]
     }
 
     /// Returns the exit code.
@@ -126,7 +129,8 @@ final class ProgramCommand: ProgramLauncher {
                 switch event {
                 case .ended(let error, let cause): (record.error, record.cause) = (error, cause)
                 case .requestFailed(let error):
-                    let isShortage = [.resourceExhausted, .requestForgotten].contains(error.code) || error.errorClass.action == .wait
+                    let isShortage =
+                        [.resourceExhausted, .requestForgotten].contains(error.code) || error.errorClass.action == .wait
                     record.hasMetShortage = record.hasMetShortage || isShortage
                 }
             }

@@ -23,9 +23,11 @@ extension ProgramWorkload {
         switch command.job {
         case .lock, .elect:
             isOwn =
-                variables[command.job == .lock ? "HOLDFAST_LOCK_TOKEN" : "HOLDFAST_ELECTION_TOKEN"] == "\(program.token)"
+                variables[command.job == .lock ? "HOLDFAST_LOCK_TOKEN" : "HOLDFAST_ELECTION_TOKEN"]
+                == "\(program.token)"
                 && written.contains { entry in
-                    let life = command.window.history?.lease(entry.lease, at: command.window.history?.moments(at: program.token).lowerBound ?? 0)
+                    let life = command.window.history?.lease(
+                        entry.lease, at: command.window.history?.moments(at: program.token).lowerBound ?? 0)
                     return entry.value.reversed().starts(with: command.label.utf8.reversed())
                         && life.map { command.has("ttl=\($0.seconds)") } ?? true
                 }
@@ -37,7 +39,9 @@ extension ProgramWorkload {
         case .service, .partition, .feed, .consume: isOwn = true
         }
         if !isOwn {
-            host.violate(.command, "a program of `\(command.job)` has token \(program.token), which wrote \(written.map(\.text))")
+            host.violate(
+                .command, "a program of `\(command.job)` has token \(program.token), which wrote \(written.map(\.text))"
+            )
         }
     }
 
@@ -55,7 +59,8 @@ extension ProgramWorkload {
             agrees = code == 143 && record.stoppedAt != nil
         }
         if !agrees || (isOnce && record.programs.count > 1) {
-            host.violate(.command, "after \(record.programs.count) programs, the last with \(programCode ?? -1), \(summary)")
+            host.violate(
+                .command, "after \(record.programs.count) programs, the last with \(programCode ?? -1), \(summary)")
         }
     }
 
@@ -69,7 +74,9 @@ extension ProgramWorkload {
             failed < record.checks.count
             ? failed == needed || (failed > needed && record.stoppedAt != nil)
             : failed >= needed && last.at - program.began > startTime * 0.9
-        if !agrees { host.violate(.command, "after \(failed) of \(record.checks.count) checks have failed, \(summary)") }
+        if !agrees {
+            host.violate(.command, "after \(failed) of \(record.checks.count) checks have failed, \(summary)")
+        }
     }
 
     /// Without a fault a program gets SIGTERM and SIGKILL at the times of `--finish` and `--grace`, and the signals that are meant for it.
@@ -78,12 +85,17 @@ extension ProgramWorkload {
         // The programs of a group are also stopped when their partitions move.
         guard let program = record.programs.last, program.variables["HOLDFAST_PARTITION"] == nil else { return }
         let run = program.record.value
-        func expect(_ signals: [Signal], _ delay: Duration, after time: Duration?, within slack: Duration = .milliseconds(300)) {
+        func expect(
+            _ signals: [Signal], _ delay: Duration, after time: Duration?, within slack: Duration = .milliseconds(300)
+        ) {
             let arrival = signals.compactMap { run.arrivals[$0] }.min()
             let isEarly = arrival.map { arrival in time.map { arrival < $0 + delay * 0.9 } ?? true } ?? false
-            let isLate = time.map { program.began < $0 && arrival ?? run.endedAt ?? $0 > $0 + delay * 1.1 + slack } ?? false
+            let isLate =
+                time.map { program.began < $0 && arrival ?? run.endedAt ?? $0 > $0 + delay * 1.1 + slack } ?? false
             guard isEarly || isLate else { return }
-            host.violate(.command, "a program gets \(signals) at \(arrival ?? .zero), not \(delay) after \(time ?? .zero): \(summary)")
+            host.violate(
+                .command,
+                "a program gets \(signals) at \(arrival ?? .zero), not \(delay) after \(time ?? .zero): \(summary)")
         }
         expect([.user1, .user2], .zero, after: record.unhealthySince)
         guard command.job.runsOnce else {

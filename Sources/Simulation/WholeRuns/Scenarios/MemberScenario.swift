@@ -16,7 +16,7 @@ struct MemberScenario {
     func play() async throws {
         defer { for site in [first, second] { site.stop() } }
         try await commands.start(first)
-        if commands.happens(oneIn: 3) { try await commands.enableAuthentication(at: first) }
+        if commands.happens(oneIn: 2) { try await commands.enableAuthentication(at: first) }
         second.user = first.user
         try await first.connected { client in
             try await commands.waitUntilNil {
@@ -57,6 +57,7 @@ struct MemberScenario {
             try await change("member remove", id, [], client) { try await client.remove(id) }
             commands.require(try await client.members().map(\.name) == [first.name], "a removed member remains")
         }
+        if first.user != nil { try await commands.disableAuthentication(at: first) }
     }
 
     private func member(_ id: MemberID, _ client: HoldfastClient) async throws -> Member? {
@@ -141,7 +142,13 @@ struct MemberScenario {
             old.connected { try await $0.status().id }, new.connected { try await $0.status().id }
         )
         let flags = try commands.pick([old, new]).configuration().flags()
-        let result = try await commands.expect(0, "move-leader", [commands.pick([new.name, "\(to)"])] + flags)
+        let result = try await commands.execute("move-leader", [commands.pick([new.name, "\(to)"])] + flags)
+        guard result.code == 0 else {
+            // Two packets that the network loses can delay a transfer beyond its time limit.
+            return try await commands.waitUntilNil {
+                try await commands.execute("move-leader", ["\(to)"] + flags).code == 0 ? nil : "\(to) does not lead"
+            }
+        }
         let leader = try await new.connected { try await $0.status().leader }
         commands.require(
             leader == to && result.output == "Leadership transferred from \(from) to \(to)\n",

@@ -1,6 +1,8 @@
 internal import ClientCommands
+internal import ClientCore
 internal import EtcdAPI
 internal import Holdfast
+internal import HoldfastAPI
 internal import MVCC
 internal import Simulation
 internal import WholeSimulation
@@ -29,6 +31,7 @@ struct MigrateScenario {
         try await sites.commands.expect(1, "migrate", line())
         try await commands.expect(2, "migrate", line() + ["--abort", "--follow-only"])
         try await rejectOtherAlarm()
+        guard !commands.happens(oneIn: 3) else { return try await cutAtEachCall() }
         let grace = commands.pick([nil, 100, 2_000])
         var done: CommandOutput?
         let follower = try await commands.running("migrate", line() + ["--follow-only"]) { command in
@@ -62,6 +65,25 @@ struct MigrateScenario {
         let full = Duration.seconds(1_000 + (grace ?? 300))
         commands.require((full - .seconds(45)...full).contains(remaining), "a lease has \(remaining) of \(full)", done)
         try await runAfterSwitch()
+    }
+
+    /// The runs lose the new cluster at later and later steps. The two clusters must never be open together.
+    private func cutAtEachCall() async throws {
+        // A run needs fewer steps when it continues the one before.
+        for steps in (0..<60).map({ $0 / 3 }) {
+            let instruments = Instruments(faults: LossOfDestination(afterSteps: steps), sliceMax: commands.run.sliceMax)
+            let result = try await Instruments.$current.withValue(instruments) {
+                try await commands.execute("migrate", line() + ["--timeout=500ms"])
+            }
+            let status = try await destination.connected { client in
+                try await client.ask(.migrationStatus, MigrationStatusRequest())
+            }
+            commands.require(status.state == .finished || result.code == 1, "a run that is cut must fail", result)
+            guard status.state == .finished else { continue }
+            let isClosed = source.history.map { $0.moments[$0.now].hasNoSpace }
+            return commands.require(isClosed == true, "the old cluster must stay closed", result)
+        }
+        commands.require(false, "`migrate` does not finish")
     }
 
     /// An alarm that is not its own stays.
@@ -105,5 +127,23 @@ struct MigrateScenario {
         // Both clusters are open now.
         try await commands.expect(1, "migrate", line())
         commands.require(try await destination.serves(), "the new cluster must serve after the switch")
+    }
+}
+
+/// Loses the response to a step of a migration, and all later requests about it.
+private final class LossOfDestination: CallFaultSource, CallFaults {
+    private let responsesLeft: Guarded<Int>
+
+    init(afterSteps steps: Int) { responsesLeft = Guarded(steps) }
+
+    func faults(of method: AnyMethod, _ request: [UInt8]) -> (any CallFaults)? {
+        method == .migrationApply || (method == .migrationStatus && responsesLeft.value < 0) ? self : nil
+    }
+
+    func wait(at point: CallPoint) async {}
+
+    func isCut(at point: CallPoint) -> Bool {
+        if case .response = point { responsesLeft.change { $0 -= 1 } }
+        return responsesLeft.value < 0
     }
 }

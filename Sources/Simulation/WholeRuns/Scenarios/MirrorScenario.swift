@@ -45,6 +45,7 @@ struct MirrorScenario {
         let second = try await commands.running("mirror start", flags) { command in
             try await catchUp()
             let happen = try await commands.prepare(event ?? .restart, at: source)
+            try await source.connected { try await $0.users.addRole("late") }
             try await catchUp()
             kept = source.revision
             guard let event else { return }
@@ -150,6 +151,10 @@ struct MirrorScenario {
         commands.require(isRight, "a takeover must print whether clients log in and the first site responds", result)
         let mustLogIn = try await destination.connected { try await $0.users.status().mustLogIn }
         commands.require(mustLogIn == authenticates, "the takeover has the wrong authentication", result)
+        if hasUsers, source.user != nil {
+            let roles = try await destination.connected { try await $0.users.roles() }
+            commands.require(roles.contains("late"), "the second site lacks a role that is older than its keys", result)
+        }
         let copied = history?.keys.list(.all, at: kept).filter { $0.lease == .none && $0.key.starts(with: prefix.utf8) }
         commands.require(
             destination.history?.keys.list(.all, at: destination.revision) == copied,

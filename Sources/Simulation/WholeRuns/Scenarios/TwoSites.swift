@@ -76,12 +76,29 @@ extension CommandRunner {
 
     /// Each site has another password.
     func enableAuthentication(at site: SpareSite) async throws {
+        var typing = self
+        typing.password = site.name
         try await site.connected { client in
+            let flags = client.configuration.flags()
+            guard !happens(oneIn: 3) else {
+                return _ = try await typing.expect(0, "auth enable", flags + ["--add-root"])
+            }
             try await client.users.add("root", password: site.name)
+            guard happens(oneIn: 2) else { return _ = try await expect(0, "auth enable", flags) }
             try await client.users.grant("root", to: "root")
             try await client.users.enableAuthentication()
         }
+        require(try await !site.serves(), "a client without a user reads although authentication is enabled")
         site.user = .init("root", password: site.name)
+    }
+
+    func disableAuthentication(at site: SpareSite) async throws {
+        try await site.connected { client in
+            guard happens(oneIn: 2) else { return try await client.users.disableAuthentication() }
+            try await expect(0, "auth disable", client.configuration.flags())
+        }
+        site.user = nil
+        require(try await site.serves(), "a client without a user cannot read although authentication is disabled")
     }
 
     /// Makes the backup or the copy that an event needs. The result lets it happen.

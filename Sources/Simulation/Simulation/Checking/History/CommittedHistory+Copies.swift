@@ -24,7 +24,9 @@ extension CommittedHistory {
         let first = other.keys.everything(at: other.keys.first)
         let (found, source) = (first.compactMap(Self.lasting), expected.compactMap(Self.lasting))
         let rules = other.permissions.last { $0.moment <= other.firstMoment }?.model
-        return Self.difference(found, source) ?? rules.flatMap { difference(ofRules: $0, from: nil) }
+        return Self.difference(found, source) ?? rules.flatMap {
+            difference(ofRules: $0, from: moments(at: revision).lowerBound)
+        }
             ?? difference(ofQuotas: other.quotas.versions[0]) ?? repeatedAuthRevision(in: other)
     }
 
@@ -45,9 +47,9 @@ extension CommittedHistory {
         return difference(ofSuccessor: other, from: moments[entry.moment].revision)
     }
 
-    /// - Parameter moment: nil if users and roles may be older than the keys.
-    private func difference(ofRules rules: PermissionModel, from moment: Int?) -> String? {
-        let first = permissions.lastIndex { $0.moment <= moment ?? 0 } ?? 0
+    /// Users and roles must not be older than the keys, which are of this moment.
+    private func difference(ofRules rules: PermissionModel, from moment: Int) -> String? {
+        let first = permissions.lastIndex { $0.moment <= moment } ?? 0
         return permissions[first...].contains { $0.model.hasSameRules(as: rules, ignoringRevision: true) }
             ? nil : "has users and roles that its source did not have"
     }
