@@ -72,7 +72,7 @@ extension ProgramRunner {
             let (now, remaining) = (HoldfastClock().now, Task.isCancelled ? .zero : session.remaining)
             ending.withLock { $0 = (code, remaining > .zero ? now + remaining : nil) }
             #if Mutations
-                if (1...127).contains(code), hasMutation(.z561) { return 0 }
+                if (1...127).contains(code), hasMutation(.hidesFailureOfProgram) { return 0 }
             #endif
             return code
         }

@@ -120,7 +120,7 @@ extension Attempt {
                 last = Attempt(migrator, sourceID: sourceID, WriteStop(target: stop.target, attempt: number))
             default:
                 #if Mutations
-                    if hasMutation(.z659) { break }
+                    if hasMutation(.undecidedSwitchReopens) { break }
                 #endif
                 migrator.report(.undecided)
                 return false

@@ -155,7 +155,7 @@ final class MirrorCopy {
         let rules = rulesReader.rules
         guard rulesVersion != rules?.version ?? 0 else { return }
         #if Mutations
-            if rulesVersion != nil, rules != nil, hasMutation(.z657) { return }
+            if rulesVersion != nil, rules != nil, hasMutation(.mirrorKeepsOldUsers) { return }
         #endif
         if let rules {
             try await send(rules)

@@ -107,7 +107,9 @@ package struct SecondSite: Sendable {
         let copy = try await status()
         let (id, began) = (copy.source, client.clock.now)
         #if Mutations
-            if !isForced, hasMutation(.z542) { return try await takeOver(from: source, isForced: true) }
+            if !isForced, hasMutation(.takeoverIsAlwaysForced) {
+                return try await takeOver(from: source, isForced: true)
+            }
         #endif
         var first = try await source?.askWhetherAlive()
         // The second site knows a first one that has moved by its earlier ID.

@@ -5,119 +5,119 @@
         /// The rows for what the client library and the commands decide between their requests.
         var clientRow: Row? {
             switch self {
-            case .z540:
+            case .mirrorContinuesTooLate:
                 Row("`make-mirror` prints a --rev that skips a revision", whole: "make-mirror-steps", seeds: 40)
-            case .z541:
+            case .keepsRevisionsOfOldBackup:
                 Row(
                     "`snapshot restore --keep-revisions` accepts a backup that lacks later writes",
                     whole: "restore-steps", seeds: 40)
-            case .z542:
+            case .takeoverIsAlwaysForced:
                 Row("`mirror takeover` takes over from a first site that responds", whole: "mirror-steps", seeds: 40)
-            case .z543:
+            case .relayWaitEndsEarly:
                 Row("`relay --wait-for` ends before its message is copied", whole: "relay-steps", seeds: 40)
-            case .z544:
+            case .learnerGetsVote:
                 Row("`member add --learner` adds a member that votes", whole: "member-steps", seeds: 40)
-            case .z560:
+            case .feedProgramGetsLastChange:
                 Row("the program of `feed follow` gets only the last change of a batch", whole: "commands", seeds: 100)
-            case .z561:
+            case .hidesFailureOfProgram:
                 Row("a command exits with 0 although its program has failed", whole: "program", seeds: 100)
-            case .z562:
+            case .unknownSaysUnchanged:
                 Row(
                     "a command says that nothing was changed after an unknown outcome", whole: "commands,aimed-faults",
                     seeds: 40)
-            case .z563:
+            case .workerIgnoresAttempts:
                 Row("`queue work` ignores a low --attempts", whole: "commands", seeds: 100)
-            case .z564:
+            case .statusHidesFailedMember:
                 Row("`endpoint status` exits with 0 although a member has not responded", whole: "commands", seeds: 100)
-            case .z580:
+            case .tryLockHidesError:
                 Row("`tryLock` reports an outage as a lock that is taken", whole: "hold-calls,aimed-faults", seeds: 40)
-            case .z582:
+            case .formerLeaderAnnounces:
                 Row(
                     "a former leader announces a value once its session is a candidate again", whole: "hold-calls",
                     seeds: 100)
-            case .z583:
+            case .tableKeepsDeletedKeys:
                 Row("the table of a group keeps members that have left", whole: "group-calls", seeds: 40)
-            case .z584:
+            case .counterDropsLease:
                 Row("an addition removes the lease of a counter", whole: "recipe-calls", seeds: 40)
-            case .z585:
+            case .policyDropsLength:
                 Row("the library does not send the longest length of a name", whole: "recipe-calls", seeds: 40)
-            case .z601:
+            case .lostItemCountsAsDone:
                 Row("the completion of a lost item succeeds", whole: "queue-calls", seeds: 40)
-            case .z602:
+            case .feedKeepsFirstWrite:
                 Row(
                     "the commit of a feed keeps the first write of each key, and not the last", whole: "feed-calls",
                     seeds: 40)
-            case .z603:
+            case .consumerEndsUncommitted:
                 Row("a consumer that ends does not commit what it has processed", whole: "topic-calls", seeds: 40)
-            case .z604:
+            case .replayReadsOwnWrite:
                 Row("a repeated put returns its own value as the previous one", whole: "key-calls", seeds: 100)
-            case .z605:
+            case .cacheHidesDeletions:
                 Row(
                     "a cache that reads all keys again does not report those that are gone", whole: "watch-calls",
                     seeds: 100)
-            case .z620:
+            case .attemptFalselyNotApplied:
                 Row(
                     "a member says that an attempt with an unknown outcome is not applied",
                     whole: "key-calls,aimed-faults", seeds: 100)
-            case .z621:
+            case .repeatsWriteWithoutID:
                 Row("the client repeats a write that has no request ID", whole: "key-calls,aimed-faults", seeds: 100)
-            case .z640:
+            case .cancelBetweenAttemptsIsNotApplied:
                 Row(
                     "a write that is cancelled between two attempts fails as not applied",
                     whole: "key-calls,aimed-faults", seeds: 40)
-            case .z641:
+            case .releasesAfterLoss:
                 Row(
                     "a holder whose session is lost releases its lock, which ends the delay",
                     whole: "hold-calls,aimed-faults", seeds: 100)
-            case .z642:
+            case .locksInGivenOrder:
                 Row("`withLocks` takes the locks in the order in which they are passed", whole: "hold-calls", seeds: 40)
-            case .z643:
+            case .candidateWinsAtResume:
                 Row("a candidate wins when its watch resumes", whole: "election,aimed-faults", seeds: 100)
-            case .z644:
+            case .releaseIsNotRepeated:
                 Row(
                     "a member does not repeat a release whose outcome is unknown",
                     whole: "group-calls,topic-calls,aimed-faults", seeds: 200)
-            case .z645:
+            case .retryReplacesNewItem:
                 Row("the retry of a failed item replaces a newer one with its ID", whole: "queue-calls", seeds: 200)
-            case .z646:
+            case .feedForgetsEarlierParts:
                 Row(
                     "the position within a revision does not count the parts before the last", whole: "feed-calls",
                     seeds: 100)
-            case .z647:
+            case .skipPassesOwnMessage:
                 Row(
                     "a member of a group commits the message of another that follows its own batch", whole: "program",
                     seeds: 200)
-            case .z648:
+            case .watchKeepsFragments:
                 Row(
                     "a watch that resumes keeps the fragments of a revision that it gets again",
                     whole: "watch-calls,small-slices,aimed-faults", seeds: 40)
-            case .z649:
+            case .cacheHidesChangedKeys:
                 Row(
                     "a cache that reads all keys again does not report those that have changed", whole: "watch-calls",
                     seeds: 40)
-            case .z650:
+            case .transactionOnlyPublishes:
                 Row("a transaction that writes no key does not publish its messages", whole: "topic-calls", seeds: 40)
-            case .z651:
+            case .confirmDropsLease:
                 Row("the library does not send the lease of a confirmation", whole: "registry-calls", seeds: 40)
-            case .z652:
+            case .getIgnoresDescending:
                 Row("`get --order DESCEND` lists keys in ascending order", whole: "commands", seeds: 100)
-            case .z653:
+            case .tryIgnoresMode:
                 Row("`lock --shared --wait 0s` asks for an exclusive lock", whole: "commands", seeds: 100)
-            case .z654:
+            case .laterItemsLackToken:
                 Row("only the first program of `queue work` gets the token of its item", whole: "commands", seeds: 100)
-            case .z655:
+            case .linesLoseTheirStart:
                 Row(
                     "`topic publish --lines` loses the start of a line that arrives in two parts", whole: "commands",
                     seeds: 100)
-            case .z656:
+            case .keepsRevisionsOfMoment:
                 Row("`snapshot restore --keep-revisions` accepts an earlier moment", whole: "restore-steps", seeds: 40)
-            case .z657:
+            case .mirrorKeepsOldUsers:
                 Row("a mirror copies users and roles only once", whole: "mirror-steps", seeds: 40)
-            case .z658:
+            case .mirrorCountsUnwritten:
                 Row(
                     "`make-mirror` counts a batch as copied before it is written", whole: "make-mirror-steps", seeds: 40
                 )
-            case .z659:
+            case .undecidedSwitchReopens:
                 Row(
                     "`migrate` opens etcd again although the new cluster may be open", whole: "migrate-steps",
                     seeds: 100)

@@ -3,7 +3,8 @@
 
     extension Mutation {
         var row: Row {
-            coreRow ?? wholeRow ?? clientRow ?? Row("reserved", whole: "lock", seeds: 0)
+            guard let row = coreRow ?? wholeRow ?? clientRow else { preconditionFailure("\(id) has no row") }
+            return row
         }
 
         private var wholeRow: Row? {

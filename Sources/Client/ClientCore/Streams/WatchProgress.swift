@@ -59,7 +59,7 @@ public struct WatchProgress: StreamProgress {
     public mutating func begin() -> WatchRequest {
         #if Mutations
             let received = parts
-            defer { if !received.isEmpty, hasMutation(.z648) { parts = received } }
+            defer { if !received.isEmpty, hasMutation(.watchKeepsFragments) { parts = received } }
         #endif
         parts = []
         var create = WatchCreateRequest(key: key, rangeEnd: rangeEnd)

@@ -74,7 +74,7 @@ public final class KeyCache: Sendable {
         #endif
         guard old.isFromFile || old.changes > 0 else { return [] }
         #if Mutations
-            if !gone.isEmpty, hasMutation(.z605) {
+            if !gone.isEmpty, hasMutation(.cacheHidesDeletions) {
                 return snapshot.content.filter { old.keys[$0.key] != $0 }.map { .put($0, previous: nil) }
             }
         #endif
@@ -84,7 +84,7 @@ public final class KeyCache: Sendable {
         let puts: [WatchEvent] = snapshot.content.filter { old.keys[$0.key] != $0 }.map { .put($0, previous: nil) }
         #if Mutations
             let added = puts.filter { old.keys[$0.key] == nil }
-            if added.count < puts.count, hasMutation(.z649) { return deletions + added }
+            if added.count < puts.count, hasMutation(.cacheHidesChangedKeys) { return deletions + added }
         #endif
         return deletions + puts
     }

@@ -88,7 +88,7 @@ extension HoldfastClient {
             seen += 1
             invariant(seen <= changes, "each change of a write is counted once")
             #if Mutations
-                if put.prevKV, hasMutation(.z604) {
+                if put.prevKV, hasMutation(.replayReadsOwnWrite) {
                     response.prevKV = try await keys(RangeRequest(key: put.key), at: revision).first
                     return ResponseOp(response: .put(response))
                 }

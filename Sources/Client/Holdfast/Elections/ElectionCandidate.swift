@@ -52,7 +52,7 @@ struct ElectionCandidate {
                 of: .key(before.content.key), after: before.revision, where: \.isDeletion)
             if hasLeft { continue }
             #if Mutations
-                if hasMutation(.z643) { break }
+                if hasMutation(.candidateWinsAtResume) { break }
             #endif
         }
         guard try await client.get(key).content?.created == entered else {

@@ -99,7 +99,7 @@ public struct Leadership: Sendable {
         let outcome = try await client.transaction {
             $0.then { $0.put(key, value, lease: lease) }
             #if Mutations
-                if hasMutation(.z582) { return $0.when(.exists(key)) }
+                if hasMutation(.formerLeaderAnnounces) { return $0.when(.exists(key)) }
             #endif
             $0.when(.comparison(Transaction.Comparison(key, .equal, .created(Revision(token.number)))))
         }

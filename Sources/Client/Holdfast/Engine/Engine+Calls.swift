@@ -61,7 +61,7 @@ extension Engine {
             isStream: call.inbox != nil || !configuration.retries, attemptFor: request.attemptFor,
             deadline: call.deadline)
         #if Mutations
-            if !plan.isRepeatable, !plan.isStream, hasMutation(.z621) {
+            if !plan.isRepeatable, !plan.isStream, hasMutation(.repeatsWriteWithoutID) {
                 return feed(.call(call.ticket, CallPolicy(isRepeatable: true, deadline: call.deadline)))
             }
         #endif
@@ -72,7 +72,11 @@ extension Engine {
     func withdraw(_ ticket: RoutedCallID) {
         guard let call = calls[ticket] else { return }
         #if Mutations
-            if call.request.isWrite, call.attempts > 0, call.place == nil, hasMutation(.z640) { call.attempts = 0 }
+            if call.request.isWrite, call.attempts > 0, call.place == nil,
+                hasMutation(.cancelBetweenAttemptsIsNotApplied)
+            {
+                call.attempts = 0
+            }
         #endif
         let mayBeApplied = call.request.isWrite && call.attempts > 0
         if let (channel, attempt) = call.place.take() { channel.cancel(attempt) }

@@ -222,7 +222,7 @@ extension Transaction.Operations {
     /// A batch may change a key several times, and so may what is derived from it. A transaction cannot.
     fileprivate mutating func keepLastWriteOfEachKey() {
         #if Mutations
-            let isReversed = requests.count > 1 && hasMutation(.z602)
+            let isReversed = requests.count > 1 && hasMutation(.feedKeepsFirstWrite)
             if isReversed { requests.reverse() }
         #endif
         var written: Set<[UInt8]> = []

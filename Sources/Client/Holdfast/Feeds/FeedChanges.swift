@@ -54,7 +54,9 @@ public final class FeedChanges: AsyncSequence, Sendable {
         // After a planned move the watch continues in another history.
         if let history, history.hasID { before.history = history.time.history }
         #if Mutations
-            if count > 0, before.position == revision, before.events > 0, hasMutation(.z646) { before.events = 0 }
+            if count > 0, before.position == revision, before.events > 0, hasMutation(.feedForgetsEarlierParts) {
+                before.events = 0
+            }
         #endif
         let events = count + (before.position == revision ? before.events : 0)
         let after = try await feed.move(to: revision, events: events, in: history, from: before, build)

@@ -115,7 +115,7 @@ extension Session {
     private static func lockOrder(of names: [String]) -> [String] {
         let sorted: [String] = Set(names.map { Key($0) }).sorted().map(\.description)
         #if Mutations
-            if sorted.count == names.count, sorted != names, hasMutation(.z642) { return names }
+            if sorted.count == names.count, sorted != names, hasMutation(.locksInGivenOrder) { return names }
         #endif
         return sorted
     }

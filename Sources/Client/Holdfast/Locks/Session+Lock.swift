@@ -58,7 +58,7 @@ extension Session {
             place = try await enter(name, mode, label, tryOnly: true)
         } catch {
             #if Mutations
-                if error.code != .taken, hasMutation(.z580) { return nil }
+                if error.code != .taken, hasMutation(.tryLockHidesError) { return nil }
             #endif
             guard error.code == .taken else { throw error }
             return nil
@@ -208,7 +208,7 @@ extension Session {
             // Clients behind this entry should not wait for a client that has left.
             if !leavesDelay { await place.leave() }
             #if Mutations
-                if leavesDelay, hasMutation(.z641) { await place.leave() }
+                if leavesDelay, hasMutation(.releasesAfterLoss) { await place.leave() }
             #endif
             throw error
         }

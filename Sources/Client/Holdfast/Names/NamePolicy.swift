@@ -73,7 +73,7 @@ public struct NamePolicy: Hashable, Sendable {
         message.claimsPerOwnerMax = UInt64(clamping: claimsPerOwnerMax ?? 0)
         message.quarantineMilliseconds = quarantine.wholeMilliseconds
         #if Mutations
-            if bytesMax != nil, hasMutation(.z585) { message.bytesMax = 0 }
+            if bytesMax != nil, hasMutation(.policyDropsLength) { message.bytesMax = 0 }
         #endif
         message.hidesOwners = hidesOwners
         message.ownersAreUsers = ownersAreUsers

@@ -72,7 +72,7 @@ public struct UniqueNames: Sendable {
         var change = change(.confirm, value, owner)
         change.lease = lease?.number ?? 0
         #if Mutations
-            if lease != nil, hasMutation(.z651) { change.lease = 0 }
+            if lease != nil, hasMutation(.confirmDropsLease) { change.lease = 0 }
         #endif
         change.milliseconds = try Self.milliseconds(lasting: time)
         return try await make(change)

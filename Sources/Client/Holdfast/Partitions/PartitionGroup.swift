@@ -163,7 +163,7 @@ public struct PartitionTables: AsyncSequence, Sendable {
                     case .put(let keyValue, _): routes.take(keyValue.key.bytes, keyValue.value.bytes)
                     case .deleted(let key, _, _):
                         #if Mutations
-                            if hasMutation(.z583) { break }
+                            if hasMutation(.tableKeepsDeletedKeys) { break }
                         #endif
                         routes.take(key.bytes, nil)
                     }

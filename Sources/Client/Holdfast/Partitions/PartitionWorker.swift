@@ -236,7 +236,7 @@ struct PartitionWorker {
                 if mayBeApplied || error.outcome == .unknown, error.code == .notOwner { return }
                 guard error.isPassing else { throw error }
                 #if Mutations
-                    if error.outcome == .unknown, hasMutation(.z644) { return }
+                    if error.outcome == .unknown, hasMutation(.releaseIsNotRepeated) { return }
                 #endif
                 mayBeApplied = mayBeApplied || error.outcome == .unknown
                 try await backoff.pause(after: error)

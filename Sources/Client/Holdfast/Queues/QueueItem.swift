@@ -140,7 +140,7 @@ public final class QueueItem: Sendable {
         }
         if !isDone { isDone = try await Self.change(keys, mark, client, isFinal: isFinal) { $0 = operations } }
         #if Mutations
-            if !isDone, hasMutation(.z601) { isDone = true }
+            if !isDone, hasMutation(.lostItemCountsAsDone) { isDone = true }
         #endif
         guard isDone else {
             throw HoldfastError(.staleToken, .notApplied, "item \(id) is lost: another worker may have it")

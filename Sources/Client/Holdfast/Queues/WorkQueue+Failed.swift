@@ -131,7 +131,7 @@ extension WorkQueue {
                 if let discarded { $0.when(.revision(keys.item, equals: discarded.modified)) }
                 if putsBack { $0.when(.missing(target)) }
                 #if Mutations
-                    if putsBack, keys.isOwn, hasMutation(.z645) {
+                    if putsBack, keys.isOwn, hasMutation(.retryReplacesNewItem) {
                         $0 = Transaction()
                         $0.when(place.revision.map { .revision(record, equals: $0) } ?? .exists(record))
                     }

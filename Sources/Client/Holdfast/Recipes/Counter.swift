@@ -28,7 +28,7 @@ public struct Counter: Sendable {
             let (sum, overflow) = try Self.number(known).addingReportingOverflow(amount)
             guard !overflow, amount < 0 ? sum >= limits.lowerBound : sum <= limits.upperBound else { return nil }
             #if Mutations
-                if known?.lease != nil, hasMutation(.z584) { known?.lease = nil }
+                if known?.lease != nil, hasMutation(.counterDropsLease) { known?.lease = nil }
             #endif
             let expected = known.map { Expectation.revision($0.modified) } ?? .missing
             switch try await client.compareAndSet(key, expected: expected, to: Value("\(sum)"), lease: known?.lease) {

@@ -128,7 +128,7 @@ package struct ConsumerShare: Sendable {
                     guard !own.isEmpty else { continue }
                     #if Mutations
                         if let other = batch.last(where: { !isOwn($0) }), other.offset > own[0].offset,
-                            hasMutation(.z647)
+                            hasMutation(.skipPassesOwnMessage)
                         {
                             commits.skipped(other)
                         }

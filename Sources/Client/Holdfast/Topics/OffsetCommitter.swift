@@ -152,7 +152,7 @@ package final class OffsetCommitter: Sendable {
         let last = state.withLock { $0 }
         guard last.processed > last.committed else { return }
         #if Mutations
-            if hasMutation(.z603) { return }
+            if hasMutation(.consumerEndsUncommitted) { return }
         #endif
         try await HoldfastClient.$waitsForRate.withValue(true) {
             try await send(last.processed, isFinal: true)

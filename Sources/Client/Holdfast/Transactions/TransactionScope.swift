@@ -166,7 +166,7 @@ public final class TransactionScope: Sendable {
         // Reads at one revision are serializable by themselves.
         guard !state.writes.isEmpty || !state.published.payloads.isEmpty else { return true }
         #if Mutations
-            if state.writes.isEmpty, hasMutation(.z650) { return true }
+            if state.writes.isEmpty, hasMutation(.transactionOnlyPublishes) { return true }
         #endif
         var transaction = Transaction()
         // A comparison of a range finds added and changed keys. It visits only keys that exist, so each key that was read is compared too.

@@ -56,7 +56,7 @@ struct EndpointStatusCommand: CheckingCommand {
             context.note("holdfast endpoint status: \(endpoint): \(error.message)")
         }
         #if Mutations
-            if found.count < responses.count, hasMutation(.z564) { return .done }
+            if found.count < responses.count, hasMutation(.statusHidesFailedMember) { return .done }
         #endif
         return found.count == responses.count ? .done : .failed
     }

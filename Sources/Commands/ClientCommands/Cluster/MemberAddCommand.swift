@@ -36,7 +36,7 @@ struct MemberAddCommand: ResponseCommand {
         }
         peerURLs = urls
         #if Mutations
-            if try line.has(Self.isLearner), hasMutation(.z544) {
+            if try line.has(Self.isLearner), hasMutation(.learnerGetsVote) {
                 isLearner = false
                 return
             }

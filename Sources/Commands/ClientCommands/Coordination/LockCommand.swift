@@ -154,7 +154,7 @@ struct LockCommand: SupervisingCommand {
         }
         guard timeLimit != .zero else {
             #if Mutations
-                if mode != .exclusive, hasMutation(.z653) {
+                if mode != .exclusive, hasMutation(.tryIgnoresMode) {
                     let result = try await session.tryLock(name, label: label) {
                         try await work($0, key: nil, attempt, context)
                     }

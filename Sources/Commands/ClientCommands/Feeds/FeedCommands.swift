@@ -118,7 +118,7 @@ private struct FeedFollowCommand: SupervisingCommand {
             }
         } apply: { batch, _ in
             #if Mutations
-                if batch.events.count > 1, hasMutation(.z560) {
+                if batch.events.count > 1, hasMutation(.feedProgramGetsLastChange) {
                     return try await run("changes", at: batch.revision, batch.events.suffix(1))
                 }
             #endif

@@ -56,7 +56,7 @@ struct GetCommand: ResponseCommand {
         // This is the default order anyway, and a member that sorts reads all keys first.
         if request.sortTarget == .key, request.sortOrder == .ascend { request.sortOrder = .none }
         #if Mutations
-            if request.sortTarget == .key, request.sortOrder == .descend, hasMutation(.z652) {
+            if request.sortTarget == .key, request.sortOrder == .descend, hasMutation(.getIgnoresDescending) {
                 request.sortOrder = .none
             }
         #endif

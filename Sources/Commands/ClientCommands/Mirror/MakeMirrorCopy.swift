@@ -151,7 +151,7 @@ final class MakeMirrorCopy: Sendable {
                     next = checked
                     var rest = batch.events[...]
                     #if Mutations
-                        if !rest.isEmpty, hasMutation(.z658) { done = batch.revision }
+                        if !rest.isEmpty, hasMutation(.mirrorCountsUnwritten) { done = batch.revision }
                     #endif
                     while !rest.isEmpty {
                         let events = Self.firstRevisions(of: rest, atMost: operationsMax)
@@ -182,7 +182,7 @@ final class MakeMirrorCopy: Sendable {
             } else if let done {
                 next.revision = done.number + 1
                 #if Mutations
-                    if hasMutation(.z540) { next.revision += 1 }
+                    if hasMutation(.mirrorContinuesTooLate) { next.revision += 1 }
                 #endif
                 note("All changes up to revision \(done) were copied: continue with --rev \(next).")
             } else if count > 0 {

@@ -13,7 +13,9 @@ struct ErrorText: CustomStringConvertible {
     init(_ error: HoldfastError, changesData: Bool) {
         #if Mutations
             var error = error
-            if changesData, error.outcome == .unknown, hasMutation(.z562) { error.outcome = .notApplied }
+            if changesData, error.outcome == .unknown, hasMutation(.unknownSaysUnchanged) {
+                error.outcome = .notApplied
+            }
         #endif
         var text = error.codeAndMessage
         if let role = error.clusterRole { text += " (at \(role))" }

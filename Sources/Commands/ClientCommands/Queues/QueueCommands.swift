@@ -208,7 +208,9 @@ private struct QueueWorkCommand: SupervisingCommand {
         try await program.serve(in: context) { runner, client in
             var (left, knowsTokens) = (limit, false)
             #if Mutations
-                let retries = self.retries.attempts < 5 && hasMutation(.z563) ? WorkQueue.Retries() : self.retries
+                let retries =
+                    self.retries.attempts < 5 && hasMutation(.workerIgnoresAttempts)
+                    ? WorkQueue.Retries() : self.retries
             #endif
             try await queue.of(client).work(retries, timeToLive: program.timeToLive, while: { left > 0 }) {
                 item, session in
@@ -227,7 +229,7 @@ private struct QueueWorkCommand: SupervisingCommand {
                 left -= 1
                 if knowsTokens { variables[CommandContext.fenceVariable] = context.fenceText(adding: item.token) }
                 #if Mutations
-                    if knowsTokens, left < limit - 1, hasMutation(.z654) {
+                    if knowsTokens, left < limit - 1, hasMutation(.laterItemsLackToken) {
                         variables[CommandContext.fenceVariable] = nil
                     }
                 #endif

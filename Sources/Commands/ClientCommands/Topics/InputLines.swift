@@ -36,7 +36,7 @@ struct InputLines {
                     "line \(count + 1) has more than 64 MiB. The \(count) lines before it were published.")
             }
             #if Mutations
-                defer { if !rest.isEmpty, hasMutation(.z655) { rest = [] } }
+                defer { if !rest.isEmpty, hasMutation(.linesLoseTheirStart) { rest = [] } }
             #endif
             defer { (rest, isAtStart) = (Array(part[end...]), false) }
             let text = isAtStart ? FileText.unmarked(rest[...]) : rest[...]

@@ -99,7 +99,7 @@ struct RelayCommand: TwoClusterCommand {
                 case .wait(let offset):
                     async let _ = reportMissingPosition(of: relay, context)
                     #if Mutations
-                        if offset > 1, hasMutation(.z543) { return try await relay.wait(for: offset - 1) }
+                        if offset > 1, hasMutation(.relayWaitEndsEarly) { return try await relay.wait(for: offset - 1) }
                     #endif
                     try await relay.wait(for: offset)
                 case .reset(let start):

@@ -199,13 +199,13 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
     /// - Parameter latest: nil if the later files cannot be read.
     private func checkIsLatest(_ stored: StoredBackup, among latest: [CoordinationState]?) throws(SnapshotError) {
         #if Mutations
-            if hasMutation(.z541) { return }
+            if hasMutation(.keepsRevisionsOfOldBackup) { return }
         #endif
         let revision = stored.contents.state.revision
         let cause: String
         if let last = latest?.map(\.revision).max(), last > revision {
             #if Mutations
-                if target != nil, hasMutation(.z656) { return }
+                if target != nil, hasMutation(.keepsRevisionsOfMoment) { return }
             #endif
             cause = "the cluster went on from revision \(revision.number) to \(last.number)"
         } else if latest == nil {

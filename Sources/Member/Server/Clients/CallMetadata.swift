@@ -151,7 +151,7 @@ extension Metadata {
         append(ErrorClass.field, error.errorClass.rawValue)
         if error.rejectsAttempt { append(AttemptOutcome.field, RequestError.Outcome.notApplied.rawValue) }
         #if Mutations
-            if !error.rejectsAttempt, error.outcome == .unknown, hasMutation(.z620) {
+            if !error.rejectsAttempt, error.outcome == .unknown, hasMutation(.attemptFalselyNotApplied) {
                 append(AttemptOutcome.field, RequestError.Outcome.notApplied.rawValue)
             }
         #endif
