@@ -1,3 +1,5 @@
+internal import Coordination
+
 /// The commands that the operator runs. ``CommandRunner`` fails a run that uses another command or flag.
 enum OperatorCommands {
     /// Each command, with the long names of the flags that are drawn for it.
@@ -27,6 +29,12 @@ enum OperatorCommands {
         "member promote": [],
         "member update": ["peer-urls"],
         "move-leader": [],
+    ].merging(clearedTables.map { ("quota clear \($0.key)", []) }) { $1 }
+
+    /// Other clients need these, so they are cleared in a spare cluster. Waiting calls are in no entry.
+    static let clearedTables: KeyValuePairs<String, Reclaim.Table?> = [
+        "client-ids": .clientIDs, "request-ids": .requestIDs, "tokens": .tokens, "audit": .audit, "fences": .fences,
+        "registry-history": .registryHistory, "waiting-calls": nil,
     ]
 
     /// Why a `command`, or a `command --flag`, cannot run in a simulation.

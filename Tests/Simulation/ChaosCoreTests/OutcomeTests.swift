@@ -37,7 +37,7 @@ import ChaosCore
         "without an outcome from the member, these statuses are definite",
         arguments: [
             EtcdError.emptyKey, .tooManyOperations, .duplicateKey, .requestTooLarge, .compacted, .futureRevision,
-            .noSpace, .tooManyRequests, .leaseNotFound, .noLeader, .permissionDenied, .invalidAuthToken,
+            .tooManyRequests, .leaseNotFound, .noLeader, .permissionDenied, .invalidAuthToken,
         ])
     func definite(_ error: EtcdError) throws { #expect(isDefinite(try status(error)) == true) }
 
@@ -46,6 +46,8 @@ import ChaosCore
         arguments: [
             EtcdError.timeout, .timeoutDueToLeaderFail, .timeoutDueToConnectionLost, .leaderChanged, .stopped,
             .unhealthy, .corrupt, .requestCanceled, .deadlineExceeded,
+            // etcd can report a full store for a write that it has applied.
+            .noSpace,
         ])
     func unknown(_ error: EtcdError) throws { #expect(isDefinite(try status(error)) == false) }
 

@@ -190,7 +190,10 @@ def test_demo(lab: Lab) -> None:
     demo = lab.start("demo", programs.built("cluster"), "demo", "--data", "data")
 
     def locks() -> set[tuple[str, str]]:
-        listed = json.loads(holdfast(22379, "lock", "--list", "-w", "json"))["locks"]
+        # The leader that is killed may be any of them.
+        members = "127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379"
+        listed = json.loads(run(programs.built("holdfast"), "lock", "--list", "-w", "json", "--endpoints", members,
+                                "--timeout", "60s"))["locks"]
         return {(lock["name"], lock["mode"]) for lock in listed}
 
     def balances() -> list[tuple[str, str]]:

@@ -227,18 +227,18 @@ struct PartitionWorker {
     )
         async throws
     {
-        var (mayBeApplied, backoff) = (false, Backoff())
+        var backoff = Backoff()
         while true {
             do throws(HoldfastError) {
                 _ = try await client.write(method, request, isIdempotent: true)
                 return
             } catch {
-                if mayBeApplied || error.outcome == .unknown, error.code == .notOwner { return }
+                // It is released already, or the member has left the group. The table shows which.
+                if error.code == .notOwner { return }
                 guard error.isPassing else { throw error }
                 #if Mutations
                     if error.outcome == .unknown, hasMutation(.releaseIsNotRepeated) { return }
                 #endif
-                mayBeApplied = mayBeApplied || error.outcome == .unknown
                 try await backoff.pause(after: error)
             }
         }

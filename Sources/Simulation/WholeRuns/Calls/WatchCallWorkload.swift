@@ -45,7 +45,11 @@ final class WatchCallWorkload: ModelWorkload {
             goal = goal ?? last
             return goal ?? last
         }
-        return readers.value.sorted { $0.key < $1.key }.compactMap { $0.value(revision) }.first.map { (.goesOn, $0) }
+        func findings() -> [String] { readers.value.sorted { $0.key < $1.key }.compactMap { $0.value(revision) } }
+        guard !findings().isEmpty else { return nil }
+        // A watch has only now been asked for its progress.
+        try await client.clock.sleep(for: .seconds(1))
+        return findings().first.map { (.goesOn, $0) }
     }
 
     /// Now and then it compacts what a reader may not have yet.

@@ -163,7 +163,7 @@ struct CommandStep: Sendable {
             1, needsRoot: true,
             "quota set prefix --watchers; quota set user; quota list; quota delete prefix; quota delete user"
         ) { try await $0.setQuota() },
-        script(1, needsRoot: true, "quota clear") { try await $0.clearSequence() },
+        script(1, needsRoot: true, "quota clear sequences") { try await $0.clearSequence() },
         script(
             2, needsRoot: true,
             "audit show --since --limit --exact --json; audit configure --keep --size --values; audit ranges; audit disable"

@@ -62,9 +62,12 @@ extension CommittedHistory {
     func isFree(lock name: String, at moment: Int) -> Bool {
         let state = moments[moment]
         // The value begins with the latest end of all delays.
-        let delays = keys[FencedLockQueue.delays + Array(name.utf8), at: state.revision]?.value ?? []
-        let end = delays.prefix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) }
-        return end <= state.time && entries(ofLock: name, at: state.revision).isEmpty
+        let delays = keys[FencedLockQueue.delays + Array(name.utf8), at: state.revision]
+        let end = (delays?.value ?? []).prefix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) }
+        // A time that a holder has asked for also ends by the time of day.
+        let isRedated = moments[...moment].reversed().prefix { $0.revision >= delays?.modified.number ?? .max }
+            .contains { if case .timeOfDay? = $0.command { true } else { false } }
+        return (end <= state.time || isRedated) && entries(ofLock: name, at: state.revision).isEmpty
     }
 }
 

@@ -48,9 +48,9 @@ final class HoldProgram: Sendable {
     /// Makes a call, and often the same one again at once, however the first has ended.
     private func take(inside outer: [Held]) async throws {
         let request = HoldRequest(inside: outer, worker)
-        // Only the commands take such locks, in the body of their session.
-        guard !isBeside || request.call != .keyLock else { return }
         repeat {
+            // Only the commands take such locks, in the body of a session that lives.
+            guard request.call != .keyLock || (!isBeside && session.remaining > .zero) else { return }
             try await worker.cancelSometimes { await HoldCall(request, inside: outer, self).run() }
             try Task.checkCancellation()
         } while worker.happens(oneIn: outer.isEmpty ? 2 : 4)

@@ -1,4 +1,6 @@
+internal import Coordination
 internal import Holdfast
+internal import Simulation
 internal import WholeSimulation
 internal import Workloads
 
@@ -57,7 +59,19 @@ struct MemberScenario {
             try await change("member remove", id, [], client) { try await client.remove(id) }
             commands.require(try await client.members().map(\.name) == [first.name], "a removed member remains")
         }
+        try await clearTables()
         if first.user != nil { try await commands.disableAuthentication(at: first) }
+    }
+
+    private func clearTables() async throws {
+        for (word, table) in OperatorCommands.clearedTables {
+            let before = first.history?.now ?? 0
+            let result = try await commands.expect(0, "quota clear \(word)", first.configuration().flags())
+            let cleared = (first.history?.moments.dropFirst(before + 1) ?? []).compactMap { moment in
+                if case .policy(.reclaim(.clear(let table, nil)))? = moment.command { table } else { nil }
+            }
+            commands.require(cleared == [table].compactMap(\.self), "the log clears \(cleared)", result)
+        }
     }
 
     private func member(_ id: MemberID, _ client: HoldfastClient) async throws -> Member? {
