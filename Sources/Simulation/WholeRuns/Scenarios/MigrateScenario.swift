@@ -75,15 +75,23 @@ struct MigrateScenario {
             let result = try await Instruments.$current.withValue(instruments) {
                 try await commands.execute("migrate", line() + ["--timeout=500ms"])
             }
-            let status = try await destination.connected { client in
-                try await client.ask(.migrationStatus, MigrationStatusRequest())
-            }
-            commands.require(status.state == .finished || result.code == 1, "a run that is cut must fail", result)
-            guard status.state == .finished else { continue }
+            let isFinished = try await isFinished()
+            commands.require(isFinished || result.code == 1, "a run that is cut must fail", result)
+            guard isFinished else { continue }
             let isClosed = source.history.map { $0.moments[$0.now].hasNoSpace }
             return commands.require(isClosed == true, "the old cluster must stay closed", result)
         }
         commands.require(false, "`migrate` does not finish")
+    }
+
+    /// With the switch the new cluster gets the users of the old one.
+    private func isFinished() async throws -> Bool {
+        func ask() async throws -> Bool {
+            try await destination.connected { try await $0.ask(.migrationStatus, MigrationStatusRequest()) }.state
+                == .finished
+        }
+        do { return try await ask() } catch is HoldfastError { destination.user = source.user }
+        return try await ask()
     }
 
     /// An alarm that is not its own stays.
