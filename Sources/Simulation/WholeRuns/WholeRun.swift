@@ -25,6 +25,8 @@ package final class WholeRun: WorkloadSite {
     private let recovery = Guarded((isUnderWay: false, hasBegun: false))
     private let composition: RunComposition
     private let releaseClients = Guarded<(@Sendable () -> Void)?>(nil)
+    /// From the moment at which clients begin to wait at points of their calls.
+    private let areClientsHeld = Guarded(false)
     private let stopping = Guarded(false)
     private let random: Guarded<SplitMix64>
 
@@ -60,11 +62,14 @@ package final class WholeRun: WorkloadSite {
 
     func setRecovering(_ isUnderWay: Bool) {
         recovery.change { $0 = (isUnderWay, true) }
-        if !isUnderWay { releaseClients.change { $0.take() }?() }
+        guard !isUnderWay else { return }
+        areClientsHeld.change { $0 = false }
+        releaseClients.change { $0.take() }?()
     }
 
     /// The clients wait at points of their calls until the next recovery has ended.
     func stopClientsAtPoints() async throws {
+        areClientsHeld.change { $0 = true }
         let release = try await world.stopClientsAtPoints(seed: random.change { $0.next() })
         releaseClients.change { $0 = release }
     }
@@ -140,7 +145,7 @@ package final class WholeRun: WorkloadSite {
 
     package var now: Duration { world.elapsed }
 
-    package var calmSince: Duration? { isRecovering ? nil : world.calmSince }
+    package var calmSince: Duration? { isRecovering || areClientsHeld.value ? nil : world.calmSince }
 
     package var timeWithoutQuorum: Duration { world.timeWithoutQuorum }
 

@@ -24,7 +24,7 @@ extension CommandScript {
         try await change(["user", "grant-role", name, name])
         try await expect(
             ["user", "get", name, "--detail"], line: "\t\(kind == "consume" ? "consumers of topic" : kind) x")
-        if worker.wants("role revoke-permission") || worker.wants("user revoke-role") || worker.happens(oneIn: 4) {
+        if worker.wants("role revoke-permission") || worker.wants("user revoke-role") || !worker.happens(oneIn: 4) {
             try await change(["role", "revoke-permission", name, "--\(kind)", "x"])
             try await read(["role", "get", name]) { $0.has(["perm.#": "0"]) }
             try await change(["user", "revoke-role", name, name])

@@ -172,7 +172,7 @@ struct CommandStep: Sendable {
         },
         script(1, needsRoot: true, "alarm disarm --force") { try await $0.disarm() },
         script(
-            2, needsRoot: true,
+            4, needsRoot: true,
             """
             role grant-permission --queue --feed --consume --topic --lock --namespace --group --fence
             role revoke-permission --queue --feed --consume --topic --lock --namespace --group --fence

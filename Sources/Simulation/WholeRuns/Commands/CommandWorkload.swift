@@ -157,7 +157,7 @@ final class CommandWorkload: ModelWorkload {
                 }
             }
         }
-        CommandCoverage.record(call.arguments, host)
+        CommandCoverage.record(call.arguments.prefix { $0 != "--" } + settings.flags, host)
         running.change { $0.append(call.arguments) }
         defer { running.change { all in _ = all.firstIndex(of: call.arguments).map { all.remove(at: $0) } } }
         let areFlagsFirst = call.programs != nil || worker.happens(oneIn: 4)
