@@ -137,7 +137,8 @@ extension RecipeCallWorkload {
                 try await observed.client.withRegistration(
                     of: observed.relative(name), as: value, timeToLive: Self.registrationTime
                 ) {
-                    async let _ = observed.watchOut(.goesOn, for: .seconds(1), since: start) { history in
+                    // The client watches its key only after a pause, and without a watch reads it once a second.
+                    async let _ = observed.watchOut(.goesOn, for: .milliseconds(2_500), since: start) { history in
                         let current = history.current(key)
                         return observed.isUndisturbed(since: start) && current?.lease.rawValue ?? 0 == 0
                             ? "\(name) is \(current.text) while \(value) runs" : nil
