@@ -382,6 +382,24 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case mirrorKeepsOldUsers = 657
     case mirrorCountsUnwritten = 658
     case undecidedSwitchReopens = 659
+    case etcdKeyOvertakesHolder = 700
+    case lockIgnoresEtcdKeys = 701
+    case standInEndsBeforeDelay = 702
+    case brokenLeaseRenews = 703
+    case brokenTokenStaysValid = 704
+    case breakEndsLeaseAtOnce = 705
+    case releaseSkipsDelay = 706
+    case recoveryGrantsAtOnce = 707
+    case electionSkipsDelay = 708
+    case deadlockStaysUnseen = 709
+    case deletedStandInBreaksNothing = 710
+    case deadlineIsNotIndexed = 711
+    case waiterLosesPlaceInOutage = 720
+    case resumedMemberKeepsEpochs = 721
+    case releaseDropsWrites = 722
+    case maxHoldNeverEnds = 723
+    case lockGrantsLeaseSeparately = 724
+    case releaseForgetsDelay = 725
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

@@ -28,7 +28,7 @@ extension MirrorCopy {
         let response = try await source.timeAndHistory(since: bookmark)
         let time = response ?? TimeResponse()
         sourceTellsTime = response != nil
-        sourceMilliseconds = time.milliseconds
+        (sourceMilliseconds, longestHoldMilliseconds) = (time.milliseconds, time.longestHoldMilliseconds)
         if history == 0 { history = time.history }
         if time.setBack, [time.history, time.previousHistory].contains(history) { try await endAtLostData() }
         guard time.history != history else {

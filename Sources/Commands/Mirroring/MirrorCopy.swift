@@ -58,6 +58,7 @@ final class MirrorCopy {
     /// What the second site has from the last report.
     private var reported = (bookmark: "", sourceRevision: MVCC.Revision.zero)
     var sourceMilliseconds: UInt64 = 0
+    var longestHoldMilliseconds: UInt64 = 0
     /// False for etcd.
     var sourceTellsTime = true
 
@@ -377,6 +378,7 @@ final class MirrorCopy {
         let now = Clocks.realtime() / 1_000_000
         let lag = UInt32(clamping: Int((clock.now - caughtUpAt) / .milliseconds(1)) + 1)
         (request.sourceHistory, request.sourceMilliseconds) = (history, sourceMilliseconds)
+        request.longestHoldMilliseconds = longestHoldMilliseconds
         request.sourceBookmark = bookmark
         request.completeUnixMilliseconds = now - min(now, UInt64(lag))
         let report = MirrorReport(prefix: prefix, sourceRevision: sourceRevision ?? goal.revision, lagMilliseconds: lag)

@@ -76,15 +76,20 @@ public struct LockListing: DescribedMessage {
     public var locks: [ListedLock] = []
     /// Empty at the end of the list.
     public var next: [UInt8] = []
-    /// There are too many leases to find all locks and elections of etcd's API. A request with `exact` finds each.
+    /// Only from members of 0.3.0: there are too many leases to find all locks and elections of etcd's API.
     public var incomplete = false
+    /// For people: each deadlock with a lock that the request names, with the command that ends it. Only on the first page.
+    public var deadlocks: [String] = []
+    /// How long locks, elections, partitions and items still wait after a restore or a takeover.
+    public var recoveryMilliseconds: UInt64 = 0
 
     public init() {}
 
     public static let name = "holdfast.v1.LockListing"
     public static let fields: MessageFields<Self> = [
         .header(\.header), .messages(2, "locks", \.locks), .bytes(3, "next", \.next),
-        .bool(4, "incomplete", \.incomplete),
+        .bool(4, "incomplete", \.incomplete), .strings(5, "deadlocks", \.deadlocks),
+        .uint64(6, "recovery_milliseconds", \.recoveryMilliseconds),
     ]
 }
 
@@ -121,8 +126,10 @@ public struct ListedLockEntry: DescribedMessage {
     public var lease: Int64 = 0
     /// Since when the entry holds the lock or waits; 0 if this member does not know.
     public var sinceUnixSeconds: UInt64 = 0
-    /// For a lock of etcd's API: the entry came with a move from etcd, and the fenced lock of its name waits for it.
+    /// For a lock of etcd's API: the entry is also in the queue of the lock of its name.
     public var inherited = false
+    /// Its lease is broken. It keeps its place until the lease ends, and does not count as held.
+    public var broken = false
 
     public init() {}
 
@@ -130,7 +137,7 @@ public struct ListedLockEntry: DescribedMessage {
     public static let fields: MessageFields<Self> = [
         .int64(1, "token", \.token), .bool(2, "held", \.held), .string(3, "mode", \.mode), .bytes(4, "label", \.label),
         .int64(5, "lease", \.lease), .uint64(6, "since_unix_seconds", \.sinceUnixSeconds),
-        .bool(7, "inherited", \.inherited),
+        .bool(7, "inherited", \.inherited), .bool(8, "broken", \.broken),
     ]
 }
 

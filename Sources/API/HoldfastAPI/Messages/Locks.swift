@@ -50,6 +50,8 @@ public struct AcquireResponse: DescribedMessage {
     public var held = false
     /// The number of entries ahead in the queue.
     public var behind: UInt64 = 0
+    /// The token as text, for the metadata `holdfast-fence`.
+    public var fence = ""
     /// An encoded `etcdserverpb.TxnResponse`.
     public var transaction: [UInt8] = []
 
@@ -58,21 +60,84 @@ public struct AcquireResponse: DescribedMessage {
     public static let name = "holdfast.v1.AcquireResponse"
     public static let fields: MessageFields<Self> = [
         .header(\.header), .int64(2, "token", \.token), .bool(3, "held", \.held), .uint64(4, "behind", \.behind),
-        .bytes(15, "transaction", \.transaction),
+        .string(5, "fence", \.fence), .bytes(15, "transaction", \.transaction),
     ]
 }
 
-/// Identifies an entry in the queue of a lock by its token, to wait until it holds the lock or to release it.
+/// Joins the queues of several locks, or an election, in one entry. It can also grant the lease, and wait.
+public struct TakeRequest: DescribedMessage {
+    public var names: [String] = []
+    /// With ``ttlMilliseconds``, 0 lets the member choose the ID.
+    public var lease: Int64 = 0
+    public var mode = AcquireRequest.Mode.exclusive
+    public var permits: UInt32 = 0
+    public var tryOnly = false
+    public var delayMilliseconds: UInt64 = 0
+    public var label = ""
+    /// Unless it is 0, the entry grants the lease with this TTL.
+    public var ttlMilliseconds: UInt64 = 0
+    /// For how long the response may wait until the request holds.
+    public var waitMilliseconds: UInt64 = 0
+    /// In place of ``names``.
+    public var election: [UInt8] = []
+    /// What the candidate announces.
+    public var value: [UInt8] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.TakeRequest"
+    public static let fields: MessageFields<Self> = [
+        .strings(1, "names", \.names), .int64(2, "lease", \.lease),
+        .enumeration(3, "mode", "holdfast.v1.LockMode", \.mode), .uint32(4, "permits", \.permits),
+        .bool(5, "try_only", \.tryOnly), .uint64(6, "delay_milliseconds", \.delayMilliseconds),
+        .string(7, "label", \.label), .uint64(8, "ttl_milliseconds", \.ttlMilliseconds),
+        .uint64(9, "wait_milliseconds", \.waitMilliseconds), .bytes(10, "election", \.election),
+        .bytes(11, "value", \.value),
+    ]
+}
+
+public struct TakeResponse: DescribedMessage {
+    public var header: ResponseHeader?
+    /// The same in all queues.
+    public var token: Int64 = 0
+    /// Whether the request holds all its locks, or leads. If not, `Wait` returns once it does.
+    public var held = false
+    /// The tokens as text, in the order of the names.
+    public var fences: [String] = []
+    public var lease: Int64 = 0
+    /// The TTL of the lease, which may be more than was requested.
+    public var ttlMilliseconds: UInt64 = 0
+
+    public init() {}
+
+    public static let name = "holdfast.v1.TakeResponse"
+    public static let fields: MessageFields<Self> = [
+        .header(\.header), .int64(2, "token", \.token), .bool(3, "held", \.held), .strings(4, "fences", \.fences),
+        .int64(5, "lease", \.lease), .uint64(6, "ttl_milliseconds", \.ttlMilliseconds),
+    ]
+}
+
+/// Identifies the entries of a request by their token, to wait until they hold or to release them.
 public struct PlaceRequest: DescribedMessage {
     public var name = ""
     public var token: Int64 = 0
+    /// In place of ``name``.
+    public var names: [String] = []
+    /// In place of ``name``.
+    public var election: [UInt8] = []
+    /// For Release: whether the delay of a holder begins, as at the end of its lease.
+    public var beginDelay = false
+    /// For Release: whether the lease ends too, unless something else is attached to it.
+    public var revokeLease = false
     public var transaction: [UInt8] = []
 
     public init() {}
 
     public static let name = "holdfast.v1.PlaceRequest"
     public static let fields: MessageFields<Self> = [
-        .string(1, "name", \.name), .int64(2, "token", \.token), .bytes(15, "transaction", \.transaction),
+        .string(1, "name", \.name), .int64(2, "token", \.token), .strings(3, "names", \.names),
+        .bytes(4, "election", \.election), .bool(5, "begin_delay", \.beginDelay),
+        .bool(6, "revoke_lease", \.revokeLease), .bytes(15, "transaction", \.transaction),
     ]
 }
 
@@ -82,34 +147,77 @@ public struct KeepLockRequest: DescribedMessage {
     public var token: Int64 = 0
     /// From now on. With 0 the token is ignored, and all minimum times and delays of the lock end.
     public var milliseconds: UInt64 = 0
+    /// In place of ``name``, to end the delay of an election.
+    public var election: [UInt8] = []
 
     public init() {}
 
     public static let name = "holdfast.v1.KeepLockRequest"
     public static let fields: MessageFields<Self> = [
         .string(1, "name", \.name), .int64(2, "token", \.token), .uint64(3, "milliseconds", \.milliseconds),
+        .bytes(4, "election", \.election),
     ]
 }
 
 /// The entry now holds the lock, was released or is kept, depending on the method.
 public struct PlaceResponse: DescribedMessage {
     public var header: ResponseHeader?
+    public var leaseRevoked = false
     public var transaction: [UInt8] = []
 
     public init() {}
 
     public static let name = "holdfast.v1.PlaceResponse"
-    public static let fields: MessageFields<Self> = [.header(\.header), .bytes(15, "transaction", \.transaction)]
+    public static let fields: MessageFields<Self> = [
+        .header(\.header), .bool(2, "lease_revoked", \.leaseRevoked), .bytes(15, "transaction", \.transaction),
+    ]
 }
 
-/// Requests the holders and waiters of a lock.
+/// Takes away what a lease holds, without letting the next holder begin beside the former one.
+public struct BreakRequest: DescribedMessage {
+    public var lease: Int64 = 0
+
+    public init() {}
+
+    public static let name = "holdfast.v1.BreakRequest"
+    public static let fields: MessageFields<Self> = [.int64(1, "lease", \.lease)]
+}
+
+public struct BreakResponse: DescribedMessage {
+    public var header: ResponseHeader?
+    /// The time until the lease runs out; 0 if it held nothing, and was revoked at once.
+    public var remainingMilliseconds: UInt64 = 0
+
+    public init() {}
+
+    public static let name = "holdfast.v1.BreakResponse"
+    public static let fields: MessageFields<Self> = [
+        .header(\.header), .uint64(2, "remaining_milliseconds", \.remainingMilliseconds),
+    ]
+}
+
+/// Ends the wait after a restore or a takeover.
+public struct FinishRecoveryRequest: DescribedMessage {
+    public init() {}
+
+    public static let name = "holdfast.v1.FinishRecoveryRequest"
+    public static let fields: MessageFields<Self> = []
+}
+
+/// Requests the holders and waiters of a lock, or the candidates of an election.
 public struct DescribeLockRequest: DescribedMessage {
     public var name = ""
+    /// In place of ``name``.
+    public var election: [UInt8] = []
+    /// The most places in the response; 0 for a thousand.
+    public var limit: UInt32 = 0
 
     public init() {}
 
     public static let name = "holdfast.v1.DescribeLockRequest"
-    public static let fields: MessageFields<Self> = [.string(1, "name", \.name)]
+    public static let fields: MessageFields<Self> = [
+        .string(1, "name", \.name), .bytes(2, "election", \.election), .uint32(3, "limit", \.limit),
+    ]
 }
 
 public struct LockPlace: DescribedMessage {
@@ -117,13 +225,17 @@ public struct LockPlace: DescribedMessage {
     public var mode = AcquireRequest.Mode.exclusive
     public var held = false
     public var label = ""
+    public var lease: Int64 = 0
+    /// For the first candidate: what it announces.
+    public var value: [UInt8] = []
 
     public init() {}
 
     public static let name = "holdfast.v1.LockPlace"
     public static let fields: MessageFields<Self> = [
         .int64(1, "token", \.token), .enumeration(2, "mode", "holdfast.v1.LockMode", \.mode),
-        .bool(3, "held", \.held), .string(4, "label", \.label),
+        .bool(3, "held", \.held), .string(4, "label", \.label), .int64(5, "lease", \.lease),
+        .bytes(6, "value", \.value),
     ]
 }
 
@@ -133,19 +245,27 @@ public struct DescribeLockResponse: DescribedMessage {
     public var places: [LockPlace] = []
     /// How long a former holder's place still stays taken, by a delay or a minimum time; 0 if none is.
     public var delayedMilliseconds: UInt64 = 0
+    /// For people: the deadlock that keeps the lock taken, with the command that ends it.
+    public var deadlock = ""
+    /// How long all locks and elections still wait after a restore or a takeover.
+    public var recoveryMilliseconds: UInt64 = 0
 
     public init() {}
 
     public static let name = "holdfast.v1.DescribeLockResponse"
     public static let fields: MessageFields<Self> = [
         .header(\.header), .messages(2, "places", \.places),
-        .uint64(3, "delayed_milliseconds", \.delayedMilliseconds),
+        .uint64(3, "delayed_milliseconds", \.delayedMilliseconds), .string(4, "deadlock", \.deadlock),
+        .uint64(5, "recovery_milliseconds", \.recoveryMilliseconds),
     ]
 }
 
 /// holdfast.v1.Locks.
 extension AnyMethod {
-    static let ofLocks: [AnyMethod] = [.locksAcquire, .locksWait, .locksRelease, .locksDescribe, .locksKeep]
+    static let ofLocks: [AnyMethod] = [
+        .locksAcquire, .locksWait, .locksRelease, .locksDescribe, .locksKeep, .locksTake, .locksBreak,
+        .locksFinishRecovery,
+    ]
 
     public static let locksAcquire = Method<AcquireRequest, AcquireResponse>(
         "/holdfast.v1.Locks/Acquire", .unary, json: .standard, page: .none,
@@ -162,4 +282,13 @@ extension AnyMethod {
     public static let locksKeep = Method<KeepLockRequest, PlaceResponse>(
         "/holdfast.v1.Locks/Keep", .unary, json: .standard, page: .none,
         access: .byContents, effect: .conditionalWrite, needs: .write)
+    public static let locksTake = Method<TakeRequest, TakeResponse>(
+        "/holdfast.v1.Locks/Take", .unary, json: .standard, page: .none,
+        access: .byContents, effect: .conditionalWrite, needs: .write)
+    public static let locksBreak = Method<BreakRequest, BreakResponse>(
+        "/holdfast.v1.Locks/Break", .unary, json: .standard, page: .none,
+        access: .byContents, effect: .conditionalWrite, needs: .write)
+    public static let locksFinishRecovery = Method<FinishRecoveryRequest, PlaceResponse>(
+        "/holdfast.v1.Locks/FinishRecovery", .unary, json: .standard, page: .none,
+        access: .root, effect: .conditionalWrite, needs: .write)
 }

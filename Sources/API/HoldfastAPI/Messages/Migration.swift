@@ -30,6 +30,8 @@ public struct MigrationApplyRequest: DescribedMessage {
     public var sourceBookmark = ""
     /// For a claim: 1 more than the attempt in the status that its sender has read. With another attempt it is rejected. 0 for any.
     public var afterAttempt: UInt64 = 0
+    /// For a mirror's report: that of the source, as in ``TimeResponse``.
+    public var longestHoldMilliseconds: UInt64 = 0
 
     public init() {}
 
@@ -40,6 +42,7 @@ public struct MigrationApplyRequest: DescribedMessage {
         .uint64(4, "complete_unix_milliseconds", \.completeUnixMilliseconds),
         .uint64(5, "copy_bytes", \.copyBytes), .uint64(6, "copy_keys", \.copyKeys),
         .string(7, "source_bookmark", \.sourceBookmark), .uint64(8, "after_attempt", \.afterAttempt),
+        .uint64(9, "longest_hold_milliseconds", \.longestHoldMilliseconds),
     ]
 }
 

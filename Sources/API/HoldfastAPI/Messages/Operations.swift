@@ -146,6 +146,8 @@ public struct TimeResponse: DescribedMessage {
     public var bookmarkTerm: UInt64 = 0
     /// Whether the request's bookmark is known to be neither of this history nor of one that restores have turned into it.
     public var unrelated = false
+    /// The highest TTL plus delay with which anything was held. A copy of this cluster waits so long after it opens.
+    public var longestHoldMilliseconds: UInt64 = 0
 
     /// Whether the cluster was moved, and has every revision of the earlier history up to this one.
     package func continues(_ earlier: UInt64, through revision: Int64) -> Bool {
@@ -160,7 +162,7 @@ public struct TimeResponse: DescribedMessage {
         .uint64(4, "data_id", \.dataID), .uint64(5, "previous_history", \.previousHistory),
         .int64(6, "previous_revision", \.previousRevision), .string(7, "bookmark", \.bookmark),
         .bool(8, "set_back", \.setBack), .uint64(9, "bookmark_term", \.bookmarkTerm),
-        .bool(10, "unrelated", \.unrelated),
+        .bool(10, "unrelated", \.unrelated), .uint64(11, "longest_hold_milliseconds", \.longestHoldMilliseconds),
     ]
 }
 

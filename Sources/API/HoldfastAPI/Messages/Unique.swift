@@ -106,6 +106,8 @@ public struct ClaimMessage: DescribedMessage {
     public var compared: [String] = []
     /// In the responses of Find and List: the time until ``endsMilliseconds``.
     public var remainingMilliseconds: UInt64 = 0
+    /// The token as text, for the metadata `holdfast-fence`.
+    public var fence = ""
 
     public init() {}
 
@@ -115,7 +117,7 @@ public struct ClaimMessage: DescribedMessage {
         .string(3, "value", \.value), .string(4, "original", \.original), .string(5, "owner", \.owner),
         .int64(6, "token", \.token), .int64(7, "lease", \.lease), .uint64(8, "ends_milliseconds", \.endsMilliseconds),
         .bytes(9, "metadata", \.metadata), .string(10, "reason", \.reason), .strings(11, "compared", \.compared),
-        .uint64(12, "remaining_milliseconds", \.remainingMilliseconds),
+        .uint64(12, "remaining_milliseconds", \.remainingMilliseconds), .string(13, "fence", \.fence),
     ]
 }
 
