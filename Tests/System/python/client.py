@@ -27,7 +27,7 @@ from harness.checks import DEADLINE_SECONDS
 TTL = 600
 LONG_LEASES = f"--lease-min-ttl={TTL}s"
 # Nor may a block end before its release. simulated.py has the real limit.
-client._holds.BRIEF_SECONDS = client._locks.BRIEF_SECONDS = DEADLINE_SECONDS
+client._holds.BRIEF_SECONDS = DEADLINE_SECONDS
 
 
 @contextlib.contextmanager
@@ -40,6 +40,12 @@ def stopped_clock() -> Iterator[Callable[[float], None]]:
 
 def wait_for_waiter(member: Member, name: str) -> None:
     wait_until("a client waits", lambda: len(member.call("/holdfast/v1/locks/describe", name=name)["places"]) == 2)
+
+
+async def renewals_begin() -> None:
+    while not any(task.get_name().startswith("holdfast session") for task in asyncio.all_tasks()):
+        await asyncio.sleep(0.01)
+    await asyncio.sleep(0.01)
 
 
 def connect(member: Member, **settings: str) -> Client:
@@ -217,7 +223,7 @@ def test_enclosing_holds(lab: Lab) -> None:
     hanging = threading.Event()
     with (
         stopped_clock() as advance,
-        mock.patch.object(client.Session, "_keep", mock.AsyncMock(side_effect=hanging.wait)),
+        mock.patch.object(client._holds.Lease, "_keep", mock.AsyncMock(side_effect=hanging.wait)),
         raises("its block raises", client.LockLost),
         holdfast.lock("job", ttl=0.2) as lock,
     ):
@@ -291,6 +297,202 @@ def test_election(lab: Lab) -> None:
         pass
 
 
+def test_data_below_an_election(lab: Lab) -> None:
+    holdfast = connect(lab.member().start())
+    with holdfast.session(ttl=TTL) as session:
+        holdfast.put("boss/settings", "")
+        holdfast.put("boss/status", "", session=session)
+        expect("no ordinary key leads", holdfast.leader("boss"), None)
+        with holdfast.leadership("boss", "python", wait=0, ttl=TTL) as leader:
+            holdfast.put("k", "fenced")
+            expect("a candidate does", holdfast.leader("boss").created, leader.token)
+
+
+def test_write_on_release(lab: Lab) -> None:
+    member = lab.member().start()
+    holdfast = connect(member)
+    holdfast.put("old/1", "")
+
+    def entries() -> int:
+        return int(member.call("maintenance/status")["raftIndex"])
+
+    def count(writes: list[Put]) -> int:
+        before = entries()
+        with holdfast.lock("job", ttl=TTL) as lock:
+            lock.write_on_release(*writes)
+        return entries() - before
+
+    for writes in [[], [Put("k", "1")]]:
+        # A tick of the cluster's clock may come in between.
+        expect("a lock takes two log entries", min(count(writes) for _ in range(20)), 2)
+    for take in [holdfast.lock, holdfast.leadership]:
+        with holdfast.session(ttl=TTL) as session:
+            with take("job", session=session) as lock:
+                lock.write_on_release(Put("k", "é" * 20_000, session), Delete("old/", prefix=True))
+                expect("nothing is written in the block", holdfast.get("k").text, "1")
+            written = holdfast.get("k")
+            expect("its end writes", (written.text, written.lease), ("é" * 20_000, session.lease))
+        holdfast.put("k", "1")
+        with raises("an error of the block", KeyError), take("job", ttl=TTL) as lock:
+            lock.write_on_release(Put("k", "failed"))
+            raise KeyError
+        with raises("a write that is rejected", client.InvalidRequest), take("job", wait=0, ttl=TTL) as lock:
+            lock.write_on_release(Put("k", "twice"), Put("k", "twice"))
+        with raises("a broken lease", client.LockLost), take("job", wait=0, ttl=TTL) as lock:
+            lock.write_on_release(Put("k", "stale"))
+            member.call("/holdfast/v1/locks/break", lease=lock._parent.lease)
+        with raises("a block that has ended", client.LockLost):
+            lock.write_on_release(Put("k", "late"))
+    left = (holdfast.get("k").text, holdfast.get("old/1"), member.call("lease/leases").get("leases"))
+    expect("none of these has written, or left a lease", left, ("1", None, None))
+
+
+def test_several_locks(lab: Lab) -> None:
+    member = lab.member().start()
+    holdfast = connect(member)
+
+    def transfer(names: list[str]) -> None:
+        for _ in range(10):
+            with holdfast.locks(names, ttl=TTL) as locks:
+                locks.write_on_release(Put("count", str(int(holdfast.get("count").text) + 1)))
+
+    holdfast.put("count", "0")
+    with ThreadPoolExecutor(4) as pool:
+        list(pool.map(transfer, [["ann", "bob"], ["bob", "ann"], ["bob"], ["eve", "bob"]]))
+    expect("any order works", holdfast.get("count").text, "40")
+    with raises("one of them is lost", client.LockLost), holdfast.locks(["ann", "bob"], ttl=TTL) as locks:
+        run(*command(member, "put", "k", "by a child"), environment={"HOLDFAST_FENCE": locks.fence})
+        with raises("it does not wait for itself", client.InvalidRequest), holdfast.locks(["eve", "bob"], ttl=TTL):
+            pass
+        for wait in [0, 0.3]:
+            with raises("the second is taken", client.Busy), connect(member).locks(["eve", "bob"], wait=wait, ttl=TTL):
+                pass
+        member.call("/holdfast/v1/locks/release", name="bob", token=locks.token)
+        locks.lost.wait(DEADLINE_SECONDS)
+    expect("nothing is left", len(holdfast.get_prefix("\0holdfast/lock/")), 0)
+
+
+def test_lock_delay(lab: Lab) -> None:
+    holdfast = connect(lab.member().start())
+    with holdfast.session(ttl=TTL) as shared:
+        for take, session in itertools.product([holdfast.lock, holdfast.leadership], [None, shared]):
+            name = "shared" if session else "own"
+            with take(name, lock_delay=600, ttl=TTL, session=session):
+                pass
+            with (
+                raises("a release has no delay", client.LockLost),
+                take(name, lock_delay=600, wait=0, max_hold=0.05, ttl=TTL, session=session) as lock,
+            ):
+                lock.lost.wait()
+            with raises("a loss has", client.Busy), take(name, wait=0.1, ttl=TTL):
+                pass
+
+
+def test_lost_response_in_a_session(lab: Lab) -> None:
+    holdfast = connect(lab.member().start())
+    call = holdfast._core._cluster.call
+
+    async def lose_response(request: client._cluster.Call) -> object:
+        patch.stop()
+        await call(request)
+        raise client.Unavailable("the test has dropped the response", Outcome.UNKNOWN)
+
+    patch = mock.patch.object(holdfast._core._cluster, "call", lose_response)
+    with holdfast.session(ttl=TTL) as session:
+        for take in [holdfast.lock, holdfast.leadership, lambda name, **terms: holdfast.locks([name, "b"], **terms)]:
+            for given in [session, None]:
+                patch.start()
+                with raises("the attempt fails", client.Unavailable), take("a", wait=0, ttl=TTL, session=given):
+                    pass
+                with take("a", wait=0, ttl=TTL) as hold:
+                    expect("and leaves no entry", hold.valid)
+
+
+def test_requests_of_older_clusters(lab: Lab) -> None:
+    """After an upgrade, clients use them for up to a minute beside others that use Take."""
+    member = lab.member().start()
+    old, new = connect(member), connect(member)
+    old._core._cluster.state.lacks_take_until = float("inf")
+    with old.session(ttl=TTL) as shared:
+        for kind, session in itertools.product(["lock", "leadership"], [None, shared]):
+            with getattr(old, kind)("job", wait=0, ttl=TTL, session=session) as hold:
+                hold.write_on_release(Put("k", str(hold.token)))
+                with raises("they exclude Take", client.Busy), getattr(new, kind)("job", wait=0, ttl=TTL):
+                    pass
+            expect("and write before the release", member.get("k"), str(hold.token))
+            with (
+                getattr(new, kind)("job", wait=0, ttl=TTL),
+                raises("Take excludes them", client.Busy),
+                getattr(old, kind)("job", wait=0.1, ttl=TTL, session=session),
+            ):
+                pass
+
+
+def test_deadlock(lab: Lab) -> None:
+    member = lab.member().start()
+    holdfast, both = connect(member), threading.Barrier(2, timeout=DEADLINE_SECONDS)
+
+    def job(first: str, second: str) -> None:
+        with holdfast.lock(first, ttl=TTL):
+            both.wait()
+            with holdfast.lock(second, ttl=TTL):
+                pass
+
+    with mock.patch.object(client._cluster.log, "warning") as warning, ThreadPoolExecutor(2) as pool:
+        jobs = [pool.submit(job, "ann", "bob"), pool.submit(job, "bob", "ann")]
+        try:
+            wait_until("a waiter warns", lambda: "holdfast lock --break" in str(warning.call_args_list))
+        finally:
+            holder = member.call("/holdfast/v1/locks/describe", name="ann")["places"][0]
+            member.call("lease/revoke", ID=holder["lease"])
+        errors = [type(job.exception(DEADLINE_SECONDS)) for job in jobs]
+    expect("one job ends, and the other goes on", errors, [client.LockLost, type(None)])
+
+
+def test_short_locks_start_no_threads(lab: Lab) -> None:
+    holdfast, start, names = connect(lab.member().start()), threading.Thread.start, list[str]()
+    with (
+        mock.patch.object(threading.Thread, "start", lambda thread: (names.append(thread.name), start(thread))),
+        mock.patch.object(client._locks, "_WATCH_DELAY", TTL),
+        holdfast.session(ttl=TTL) as session,
+    ):
+        for given in [None, session] * 10:
+            with holdfast.lock("job", ttl=TTL, max_hold=TTL, session=given):
+                pass
+    expect("they share one timer", names, ["holdfast timer"])
+    timer = next(iter(holdfast._core._runtime._timers.values()))
+    wait_until("which ends by itself", lambda: not timer._running.locked())
+
+
+def test_member_in_an_outage(lab: Lab) -> None:
+    member, stop, begun = lab.member(LONG_LEASES).start(), threading.Event(), queue.Queue[Partition]()
+    holdfast = connect(member)
+    holdfast.create_group("orders", 2)
+
+    def next_work() -> list[Partition]:
+        return sorted((begun.get(timeout=DEADLINE_SECONDS) for _ in range(2)), key=lambda partition: partition.number)
+
+    with stopped_clock() as advance, ThreadPoolExecutor(1) as pool:
+        joined = pool.submit(
+            holdfast.join, "orders", "a", lambda found: (begun.put(found), found.stopped.wait()), stop=stop, ttl=2
+        )
+        try:
+            before = next_work()
+            member.kill()
+            advance(5)
+            wait_until("the work stops", lambda: all(partition.stopped.is_set() for partition in before))
+            member.start()
+            after = next_work()
+            expect("it resumes with its lease", after[0]._parent.lease, before[0]._parent.lease)
+            expect("in new epochs", [after[at].token > before[at].token for at in range(2)], [True, True])
+            holdfast.under(after[0]).put("k", "fenced")
+            with raises("the old ones are stale", client.LockLost):
+                connect(member, fences=[before[0].fence]).put("k", "stale")
+        finally:
+            stop.set()
+        joined.result()
+
+
 def test_asyncio(lab: Lab) -> None:
     member = lab.member().start()
 
@@ -348,7 +550,7 @@ def test_asyncio_habits(lab: Lab) -> None:
         expect("each call of a decorated function has a token of its own", len(set(tokens)), 3)
         with stopped_clock(), raises("a block whose renewals are cancelled loses its lock", client.LockLost):
             async with holdfast.lock("job", ttl=0.2):
-                await asyncio.sleep(0.01)
+                await renewals_begin()
                 for task in asyncio.all_tasks() - {asyncio.current_task()}:
                     task.cancel()
                 await asyncio.sleep(600)
@@ -922,14 +1124,17 @@ def test_blocks_around_work(lab: Lab) -> None:
             try:
                 await asyncio.sleep(DEADLINE_SECONDS)
             finally:
-                await asyncio.sleep(0.05)
-                steps.append("not renewed" if partition._parent._keeper.done() else "renewed")
+                deadline = partition._parent._deadline
+                await asyncio.sleep(0.5)
+                steps.append("not renewed" if partition._parent._deadline == deadline else "renewed")
 
         began = asyncio.Event()
         steps.append(asyncio.create_task(holdfast.join("single", "a", work, ttl=TTL)))
         await began.wait()
+        await renewals_begin()
 
-    asyncio.run(end_the_loop())
+    with mock.patch.object(client._holds.Lease, "_due", lambda lease: lease._runtime.now() + 0.05):
+        asyncio.run(end_the_loop())
     expect("work keeps its session at the end of the loop", steps[-1], "renewed")
     spawn = holdfast._runtime.spawn
 

@@ -9,7 +9,7 @@ import contextlib
 import itertools
 import logging
 import os
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from unittest import mock
 
 from holdfast_client import (
@@ -18,9 +18,11 @@ from holdfast_client import (
     HoldfastError,
     LockLost,
     Outcome,
+    Put,
     Session,
     Settings,
     _cluster,
+    _entries,
     _holds,
     _keys,
     _locks,
@@ -43,7 +45,7 @@ class Run:
 
     def __init__(self, seed: int, is_minority: bool) -> None:
         self.world, self.is_minority = World(seed), is_minority
-        self.chance, self.model = self.world.chance, Model(self.world)
+        self.chance, self.model = self.world.chance, Model(self.world, has_take=seed % 5 != 4)
         self.runtimes = [Runtime(self.world, self.model) for _ in range(3)]
         self.outcomes: dict[bytes, Outcome | None] = {}
         self.watched: list[list[bytes | None]] = []
@@ -118,10 +120,10 @@ class Run:
                 async with client.session() if self.chance.random() < 0.6 else contextlib.nullcontext() as session:
                     for _ in range(8):
                         await self.take_lock(client, session)
-                        if session and not session._resources and session.lease in self.model.queue.values():
+                        if session and not session._lease.entries and session.lease in self.model.queue.values():
                             raise Failure("a session keeps an entry that it has given up")
                     await self.sleep(client, 3)
-                    if session and not session._resources and session.lease in self.model.queue.values():
+                    if session and not session._lease.entries and session.lease in self.model.queue.values():
                         raise Failure("a late request has left an entry in the queue")
             except HoldfastError as error:
                 self.failed(error)
@@ -129,11 +131,24 @@ class Run:
         self.working -= 1
 
     async def take_lock(self, client: Core, session: Session | None) -> None:
-        with contextlib.suppress(Busy):
+        value = None
+        try:
             async with client.lock("job", wait=self.chance.choice([0, 2, None]), session=session) as lock:
                 self.holds, self.turns = [hold for hold in self.holds if hold.valid] + [lock], self.turns + 1
                 await self.sleep(client, 0 if self.is_calm else self.chance.choice([0.1, 0.1, 8]))
-                await self.put(client)
+                if self.chance.random() < 0.5:
+                    await self.put(client)
+                else:
+                    self.outcomes[value := str(len(self.outcomes)).encode()] = Outcome.UNKNOWN
+                    lock.write_on_release(Put("key", value))
+        except Busy:
+            return
+        except HoldfastError as error:
+            if value and error.is_of_request:
+                self.outcomes[value] = error.outcome
+            raise
+        if value:
+            self.outcomes[value] = None
 
     def check_holders(self) -> None:
         for hold in self.holds:
@@ -235,11 +250,185 @@ def test_inner_waits(_: Lab) -> None:
         expect(f"in an outage the wait for a {kind} ends with the hold around it", wrong, {})
 
 
-def test_mutations(_: Lab) -> None:
-    request = _keys._Watch._request
+class Scene:
+    """One process with an exact clock, whose client has made its first write."""
 
-    async def keeps_entry(*_: object) -> None:
-        pass
+    def __init__(self) -> None:
+        self.world = World(0)
+        self.model = Model(self.world)
+        self.runtime = Runtime(self.world, self.model)
+        self.runtime.speed = 1
+        self.client = Core(_cluster.Cluster(Configuration(Settings("m:1"), {}), self.runtime))
+        self.play(self.client.put("first", ""))
+
+    def play(self, work: Awaitable[object]) -> object:
+        results = list[object]()
+
+        async def run() -> None:
+            try:
+                results.append(await work)
+            except HoldfastError as error:
+                results.append(type(error))
+
+        self.runtime.spawn(run())
+        self.world.run(self.world.time + 300, lambda: None)
+        return results[0] if results else "no end"
+
+    async def sleep(self, seconds: float) -> None:
+        await self.runtime.signal().wait(seconds)
+
+    def occupy(self, seconds: float) -> None:
+        """Another client holds the lock for so long."""
+        lease = self.model.lease_grant({"TTL": 1000})["ID"]
+        self.model.locks_acquire({"lease": lease, "try_only": False})
+        self.world.after(seconds, lambda: (self.model.lease_revoke({"ID": lease}), self.model.notify()))
+
+    def outage(self, begin: float, end: float) -> None:
+        for seconds, fault in [(begin, "dead"), (end, "")]:
+            self.world.after(seconds, lambda fault=fault: [self.model.set_fault(number, fault) for number in [1, 2, 3]])
+
+
+def check_budgets() -> None:
+    take, wait, release = "locks_take", "locks_wait", "locks_release"
+    # The block, for how long another client holds the lock, and the requests.
+    budgets = {
+        "a lock": (lambda client, _: client.lock("job"), 0, [take, release]),
+        "two locks": (lambda client, _: client.locks(["job", "other"]), 0, [take, release]),
+        "a leadership": (lambda client, _: client.leadership("job"), 0, [take, release]),
+        "a lock with limits": (lambda client, _: client.lock("job", max_hold=5, lock_delay=5), 0, [take, release]),
+        "a lock of a session": (lambda client, session: client.lock("job", session=session), 0, [take, release]),
+        "a try": (lambda client, _: client.lock("job", wait=0), 1, [take]),
+        "a short wait": (lambda client, _: client.lock("job"), 0.1, [take, release]),
+        "a longer wait": (lambda client, _: client.lock("job"), 0.8, [take, wait, release]),
+    }
+
+    async def measure(scene: Scene, block: Callable[..., object], seconds: float, writes: list[Put]) -> object:
+        async with scene.client.session(100) as session:
+            if seconds:
+                scene.occupy(seconds)
+            scene.model.requests, tasks = [], len(scene.runtime.tasks)
+            with contextlib.suppress(Busy):
+                async with block(scene.client, session) as hold:
+                    hold.write_on_release(*writes)
+                    await scene.sleep(0.01)
+            await scene.sleep(20)
+            return scene.model.requests[:], len(scene.runtime.tasks) - tasks, len(scene.model.leases)
+
+    for (name, (block, seconds, requests)), writes in itertools.product(budgets.items(), [[], [Put("key", "1")]]):
+        scene = Scene()
+        used = scene.play(measure(scene, block, seconds, writes))
+        expect(f"the budget of {name} with {len(writes)} writes: requests, tasks, leases", used, (requests, 0, 1))
+
+
+def test_budgets(_: Lab) -> None:
+    check_budgets()
+
+
+def check_suspension() -> None:
+    async def wait() -> object:
+        scene.occupy(61)
+        scene.outage(2, 60)
+        async with scene.client.lock("job") as lock:
+            return scene.model.requests.count("locks_take"), lock._valid_until() - scene.runtime.now() > 5
+
+    scene = Scene()
+    expect("a waiter keeps its place through an outage, and begins with a fresh lease", scene.play(wait()), (1, True))
+
+    async def work_on() -> None:
+        scene.outage(1, 30)
+        async with scene.client.lock("job", lock_delay=5) as lock:
+            await scene.sleep(100)
+            seen.extend([lock.valid, lock.token in scene.model.queue])
+
+    scene, seen = Scene(), list[bool]()
+    # As with threads, a loss cancels nothing.
+    scene.runtime.interrupter = lambda: Interrupter(None)
+    expect("a holder in doubt has lost its lock", scene.play(work_on()), LockLost)
+    expect("nobody else gets it while the work goes on", seen, [False, True])
+    expect("then its delay begins", (len(scene.model.delayed), scene.model.requests[-1]), (1, "lease_revoke"))
+
+    async def hold(seconds: float) -> object:
+        async with scene.client.session() as session:
+            with contextlib.suppress(LockLost):
+                async with scene.client.lock("job", session=session, lock_delay=5, max_hold=2):
+                    await scene.sleep(seconds)
+            return len(scene.model.delayed), scene.model.queue.copy()
+
+    for seconds, delays in [(1, 0), (3, 1)]:
+        scene = Scene()
+        expect("in a session only a loss begins the delay", scene.play(hold(seconds)), (delays, {}))
+
+
+def test_suspension(_: Lab) -> None:
+    check_suspension()
+
+
+def check_warnings() -> None:
+    async def wait(fences: list[str]) -> None:
+        scene.client._cluster.configuration.fences = fences
+        scene.occupy(20)
+        scene.model.description = {"recovery_milliseconds": 9000}
+        scene.world.after(8, lambda: scene.model.description.update(deadlock="a deadlock"))
+        async with scene.client.leadership("job"):
+            pass
+
+    for has_tokens, warnings, requests in [(False, ["recovery"], 1), (True, ["recovery", "deadlock"], 4)]:
+        scene = Scene()
+        # The token of the client that `occupy` adds is valid.
+        fences = [f"held/outer={scene.model.revision + 1}"] if has_tokens else []
+        with mock.patch.object(_entries.log, "warning") as warning:
+            scene.play(wait(fences))
+        found = [(call.args[0] % call.args[1:]).split()[-1] for call in warning.call_args_list]
+        expect("a waiter warns once", (found, scene.model.requests.count("locks_describe")), (warnings, requests))
+
+
+def test_warnings(_: Lab) -> None:
+    check_warnings()
+
+
+def test_mutations_of_scenes(_: Lab) -> None:
+    def release_with(**fields: object) -> object:
+        request = _entries.Entry._release_request
+        return mock.patch.object(
+            _entries.Entry,
+            "_release_request",
+            lambda entry, is_lost: (request(entry, is_lost)[0], {**request(entry, is_lost)[1], **fields}),
+        )
+
+    def stop_in_doubt(lease: _holds.Lease) -> None:
+        if lease._runtime.now() >= lease._deadline:
+            lease.stop("it is in doubt")
+
+    def stop_with_session(lease: _holds.Lease) -> None:
+        if lease.session:
+            stop_in_doubt(lease)
+
+    for finding, check, mutation in [
+        ("a lock with 0", check_budgets, release_with(revoke_lease=False)),
+        ("a lock with 0", check_budgets, mock.patch.object(_locks, "_WATCH_DELAY", 0)),
+        ("a short wait", check_budgets, mock.patch.object(_entries, "_WAITING_TAKES_MAX", 0)),
+        ("keeps its place", check_suspension, mock.patch.object(_holds.Lease, "_report_loss", stop_in_doubt)),
+        ("nobody else", check_suspension, mock.patch.object(_holds.Lease, "_report_loss", stop_with_session)),
+        ("only a loss", check_suspension, release_with(begin_delay=False)),
+        ("only a loss", check_suspension, release_with(begin_delay=True)),
+        ("warns once", check_warnings, mock.patch.object(_entries.Entry, "_report", mock.AsyncMock())),
+    ]:
+        found = "nothing"
+        with mutation, contextlib.redirect_stdout(None):
+            try:
+                check()
+            except Failure as failure:
+                found = str(failure)
+        expect(f"a mutation is detected: {found}", finding in found)
+
+
+def test_mutations(_: Lab) -> None:
+    request, remove = _keys._Watch._request, _entries.Entry._remove
+
+    async def keeps_entry(entry: _entries.Entry, *_: object) -> None:
+        if not entry.terms.session:
+            return await remove(entry, *_)
+        entry.lease.entries.clear()
 
     def without_id(send: Callable[..., object]) -> Callable[..., object]:
         return lambda cluster, exchange, path, headers, *rest: send(
@@ -257,7 +446,7 @@ def test_mutations(_: Lab) -> None:
             "_request",
             lambda watch: {"create_request": {**request(watch)["create_request"], "start_revision": 2}},
         ),
-        "keeps an entry": mock.patch.object(_locks._LockEntry, "leave", keeps_entry),
+        "keeps an entry": mock.patch.object(_entries.Entry, "_remove", keeps_entry),
         "another cluster": mock.patch.object(_majority.Majority, "can_outvote", False),
     }
     for finding, mutation in mutations.items():

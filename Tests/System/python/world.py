@@ -71,6 +71,18 @@ class Task:
             self.context.run(self.work.send, None)
 
 
+class LateTask:
+    def __init__(self, world: World, seconds: float, spawn: Callable[[], Task]) -> None:
+        self.task: Task | None = None
+        self.is_cancelled = False
+        world.after(seconds, lambda: setattr(self, "task", None if self.is_cancelled else spawn()))
+
+    def cancel(self) -> None:
+        self.is_cancelled = True
+        if self.task:
+            self.task.cancel()
+
+
 class Signal:
     def __init__(self, world: World) -> None:
         self.world, self.is_set, self.waiting = world, False, list[Callable[[], None]]()
@@ -141,6 +153,9 @@ class Runtime:
         self.tasks.append(Task(self, work))
         return self.tasks[-1]
 
+    def spawn_later(self, seconds: float, work: Callable[[], Coroutine[Any, Any, None]], name: str) -> LateTask:
+        return LateTask(self.world, seconds / self.speed, lambda: self.spawn(work()))
+
     def call_later(self, seconds: float, action: Callable[[], None]) -> None:
         self.world.after(seconds, action)
 
@@ -205,10 +220,18 @@ def failure(code: int, message: str) -> JSON:
     return {"code": code, "message": message}
 
 
-class Model:
-    """Keys, leases, one exclusive lock and request IDs. Members 1 to 3 share them, and 0 stands for a lost link."""
+def fields(message: bytes) -> dict[int, bytes]:
+    """Of a Protocol Buffers message with only short fields of bytes."""
+    return {message[0] >> 3: message[2 : 2 + message[1]], **fields(message[2 + message[1] :])} if message else {}
 
-    def __init__(self, world: World) -> None:
+
+class Model:
+    """Keys, leases, one exclusive queue and request IDs. Members 1 to 3 share them, and 0 stands for a lost link."""
+
+    def __init__(self, world: World, has_take: bool = True) -> None:
+        self.has_take, self.requests = has_take, list[str]()
+        #: The tokens whose lock delay has begun, and further fields for the responses of Describe.
+        self.delayed, self.description = set[int](), JSON()
         self.world, self.faults, self.connections = world, {0: "mute", 1: "", 2: "", 3: ""}, list[Connection]()
         self.revision, self.keys, self.history = 1, dict[str, JSON](), list[JSON]()
         self.leases: dict[int, tuple[float, float]] = {}
@@ -220,6 +243,9 @@ class Model:
         self.calls_of_stranger = 0
 
     def set_fault(self, member: int, fault: str) -> None:
+        # A new leader gives each lease its full TTL.
+        for lease in list(self.leases) if all(self.faults.values()) and not fault else []:
+            self.lease_keepalive({"ID": lease})
         self.faults[member] = fault
         for connection in self.connections if fault in ("dead", "unreachable", "other cluster") else []:
             if connection.member == member:
@@ -232,6 +258,7 @@ class Model:
             connection.write(f"HTTP/1.1 {status} -\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
 
         method = path.split("/", 2)[2].removeprefix("v1/").replace("/", "_")
+        self.requests.append(method)
         is_stranger = self.faults[connection.member] == "other cluster"
         if method == "migration_status":
             reply({"header": {"cluster_id": "2" if is_stranger else "1"}})
@@ -244,11 +271,16 @@ class Model:
             self.watch(request["create_request"], connection)
         elif method == "locks_wait":
             self.wait(request["token"], reply)
+        elif method == "locks_take" and not self.has_take:
+            connection.write(b"HTTP/1.1 404 -\r\nContent-Length: 10\r\n\r\nNot Found\n")
         else:
             result = self.once(headers, lambda: getattr(self, method)(request))
-            reply(
-                failure(14, "etcdserver: request timed out") if self.faults[connection.member] == "unsure" else result
-            )
+            if self.faults[connection.member] == "unsure":
+                reply(failure(14, "etcdserver: request timed out"))
+            elif request.get("wait_milliseconds") and "token" in result:
+                self.wait_in_take(result, request["wait_milliseconds"] / 1000, reply)
+            else:
+                reply(result)
         self.notify()
 
     def notify(self) -> None:
@@ -326,7 +358,8 @@ class Model:
 
     def lease_keepalive(self, request: JSON) -> JSON:
         def expire() -> None:
-            if self.leases.get(request["ID"]) == renewed:
+            # An outage does not count against a lease.
+            if self.leases.get(request["ID"]) == renewed and not all(self.faults.values()):
                 self.lease_revoke(request)
                 self.notify()
 
@@ -338,7 +371,7 @@ class Model:
 
     def lease_revoke(self, request: JSON) -> JSON:
         for token in [token for token, lease in self.queue.items() if lease == request["ID"]]:
-            self.locks_release({"token": token})
+            self.locks_release({"token": token, "begin_delay": True})
         return {} if self.leases.pop(request["ID"], None) else failure(5, "etcdserver: requested lease not found")
 
     @staticmethod
@@ -355,6 +388,26 @@ class Model:
         self.queue[token] = request["lease"]
         return {"token": token, "held": token == next(iter(self.queue))}
 
+    def locks_take(self, request: JSON) -> JSON:
+        lease = request["lease"]
+        if request["try_only"] and self.queue and lease not in self.queue.values():
+            return failure(9, "holdfast: TAKEN: -")
+        if request["ttl_milliseconds"] and lease not in self.leases:
+            self.leases[lease] = (request["ttl_milliseconds"] / 1000, 0)
+            self.lease_keepalive({"ID": lease})
+        entry = self.locks_acquire(request)
+        return entry if "code" in entry else {**entry, "fences": [f"held/job={entry['token']}"]}
+
+    def wait_in_take(self, result: JSON, seconds: float, reply: Reply) -> None:
+        replies = [reply]
+
+        def respond(waited: JSON) -> None:
+            if replies:
+                replies.pop()(waited if "code" in waited else {**result, "held": True, **waited})
+
+        self.wait(result["token"], respond)
+        self.world.after(seconds, lambda: respond({"held": False}))
+
     def wait(self, token: int, reply: Reply) -> None:
         def listener() -> bool:
             if token in self.queue and token != next(iter(self.queue)):
@@ -365,9 +418,21 @@ class Model:
         self.listeners.append(listener)
 
     def locks_describe(self, _: JSON) -> JSON:
-        return {"places": [{"token": token, "held": place == 0} for place, token in enumerate(self.queue)]}
+        places = [{"token": token, "held": place == 0} for place, token in enumerate(self.queue)]
+        return {"places": places, **self.description}
 
     def locks_release(self, request: JSON) -> JSON:
-        if self.queue.pop(request["token"], None):
-            self.change(self.entry(request["token"]), None)
-        return {}
+        token = request["token"]
+        if token not in self.queue:
+            return failure(9, "holdfast: STALE_TOKEN: -")
+        if "transaction" in request:
+            put = fields(fields(fields(base64.b64decode(request["transaction"]))[2])[2])
+            self.change(*(base64.b64encode(put[tag]).decode() for tag in [1, 2]))
+        if request.get("begin_delay") and token == next(iter(self.queue)):
+            self.delayed.add(token)
+        lease = self.queue.pop(token)
+        self.change(self.entry(token), None)
+        return {"lease_revoked": bool(request.get("revoke_lease") and self.leases.pop(lease))}
+
+    def kv_txn(self, request: JSON) -> JSON:
+        return {"succeeded": True, **self.kv_put(request["success"][0]["request_put"])}

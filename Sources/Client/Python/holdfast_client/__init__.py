@@ -13,6 +13,7 @@ for sockets, time and tasks. `aio` and `_threads` each provide one.
 
 from ._holds import Hold, Session
 from ._keys import Condition, Delete, Event, Get, KeyValue, Listing, Put, TransactionResult
+from ._locks import HeldLock
 from ._names import Claim
 from ._partitions import Partition
 from ._routing import Member, PartitionTable
@@ -36,8 +37,8 @@ from .errors import (
 )
 
 __all__ = [
-    "AsyncClient", "Busy", "Claim", "Client", "Condition", "Conflict", "Delete", "Event", "Get", "HistoryGone", "Hold",
-    "HoldfastError", "InvalidRequest", "KeyValue", "LimitReached", "Listing", "LockLost", "Member", "Message",
-    "NotFound", "Outcome", "Partition", "PartitionTable", "PermissionDenied", "Put", "Session", "Settings",
-    "TransactionResult", "Unavailable", "fence_transaction",
+    "AsyncClient", "Busy", "Claim", "Client", "Condition", "Conflict", "Delete", "Event", "Get", "HeldLock",
+    "HistoryGone", "Hold", "HoldfastError", "InvalidRequest", "KeyValue", "LimitReached", "Listing", "LockLost",
+    "Member", "Message", "NotFound", "Outcome", "Partition", "PartitionTable", "PermissionDenied", "Put", "Session",
+    "Settings", "TransactionResult", "Unavailable", "fence_transaction",
 ]

@@ -57,6 +57,8 @@ class Call:
     silence: float = SILENCE_SECONDS
     #: The login to use while the cluster accepts it, and afterwards the one that was used.
     login: str | None = None
+    #: Whether older members lack its path. Otherwise the status 404 is from something that is no member.
+    is_new: bool = False
     request_id: str = ""
     #: When the attempt that has succeeded was sent.
     sent_at: float = 0
@@ -79,6 +81,9 @@ class _State:
     #: The writes with request IDs, and all other calls.
     writes: Turns = field(default_factory=lambda: Turns(_SEQUENCE_SPAN_MAX))
     reads: Turns = field(default_factory=Turns)
+    #: The requests for locks to which a member may respond late.
+    waiting_takes: set[object] = field(default_factory=set)
+    lacks_take_until: float = -math.inf
 
 
 class _Broken(Unavailable):
@@ -183,7 +188,7 @@ class Cluster:
         finally:
             turns.leave(sequence)
 
-    async def run_urgent(self, work: Callable[["Cluster"], Awaitable[None]], seconds: float) -> None:
+    async def run_urgent(self, work: Callable[["Cluster"], Awaitable[object]], seconds: float) -> None:
         """Runs work where the application cannot delay it. If that is another thread, it waits only for `seconds`."""
         await work(self)
 
@@ -217,6 +222,9 @@ class Cluster:
                 until = min(deadline, self.runtime.now() + silence)
                 if not await self.listen(exchange, until, call.check, probes=call.silence == math.inf):
                     raise Unavailable("no response")
+            if call.is_new and response.status == 404 and response.body.strip() == b"Not Found":
+                call.may_be_applied = was_in_doubt
+                raise _wire.unknown_method(call.path)
             message = {} if response.status == 413 else response.message()
         except ValueError as error:
             raise Unavailable(str(error)) from None
@@ -436,9 +444,13 @@ class Cluster:
 
         return await self._once(self.state, "login", deadline, check, ask) if self.configuration.user else ""
 
+    def shares_endpoint_with(self, other: "Cluster") -> bool:
+        own, others = self.configuration.endpoints, other.configuration.endpoints
+        return other is self or bool(set(map(str, own)) & set(map(str, others)))
+
     async def knows_tokens_of(self, other: "Cluster", cluster_id: str, check: Check) -> bool:
         """Whether the other client has this cluster. A restored one has a new ID, and must reject the old tokens."""
-        if other is self or set(map(str, other.configuration.endpoints)) & set(map(str, self.configuration.endpoints)):
+        if self.shares_endpoint_with(other):
             return True
         deadline = self.runtime.now() + self.configuration.timeout
 

@@ -1,19 +1,17 @@
-"""Sessions, and the scopes in which code relies on something that it holds."""
+"""What a process holds, and the leases on which that depends."""
 
 import contextlib
-import contextvars
-import copy
+import functools
 import math
 import threading
-from collections.abc import AsyncIterator, Callable, Iterator
-from typing import TypeVar
+from collections.abc import Awaitable, Callable, Iterator, Sequence
 
 from . import _wire
 from ._cluster import SILENCE_SECONDS, Call, Check, Cluster, log, seconds_left, unchecked
 from ._origin import Origin
-from ._runtime import Backoff, Cancelled, Interrupter, Task
+from ._runtime import Backoff, Cancelled, Task
 from ._wire import JSON
-from .errors import HoldfastError, LimitReached, LockLost, NotFound, Outcome, Unavailable
+from .errors import HoldfastError, LimitReached, LockLost, NotFound, PermissionDenied, Unavailable
 
 # Clocks differ in speed, and stopping takes time.
 _SAFE_PART = 0.95
@@ -25,6 +23,8 @@ RESTARTING = (LockLost, *PASSING)
 BRIEF_SECONDS = 4.0
 # For a release inside a hold that is lost. It goes on in the background.
 _RELEASE_SECONDS_MIN = 0.25
+# For so long the client tries to revoke a lease that it no longer renews.
+_CLEANUP_SECONDS = 60
 # A wait does not count the time in which the machine is suspended.
 _WAIT_SECONDS_MAX = 1.0
 _WORK_POLL_SECONDS = 0.1
@@ -57,12 +57,14 @@ class Hold:
             database.write(item, token=lock.token)
     """
 
-    def __init__(self, cluster: Cluster, name: str, parent: "Hold | None" = None, resource: str = "", token: int = 0):
+    def __init__(
+        self, cluster: Cluster, name: str, parent: "Hold | None" = None, token: int = 0, fences: Sequence[str] = ()
+    ) -> None:
         self.name = name
         #: The fencing token, which is higher than that of every earlier holder. 0 for a session.
         self.token = token
-        #: The token as the cluster and HOLDFAST_FENCE take it.
-        self.fence = f"{resource}={token}" if resource else ""
+        #: The token as HOLDFAST_FENCE takes it. With several locks there is one for each, separated by spaces.
+        self.fence, self._fences = " ".join(fences), fences
         #: Set once it is lost or released.
         self.lost: threading.Event = LossEvent(self)
         self._cluster, self._parent, self._process = cluster, parent, cluster.runtime.process()
@@ -143,77 +145,199 @@ def check_of(*holds: Hold) -> Check:
     return check
 
 
-def release_seconds(around: Check) -> float:
-    """How long the holds around a block let it wait for its release."""
-    return max(seconds_left(around), _RELEASE_SECONDS_MIN)
-
-
 class Session(Hold):
-    """A lease that the client renews. Its keys and locks go with it."""
+    """A lease that the client renews, until it is first in doubt. Its keys and locks go with it."""
 
-    def __init__(self, cluster: Cluster, lease: int, ttl: float) -> None:
-        super().__init__(cluster, f"session {lease:x}")
-        self.lease, self.ttl = lease, ttl
+    def __init__(self, lease: "Lease") -> None:
+        super().__init__(lease._cluster, lease.name)
+        self.lease, self.ttl, self._lease = lease.id, lease.ttl, lease
+        self._deadline, self._cluster_id = lease._deadline, lease._cluster_id
+
+    def _why_late(self) -> str:
+        return self._lease.why_late()
+
+
+class Lease:
+    """It is renewed until it is stopped or gone, also while it is in doubt. Work needs a session from `confirmed`."""
+
+    def __init__(self, cluster: Cluster, ttl: float) -> None:
+        if not 0.1 <= ttl <= 1e9:
+            raise ValueError("ttl must be at least 0.1 seconds, and at most 10^9")
+        self._cluster, self._runtime, self._process = cluster, cluster.runtime, cluster.runtime.process()
+        # With an ID of its own choice, the client can revoke a lease whose grant has had no response.
+        self.id = 1 << 62 | int(self._runtime.random() * 2**31) << 31 | int(self._runtime.random() * 2**31)
+        self.ttl, self.is_granted = ttl, False
+        self.session: Session | None = None
         #: The locks and elections in which it has an entry, or may have.
-        self._resources: dict[str, object] = {}
+        self.entries: dict[str, object] = {}
+        self._deadline, self._deadline_lock = -math.inf, threading.Lock()
+        self._cluster_id, self._trouble, self._end = "", "", ""
         self._keeper: Task | None = None
-        self._trouble, self._is_gone = "", False
         self._login: str | None = None
         self._renewal: Call | None = None
 
-    def _why_late(self) -> str:
-        if self._is_gone:
-            return "its lease has expired, or was revoked"
+    @property
+    def name(self) -> str:
+        return f"session {self.id:x}"
+
+    def check(self) -> float:
+        """Raises LockLost once it is not renewed any more."""
+        if self._end or self._runtime.process() != self._process:
+            raise LockLost(f"{self.name} is lost: {self._end or 'it belongs to the process before the fork'}")
+        return math.inf
+
+    def why_late(self) -> str:
         trouble = (self._renewal.trouble if self._renewal else "") or self._trouble
-        return f"its lease was not renewed in time: {trouble or 'the cluster is slow, or this process was paused'}"
+        trouble = trouble or "the cluster is slow, or this process was paused"
+        return self._end or f"its lease was not renewed in time: {trouble}"
+
+    async def grant(self, check: Check) -> None:
+        grant = Call("/v3/lease/grant", {"TTL": math.ceil(self.ttl)}, is_write=True, check=check)
+        grant.headers = [f"Holdfast-Lease-Ttl-Milliseconds: {math.ceil(self.ttl * 1000)}"] if self.ttl % 1 else []
+        began = self._runtime.now()
+        response = await self._cluster.call(grant)
+        self.id = int(response["ID"])
+        self.begin(began, grant, response)
+
+    def begin(self, began: float, grant: Call, response: JSON) -> None:
+        """It counts from the first attempt, which may be the one that has granted it."""
+        self.is_granted, self._cluster_id = True, _wire.cluster_id(response)
+        self._renewed(began, grant.login)
+        self._keeper = self._runtime.spawn_later(self._due() - self._runtime.now(), self._keep, f"holdfast {self.name}")
+
+    async def confirmed(self, check: Check, until: float = math.inf) -> Session:
+        """A new session, once more than half of the TTL is certain to be left."""
+        backoff = Backoff(self._runtime)
+        while True:
+            seconds = min(self.check(), check())
+            with self._deadline_lock:
+                if self._deadline - self._runtime.now() > self.ttl / 2:
+                    self.session = Session(self)
+                    return self.session
+            if self._runtime.now() >= until:
+                raise Unavailable(f"{self.name} is in doubt: {self.why_late()}")
+            if not await self._renew(self._cluster, min(until, self._runtime.now() + self.ttl / 2), check):
+                await backoff.pause(min(seconds, check()))
+
+    def suspend(self) -> None:
+        """Ends the session. The renewals go on, and the next session needs a new one."""
+        self._deadline = -math.inf
+        if self.session:
+            self.session._lose("it has ended", is_expected=True)
+
+    def stop(self, reason: str = "") -> None:
+        self._end = self._end or reason or "it has ended"
+        if self.session:
+            self.session._lose(self._end, is_expected=not reason)
+        if self._keeper:
+            self._keeper.cancel()
+
+    async def revoke(self, deadline: float) -> None:
+        self.stop()
+        if self.is_granted:
+            request = Call("/v3/lease/revoke", {"ID": self.id}, is_write=True, takes_id=False, deadline=deadline)
+            request.login = self._login
+            with contextlib.suppress(NotFound):
+                await self._cluster.call(request)
+
+    async def clean_up(
+        self, title: str, hold: Hold | None, around: Check, step: Callable[[float], Awaitable[None]]
+    ) -> None:
+        """Runs the last requests for a hold, after its work. In an outage the caller waits only briefly for them."""
+        runtime = self._runtime
+
+        async def later() -> None:
+            if hold:
+                await hold._await_work()
+            while True:
+                try:
+                    return await step(runtime.now() + _CLEANUP_SECONDS)
+                except HoldfastError as error:
+                    if self._end or not isinstance(error, PASSING):
+                        # Otherwise its entry would block others for as long as the lease is renewed.
+                        return self.stop(f"the {title} cannot be released: {error.message}")
+                await runtime.signal().wait(SILENCE_SECONDS)
+
+        if runtime.process() != self._process:
+            return
+        is_done = False
+        try:
+            if not (hold and hold._has_work()):
+                seconds = min(self.ttl / 2, self._cluster.configuration.timeout, BRIEF_SECONDS)
+                await step(runtime.now() + min(seconds, max(seconds_left(around), _RELEASE_SECONDS_MIN)))
+                is_done = True
+        except HoldfastError as error:
+            log.info("cannot release the %s now: %r", title, error)
+        finally:
+            if not is_done:
+                runtime.spawn(later(), f"holdfast {title}")
 
     def _renewed(self, sent_at: float, login: str | None) -> None:
-        """The lease lasts for its TTL from when the request was sent."""
-        self._deadline, self._trouble, self._renewal = sent_at + _SAFE_PART * self.ttl, "", None
-        self._login = login
+        """The lease lasts for its TTL from when the request was sent. A session that was in doubt stays lost."""
+        with self._deadline_lock:
+            self._deadline = max(self._deadline, sent_at + _SAFE_PART * self.ttl)
+            if self.session and self.session.valid:
+                self.session._deadline = self._deadline
+        self._trouble, self._renewal, self._login = "", None, login
 
-    async def _renew(self, cluster: Cluster) -> None:
+    async def _renew(self, cluster: Cluster, deadline: float, check: Check = unchecked) -> bool:
         """It may run outside the event loop, so it leaves the report of a loss to `_keep`."""
-        renewal = Call("/v3/lease/keepalive", {"ID": self.lease}, check=check_of(self), login=self._login)
-        renewal.deadline, renewal.silence = self._deadline, min(self.ttl / 6, SILENCE_SECONDS)
-        self._renewal = renewal
+        renewal = self._renewal = Call("/v3/lease/keepalive", {"ID": self.id}, login=self._login, deadline=deadline)
+        renewal.check, renewal.silence = lambda: min(self.check(), check()), min(self.ttl / 6, SILENCE_SECONDS)
         try:
             response = await cluster.call(renewal)
+            if "result" not in response:
+                raise _wire.error(response.get("error", {}))
         except HoldfastError as error:
             self._trouble = self._trouble if isinstance(error, LockLost) else error.message
-            return
-        if "result" not in response:
-            self._trouble = _wire.error(response.get("error", {})).message
-        elif _wire.number(response["result"], "TTL") <= 0:
-            self._is_gone, self._deadline = True, renewal.sent_at
-        elif self.valid:
+            if isinstance(error, PermissionDenied) and self._runtime.now() + self.ttl / 10 >= self._deadline:
+                self._end = self.why_late()
+            return False
+        if _wire.number(response["result"], "TTL") > 0:
             self._renewed(renewal.sent_at, renewal.login)
+            return True
+        self._end = self._end or "its lease has expired, or was revoked"
+        if self.session:
+            self.session._deadline = renewal.sent_at
+        return False
 
-    async def _keep_while(self, is_needed: Callable[[], bool], poll_seconds: float) -> None:
-        runtime, due = self._cluster.runtime, math.inf
-        while self.valid and is_needed():
-            due = min(due, max(self._deadline - 0.6 * self.ttl, runtime.now() + self.ttl / 20), self._deadline)
-            left = due - runtime.now()
-            await runtime.signal().wait(min(left, poll_seconds))
-            if self.valid and left <= poll_seconds:
-                await self._cluster.run_urgent(self._renew, self._deadline - runtime.now())
-                due = math.inf
+    def _due(self) -> float:
+        now = self._runtime.now()
+        due = max(self._deadline - 0.6 * self.ttl, now + min(self.ttl / 20, SILENCE_SECONDS))
+        return min(due, self._deadline) if now < self._deadline else due
+
+    async def _keep_while(self, is_needed: Callable[[], bool], poll_seconds: float, due: float) -> None:
+        runtime = self._runtime
+        while is_needed() and seconds_left(self.check):
+            if (left := due - runtime.now()) > 0:
+                await runtime.signal().wait(min(left, poll_seconds))
+            self._report_loss()
+            if left <= poll_seconds and seconds_left(self.check):
+                # It ends in time to report the loss of a session, also of one that begins meanwhile.
+                until = self._deadline if runtime.now() < self._deadline else runtime.now() + self.ttl / 2
+                await self._cluster.run_urgent(functools.partial(self._renew, deadline=until), until - runtime.now())
+                self._report_loss()
+                due = self._due()
+
+    def _report_loss(self) -> None:
+        if (session := self.session) and (reason := session._why_lost() or self._end):
+            session._lose(reason)
 
     async def _keep(self) -> None:
-        runtime = self._cluster.runtime
         try:
-            await self._keep_while(lambda: True, math.inf)
+            await self._keep_while(lambda: True, math.inf, -math.inf)
         except Cancelled:
             # The end of `asyncio.run` waits for the work.
             with contextlib.suppress(Cancelled):
-                await self._keep_while(self._has_work, _WORK_POLL_SECONDS)
+                await self._keep_while(lambda: bool(self.session and self.session._has_work()), _WORK_POLL_SECONDS, 0)
             # Not at once: asyncio cancels all tasks at its end, and the application's must stay cancelled.
-            if not self._reason:
-                runtime.call_later(self._deadline - runtime.now(), lambda: self._lose("its renewals were cancelled"))
+            if not self._end:
+                seconds = max(self._deadline - self._runtime.now(), 0)
+                self._runtime.call_later(seconds, lambda: self.stop("its renewals were cancelled"))
             raise
         except Exception as error:
-            self._lose(f"its renewals have failed: {error!r}")
-        self._lose(self._why_lost())
+            self.stop(f"its renewals have failed: {error!r}")
+        self._report_loss()
 
 
 @contextlib.contextmanager
@@ -227,242 +351,3 @@ def relying_on(*holds: Hold) -> Iterator[None]:
                 each._work[key] = until
                 entries.callback(each._work.pop, key)
         yield
-
-
-SCOPE = contextvars.ContextVar[tuple[Hold, ...]]("holdfast_scope", default=())
-#: The application's open blocks in this process.
-_BLOCKS: dict[Hold, Interrupter] = {}
-_Client = TypeVar("_Client", bound="Sessions")
-
-
-def _leaves(error: BaseException) -> list[BaseException]:
-    """The errors in an exception group, which Python 3.10 has only as a package."""
-    if type(error).__name__ != "ExceptionGroup":
-        return [error]
-    return [leaf for inner in getattr(error, "exceptions", ()) for leaf in _leaves(inner)] or [error]
-
-
-def _has_ended_here(hold: Hold) -> bool:
-    """Whether this context has entered its block, and is past it: the block has ended, or the pool's job has."""
-    origin = hold._origin
-    return origin is not None and (hold._has_left_block or origin.has_ended()) and origin.is_this_context()
-
-
-class Sessions:
-    """The part of the client on which the others build."""
-
-    def __init__(self, cluster: Cluster) -> None:
-        self._cluster, self._runtime = cluster, cluster.runtime
-        self._bound: tuple[Hold, ...] = ()
-
-    def under(self: _Client, hold: Hold) -> _Client:
-        """A client whose writes depend on `hold` in any thread. New threads do not inherit the scope of a lock.
-
-        pool.submit(holdfast.under(lock).put, "jobs/last", "today")
-        """
-        client = copy.copy(self)
-        client._bound = (*self._bound, hold)
-        return client
-
-    def _holds(self) -> list[Hold]:
-        """The child of a fork forgets the scopes of its parent."""
-        if any(map(_has_ended_here, SCOPE.get())):
-            SCOPE.set(tuple(hold for hold in SCOPE.get() if not _has_ended_here(hold)))
-        scope = list(SCOPE.get())
-        scope += [hold for hold in _BLOCKS.copy() if hold._origin and hold._origin.is_this_generator()]
-        return list(dict.fromkeys([*self._bound, *(hold for hold in scope if not hold._is_inherited)]))
-
-    def _orphans(self) -> list[Hold]:
-        """The open blocks that have outlived the task or thread that entered them. Any write may come from one."""
-        if any(hold.fence for hold in self._bound):
-            return []
-        return [
-            hold
-            for hold, entered in _BLOCKS.copy().items()
-            if hold.fence and not hold._is_inherited
-            if entered.has_task_ended() or (hold._origin and hold._origin.has_ended())
-            # Last, because a thread can leave its block and end while this one looks.
-            if not hold._has_left_block
-        ]
-
-    def _is_free_of(self, hold: Hold) -> bool:
-        """Whether its block has ended without a loss, and this code does not depend on it beyond the block."""
-        return hold._was_valid_at_exit and hold not in self._holds()
-
-    def _check(self, *others: Hold) -> Check:
-        return self._check_needed([*others, *self._holds()])
-
-    def _check_of_reader(self) -> Check:
-        """A watch or subscription may be read in a block that began after it."""
-        opened = self._check()
-        return lambda: min(opened(), self._check()())
-
-    def _check_needed(self, holds: list[Hold]) -> Check:
-        return lambda: check_of(*(hold for hold in holds if not self._is_free_of(hold)))()
-
-    def _may_write_again(self, error: LockLost, holds: list[Hold]) -> bool:
-        """Another task may have ended a block while a write with its token was on the way."""
-        return error.outcome is Outcome.NOT_APPLIED and any(map(self._is_free_of, holds))
-
-    async def _write_call(self, path: str, message: JSON, *others: Hold) -> Call:
-        """Another cluster does not know a token, so only the deadline of its lock applies there."""
-        check = self._check(*others)
-        own = [
-            hold.fence
-            for hold in dict.fromkeys([*self._holds(), *others])
-            if hold.fence and await self._cluster.knows_tokens_of(hold._cluster, hold._cluster_id, check)
-        ]
-        headers = [f"Holdfast-Fence: {fence}" for fence in (*self._cluster.configuration.fences, *own)]
-        return Call(path, message, is_write=True, headers=headers, check=check)
-
-    async def _write(self, path: str, message: JSON, takes_id: bool = True) -> JSON:
-        while True:
-            holds = [*self._holds(), *self._orphans()]
-            try:
-                call = await self._write_call(path, message, *holds)
-                call.takes_id = takes_id
-                return await self._cluster.call(call)
-            except NotFound as error:
-                is_in_session = any(isinstance(hold, Session) for hold in holds)
-                if not (is_in_session and error._class == "give-up/lease"):
-                    raise
-                raise LockLost(f"the session of this write is lost: {error.message}", error.outcome) from None
-            except LockLost as error:
-                if not self._may_write_again(error, holds):
-                    raise
-
-    async def _read(self, path: str, message: JSON, check: Check = unchecked) -> JSON:
-        return await self._cluster.call(Call(path, message, check=check))
-
-    def _until(self, seconds: float | None) -> float:
-        return math.inf if seconds is None else self._runtime.now() + seconds
-
-    @contextlib.asynccontextmanager
-    async def session(self, ttl: float = 10) -> AsyncIterator[Session]:
-        """Renews a lease during the block, and revokes it afterwards. Raises LockLost if it ends before.
-
-            with holdfast.session() as session:
-                holdfast.put("services/web/one", "10.0.0.7:8080", session=session)
-                serve(until=session.lost)
-
-        `ttl` is the time in seconds after which others go on when this process has failed.
-        """
-        around = self._check_needed([hold for hold in self._holds() if not hold._has_left_block])
-        async with self._session(ttl, around) as session, self._inside(session):
-            yield session
-
-    @contextlib.asynccontextmanager
-    async def _session(self, ttl: float, around: Check) -> AsyncIterator[Session]:
-        if not 0.1 <= ttl <= 1e9:
-            raise ValueError("ttl must be at least 0.1 seconds, and at most 10^9")
-        session = await self._grant(ttl, around)
-        try:
-            session._keeper = self._runtime.spawn(session._keep(), f"holdfast {session.name}")
-            yield session
-        finally:
-            if session.valid and session._has_work():
-                self._runtime.spawn(self._revoke_after_work(session), f"holdfast {session.name}")
-            elif not session._is_inherited:
-                await self._revoke(session, release_seconds(around))
-
-    async def _grant(self, ttl: float, check: Check) -> Session:
-        for _ in range(3):
-            grant = Call("/v3/lease/grant", {"TTL": math.ceil(ttl)}, is_write=True, check=check)
-            grant.headers = [f"Holdfast-Lease-Ttl-Milliseconds: {math.ceil(ttl * 1000)}"] if ttl % 1 else []
-            # An earlier attempt than the one that gets the response may have begun the lease.
-            began = self._runtime.now()
-            response = await self._cluster.call(grant)
-            session = Session(self._cluster, int(response["ID"]), ttl)
-            session._cluster_id = _wire.cluster_id(response)
-            session._renewed(began, grant.login)
-            if session._deadline - self._runtime.now() > ttl / 2:
-                return session
-        raise Unavailable("each lease had used up half of its TTL when it was granted")
-
-    async def _revoke_after_work(self, session: Session) -> None:
-        await session._await_work()
-        await self._revoke(session)
-
-    async def _revoke(self, session: Session, at_most: float = math.inf) -> None:
-        """In an outage the caller waits only briefly. Waiters should not have to wait for the TTL after it."""
-        session._lose("it has ended", is_expected=True)
-        if session._keeper:
-            session._keeper.cancel()
-
-        async def revoke(seconds: float) -> None:
-            request = Call("/v3/lease/revoke", {"ID": session.lease}, is_write=True, deadline=self._until(seconds))
-            request.takes_id, request.login = False, session._login
-            with contextlib.suppress(NotFound):
-                await self._cluster.call(request)
-
-        async def revoke_later() -> None:
-            with contextlib.suppress(HoldfastError):
-                await revoke(60)
-
-        try:
-            await revoke(min(session.ttl / 2, self._cluster.configuration.timeout, BRIEF_SECONDS, at_most))
-        except (HoldfastError, Cancelled) as error:
-            log.info("cannot revoke %s now: %r", session.name, error)
-            self._runtime.spawn(revoke_later(), f"holdfast {session.name}")
-            if isinstance(error, Cancelled):
-                raise
-
-    @contextlib.asynccontextmanager
-    async def _inside(self, hold: Hold, can_move: bool = True) -> AsyncIterator[None]:
-        """Writes in the block carry the token. A loss cancels it if the runtime can, and leaving it then raises."""
-
-        def leave_scope() -> None:
-            SCOPE.set(tuple(other for other in SCOPE.get() if other is not hold))
-
-        interrupter = self._runtime.interrupter()
-        hold._origin = Origin()
-        try:
-            hold._listeners.append(interrupter.fire)
-            SCOPE.set((*SCOPE.get(), hold))
-            if can_move:
-                _BLOCKS[hold] = interrupter
-            hold.check()
-            yield
-        except Cancelled as error:
-            if not interrupter.end(error):
-                raise
-            try:
-                hold.check()
-            except LockLost as loss:
-                # The cancellation may have interrupted a write.
-                loss.outcome = Outcome.UNKNOWN
-                raise loss from None
-        except SystemExit as error:
-            if not error.code and not hold._is_inherited:
-                hold.check()
-            raise
-        except GeneratorExit as error:
-            # The loss has cancelled the task that reads a generator with this block, and that task now closes it.
-            if not (hold._origin.is_this_context() and interrupter.end(error)):
-                raise
-        except Exception as error:
-            # A TaskGroup wraps the errors after which a service starts again.
-            leaves = _leaves(error)
-            passing = [leaf for leaf in leaves if isinstance(leaf, RESTARTING) and leaf is not error]
-            if len(passing) < len(leaves):
-                raise
-            raise max(passing, key=lambda leaf: leaf.outcome is Outcome.UNKNOWN) from error
-        finally:
-            interrupter.end()
-            _BLOCKS.pop(hold, None)
-            hold._has_left_block, hold._was_valid_at_exit = True, hold.valid
-            leave_scope()
-            # Another task may end the block, as when asyncio closes an abandoned generator.
-            interrupter.run_in_context(leave_scope)
-        if not hold._is_inherited:
-            hold.check()
-
-    async def _persist(self, what: str, check: Check, path: str, message: JSON, is_write: bool = False) -> JSON:
-        """Repeats a call through outages, until the check raises. It carries no fencing token."""
-        backoff = Backoff(self._runtime)
-        while True:
-            try:
-                return await self._cluster.call(Call(path, message, is_write, check=check))
-            except PASSING as error:
-                log.info("%s: retrying after: %s", what, error.message)
-                await backoff.pause(check())

@@ -9,7 +9,8 @@ from typing import Generic, TypeVar
 
 from . import _wire
 from ._cluster import Call, Check, Cluster
-from ._holds import Session, Sessions
+from ._holds import Session
+from ._scopes import Sessions
 from ._streams import Stream
 from ._turns import end_lasting
 from ._wire import JSON, Bytes
@@ -99,6 +100,10 @@ class Put:
         lease = {"lease": self.session.lease} if self.session else {}
         return {"request_put": {"key": _wire.encode(self.key), "value": _wire.encode(self.value), **lease}}
 
+    def _encoded(self) -> bytes:
+        lease = _wire.field(3, self.session.lease) if self.session else b""
+        return _wire.field(2, _wire.field(1, self.key) + _wire.field(2, self.value) + lease)
+
 
 @dataclass(frozen=True)
 class Delete:
@@ -107,6 +112,10 @@ class Delete:
 
     def _message(self) -> JSON:
         return {"request_delete_range": _wire.key_range(self.key, self.prefix)}
+
+    def _encoded(self) -> bytes:
+        keys = _wire.key_range(self.key, self.prefix)
+        return _wire.field(3, _wire.field(1, _wire.data(keys, "key")) + _wire.field(2, _wire.data(keys, "range_end")))
 
 
 @dataclass(frozen=True)

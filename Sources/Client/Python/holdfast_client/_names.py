@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from . import _wire
-from ._holds import Sessions
+from ._scopes import Sessions
 from ._wire import JSON, Bytes
 from .errors import Conflict, NotFound
 

@@ -8,10 +8,11 @@ from collections.abc import Awaitable, Callable, Mapping
 
 from . import _wire
 from ._cluster import Call, Check, Cluster, log, seconds_left
-from ._holds import PASSING, RESTARTING, SCOPE, Hold, LossEvent, Session, check_of, relying_on
+from ._holds import PASSING, RESTARTING, Hold, Lease, LossEvent, Session, check_of, relying_on
 from ._keys import Keys, _Watch
 from ._routing import PartitionTable
 from ._runtime import Backoff, Cancelled, Interrupter
+from ._scopes import SCOPE
 from ._wire import JSON, Bytes
 from .errors import Conflict, HistoryGone, HoldfastError, LockLost, NotFound, Outcome, Unavailable
 
@@ -26,8 +27,9 @@ class Partition(Hold):
     """A partition that this member owns. Its token is its epoch."""
 
     def __init__(self, cluster: Cluster, session: Session, group: str, number: int, table: PartitionTable) -> None:
-        resource = f"partition/{_wire.escape(group)}/{number}"
-        super().__init__(cluster, f"partition {number} of {group}", session, resource, table._assignments[number].epoch)
+        epoch = table._assignments[number].epoch
+        fence = f"partition/{_wire.escape(group)}/{number}={epoch}"
+        super().__init__(cluster, f"partition {number} of {group}", session, epoch, [fence])
         self.number = number
         #: Set when the work has to return: the partition is to move, or is lost. Its writes count until the loss.
         self.stopped: threading.Event = LossEvent(self)
@@ -112,6 +114,8 @@ class _Member:
         self._table: PartitionTable | None = None
         self._failure: BaseException | None = None
         self._running: dict[int, Partition] = {}
+        #: The epoch in which work on each partition last began, also in earlier sessions of its lease.
+        self.begun: dict[int, int] = {}
         #: The epoch in which each partition was last released. The table shows that later.
         self._released: dict[int, int] = {}
         self._reported_at, self._are_all_cancelled = -math.inf, False
@@ -217,20 +221,19 @@ class _Member:
         releases: dict[int, int] = {}
         for number, assignment in table._assignments.items():
             is_own, partition = assignment.owner == self._number, self._running.get(number)
-            was_stopped = False
             if partition:
                 if assignment.is_recalled or not is_own or assignment.epoch != partition.token:
                     partition._stop(self._grace)
                 if not partition.stopped.is_set() or not partition._has_ended:
                     continue
-                # The cluster may have withdrawn the recall, but work that has stopped does not go on.
-                was_stopped = assignment.epoch == partition.token
                 self._running.pop(number)._lose("it was released", is_expected=True)
             if not is_own or self._released.get(number) == assignment.epoch:
                 continue
-            if assignment.is_recalled or was_stopped:
+            # Work that has stopped needs a new epoch: after an outage, or if the cluster has withdrawn the recall.
+            if assignment.is_recalled or self.begun.get(number) == assignment.epoch:
                 releases[number] = self._released[number] = assignment.epoch
             else:
+                self.begun[number] = assignment.epoch
                 self._start(Partition(self._client._cluster, self._session, self._group, number, table))
         if releases:
             request = {
@@ -285,13 +288,8 @@ class _Member:
                 partition._has_ended = True
                 self._wake.set()
 
-        self._running[partition.number], working = partition, work()
-        try:
-            self._client._runtime.spawn(working, f"holdfast {partition.name}")
-        except RuntimeError:
-            # No thread can start.
-            working.close()
-            raise
+        self._running[partition.number] = partition
+        self._client._runtime.spawn(work(), f"holdfast {partition.name}")
 
     async def _report(self) -> None:
         client = self._client
@@ -352,8 +350,8 @@ class Partitions(Keys):
             holdfast.join("orders", "worker-1", work)
 
         Each partition has a thread or task. When it has to move, `stopped` is set; the next owner begins after `work`
-        has returned. The member joins again after an outage. While another member has the name it waits, and then
-        gets that one's partitions.
+        has returned. An outage stops the work, and the member keeps its partitions. While another member has the name
+        it waits, and then gets that one's partitions.
 
         grace: only for asyncio. A task that has not returned so many seconds after `stopped` is cancelled.
         """
@@ -377,16 +375,37 @@ class Partitions(Keys):
                 raise Unavailable("the member was stopped before it had joined")
             return check()
 
+        def check_of_resumption() -> float:
+            if stop.is_set():
+                raise LockLost("the member is leaving")
+            _check_open(self._holds())
+            return check()
+
+        async def serve(lease: Lease, number: int) -> None:
+            """In one session after the other, for as long as the lease and the member exist."""
+            nonlocal joined, errors
+            begun: dict[int, int] = {}
+            while True:
+                session = await lease.confirmed(check_of_resumption)
+                joined = _Member(self, session, group, name, number, work, grace)
+                joined.begun, errors = begun, joined.errors
+                try:
+                    return await joined.run(stop)
+                except RESTARTING as error:
+                    if (session.valid and not errors) or not all(isinstance(each, RESTARTING) for each in errors):
+                        raise
+                    lease.suspend()
+                    seconds = min(lease.check(), check_of_resumption())
+                    log.warning("resuming in group %s after: %s", group, error.message)
+                await backoff.pause(seconds)
+
         while not stop.is_set():
             check()
             _check_open(self._holds())
             joined = None
             try:
-                async with self._session(ttl, check_until_stop) as session:
-                    number = await self._join({"group": group, "member": member, "lease": session.lease})
-                    joined = _Member(self, session, group, name, number, work, grace)
-                    errors = joined.errors
-                    await joined.run(stop)
+                async with self._lease(ttl, check_until_stop) as lease:
+                    await serve(lease, await self._join({"group": group, "member": member, "lease": lease.id}))
             except RESTARTING as error:
                 # Before the member has joined, only a token of the parent process can be stale.
                 if isinstance(error, LockLost) and error.code and not joined and self._cluster.configuration.fences:

@@ -74,6 +74,9 @@ class Runtime(Protocol):
     def spawn(self, work: Coroutine[Any, Any, None], name: str) -> Task:
         """The task inherits no context variables."""
 
+    def spawn_later(self, seconds: float, work: Callable[[], Coroutine[Any, Any, None]], name: str) -> Task:
+        """It costs no thread or task if it is cancelled before it is due."""
+
     def call_later(self, seconds: float, action: Callable[[], None]) -> None:
         """No cancellation of tasks prevents it."""
 

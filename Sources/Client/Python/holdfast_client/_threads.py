@@ -3,12 +3,16 @@
 import asyncio
 import contextlib
 import contextvars
+import functools
+import logging
+import math
 import os
 import random
 import socket
 import ssl
 import sys
 import threading
+import time
 import types
 from collections.abc import Awaitable, Callable, Coroutine
 from typing import Any, TypeVar
@@ -18,6 +22,8 @@ from ._runtime import Cancelled, clock, is_readable, keep_alive
 _Result = TypeVar("_Result")
 # The longest wait that all systems accept.
 _WAIT_SECONDS_MAX = 86_400
+# The timer looks at all its tasks in each turn, so it makes at most 100 turns in a second.
+_TIMER_TURN_SECONDS, _TIMER_IDLE_SECONDS, _TIMER_RETRY_SECONDS = 0.01, 1.0, 0.1
 
 
 def run_blocking(work: Awaitable[_Result]) -> _Result:
@@ -39,13 +45,15 @@ class _Task:
 
     def __init__(self) -> None:
         self._lock, self._is_cancelled = threading.Lock(), False
+        #: Ends its current wait, or the wait for its start.
         self._wake: Callable[[], object] | None = None
 
     def cancel(self) -> None:
         with self._lock:
             self._is_cancelled = True
-            if self._wake:
-                self._wake()
+            wake, self._wake = self._wake, None
+            if wake:
+                wake()
 
     def wait(self, block: Callable[[], _Result], wake: Callable[[], object]) -> _Result:
         self._waits_for(wake)
@@ -139,6 +147,65 @@ class _Interrupter:
         return False
 
 
+def _start(task: _Task, work: Coroutine[Any, Any, None], name: str) -> None:
+    def run() -> None:
+        _TASK.set(task)
+        with contextlib.suppress(Cancelled):
+            run_blocking(work)
+
+    # Before Python 3.12 the start of a thread would wait for ever.
+    if sys.is_finalizing():
+        return work.close()
+    try:
+        threading.Thread(target=contextvars.Context().run, args=[run], name=name, daemon=True).start()
+    except RuntimeError:
+        work.close()
+        raise
+
+
+class _Timer:
+    """One thread that starts tasks when they are due. It ends when it has had none for a second."""
+
+    def __init__(self) -> None:
+        self._tasks: dict[_Task, tuple[float, Callable[[], Coroutine[Any, Any, None]], str]] = {}
+        self._running, self._wake, self._wakes_at = threading.Lock(), threading.Event(), math.inf
+
+    def add(self, seconds: float, work: Callable[[], Coroutine[Any, Any, None]], name: str) -> _Task:
+        task, due = _Task(), time.monotonic() + seconds
+        task._wake = functools.partial(self._tasks.pop, task, None)
+        self._tasks[task] = due, work, name
+        if self._running.acquire(blocking=False):
+            try:
+                _start(_Task(), self._run(os.getpid()), "holdfast timer")
+            except RuntimeError:
+                self._running.release()
+                task.cancel()
+                raise
+        elif due < self._wakes_at:
+            self._wake.set()
+        return task
+
+    async def _run(self, process: int) -> None:
+        # Under gevent it would survive a fork.
+        while process == os.getpid():
+            self._wakes_at = math.inf
+            self._wake.clear()
+            now, tasks = time.monotonic(), self._tasks.copy()
+            for task, (due, work, name) in tasks.items():
+                if due <= now and self._tasks.pop(task, None) is not None:
+                    try:
+                        _start(task, work(), name)
+                    except RuntimeError as error:
+                        logging.getLogger("holdfast_client").info("cannot start %s yet: %s", name, error)
+                        self._tasks[task] = now + _TIMER_RETRY_SECONDS, work, name
+            self._wakes_at = min([now + _TIMER_IDLE_SECONDS, *(due for due, _, _ in tasks.values())])
+            time.sleep(_TIMER_TURN_SECONDS)
+            if not self._wake.wait(self._wakes_at - time.monotonic()) and not tasks:
+                self._running.release()
+                if not (self._tasks and self._running.acquire(blocking=False)):
+                    return
+
+
 class ThreadRuntime:
     now = staticmethod(clock)
     random = staticmethod(random.SystemRandom().random)
@@ -146,6 +213,10 @@ class ThreadRuntime:
     local = types.SimpleNamespace
     signal = _Signal
     interrupter = _Interrupter
+
+    def __init__(self) -> None:
+        #: By process.
+        self._timers: dict[int, _Timer] = {}
 
     async def connect(self, host: str, port: int, tls: ssl.SSLContext | None, seconds: float) -> _Connection:
         connected = socket.create_connection((host, port), min(seconds, _WAIT_SECONDS_MAX))
@@ -159,16 +230,9 @@ class ThreadRuntime:
         timer.start()
 
     def spawn(self, work: Coroutine[Any, Any, None], name: str) -> _Task:
-        task = _Task()
-        # Before Python 3.12 the start of a thread would wait for ever.
-        if sys.is_finalizing():
-            work.close()
-            return task
-
-        def run() -> None:
-            _TASK.set(task)
-            with contextlib.suppress(Cancelled):
-                run_blocking(work)
-
-        threading.Thread(target=contextvars.Context().run, args=[run], name=name, daemon=True).start()
+        _start(task := _Task(), work, name)
         return task
+
+    def spawn_later(self, seconds: float, work: Callable[[], Coroutine[Any, Any, None]], name: str) -> _Task:
+        timer = self._timers.get(os.getpid()) or self._timers.setdefault(os.getpid(), _Timer())
+        return timer.add(seconds, work, name)

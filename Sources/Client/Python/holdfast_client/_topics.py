@@ -9,9 +9,9 @@ from typing import Literal
 
 from . import _wire
 from ._cluster import SILENCE_SECONDS, Call, Check, Cluster, log
-from ._holds import PASSING, Hold
+from ._holds import PASSING
 from ._keys import Reader
-from ._locks import Locks
+from ._locks import HeldLock, Locks
 from ._runtime import Backoff
 from ._wire import JSON, Bytes
 from .errors import Conflict, HistoryGone, LockLost
@@ -51,7 +51,7 @@ class _Subscription(Reader[Message]):
 class Consumer(_Subscription):
     """Asking for the next message commits the one before it."""
 
-    def __init__(self, client: "Topics", topic: str, name: str, lock: Hold) -> None:
+    def __init__(self, client: "Topics", topic: str, name: str, lock: HeldLock) -> None:
         self._client, self._name = client.under(lock), name
         super().__init__(client._cluster, topic, 0, self._client._check_of_reader())
         #: Has the fencing token.

@@ -4,6 +4,7 @@ import base64
 import fnmatch
 import json
 import re
+from collections.abc import Iterable
 from typing import Any
 
 from . import errors
@@ -62,14 +63,24 @@ def escape(name: str) -> str:
     return text.replace(",", "%2c") if "=" in text else text
 
 
+def field(tag: int, value: Bytes | int) -> bytes:
+    """A field of a Protocol Buffers message, with a tag below 16."""
+    content = b"" if isinstance(value, int) else to_bytes(value)
+    head, rest = ([tag << 3], value) if isinstance(value, int) else ([tag << 3 | 2], len(content))
+    while rest >= 0x80:
+        head.append(rest & 0x7F | 0x80)
+        rest >>= 7
+    return bytes([*head, rest]) + content
+
+
+def transaction(operations: Iterable[bytes]) -> str:
+    """The field `transaction` of a write: a TxnRequest without conditions."""
+    return encode(b"".join(field(2, operation) for operation in operations))
+
+
 def if_missing(key: Bytes) -> str:
     """The field `transaction` of a write that may only create this key: a TxnRequest for its version 0."""
-
-    def field(tag: int, value: bytes) -> bytes:
-        size = len(value)
-        return bytes([tag, size] if size < 0x80 else [tag, size & 0x7F | 0x80, size >> 7 & 0x7F]) + value
-
-    return encode(field(0x0A, field(0x1A, to_bytes(key)) + b"\x20\x00"))
+    return encode(field(1, field(3, key) + field(4, 0)))
 
 
 def request(host: str, path: str, headers: list[str], message: JSON) -> bytes:
@@ -239,6 +250,17 @@ def error(status: JSON, headers: dict[str, str] | None = None) -> errors.Holdfas
     failure = kind(message, errors.Outcome.NOT_APPLIED if is_rejected else errors.Outcome.UNKNOWN, name)
     failure._class = error_class
     return failure
+
+
+def unknown_method(path: str) -> errors.HoldfastError:
+    failure = errors.InvalidRequest(f"the member has no method {path}: upgrade the cluster")
+    failure._class = "give-up/level"
+    return failure
+
+
+def is_unsupported(failure: errors.HoldfastError) -> bool:
+    """Whether the request needs newer members, or a higher feature level."""
+    return failure._class == "give-up/level"
 
 
 def watch_error(reason: str) -> errors.HoldfastError:

@@ -17,7 +17,7 @@ from ._cluster import Cluster, log
 from ._names import Names
 from ._origin import current_context
 from ._partitions import Partitions
-from ._runtime import Cancelled, clock, is_readable, keep_alive
+from ._runtime import Cancelled, Task, clock, is_readable, keep_alive
 from ._settings import Configuration, Settings
 from ._threads import ThreadRuntime, run_blocking
 from ._topics import Topics
@@ -71,7 +71,7 @@ class _Cluster(Cluster):
         task.add_done_callback(lambda _: task.cancelled() or task.exception())
         return await asyncio.shield(task)
 
-    async def run_urgent(self, work: Callable[[Cluster], Awaitable[None]], seconds: float) -> None:
+    async def run_urgent(self, work: Callable[[Cluster], Awaitable[object]], seconds: float) -> None:
         loop, done, errors = asyncio.get_running_loop(), _Signal(), list[Exception]()
 
         async def run() -> None:
@@ -84,13 +84,12 @@ class _Cluster(Cluster):
                 loop.call_soon_threadsafe(done.set)
 
         # Not in the loop's executor, which the application may have filled.
-        running = run()
         try:
-            self._blocking.runtime.spawn(running, "holdfast renewal")
+            self._blocking.runtime.spawn(run(), "holdfast renewal")
         except RuntimeError as error:
-            running.close()
             log.info("renewing on the event loop: %s", error)
-            return await work(self)
+            await work(self)
+            return
         await done.wait(seconds)
         if errors:
             raise errors[0]
@@ -244,6 +243,19 @@ class _Interrupter:
         return self._cancellations(task) <= self._earlier
 
 
+class _LateTask:
+    _current: Task
+
+    def __init__(self, seconds: float, spawn: Callable[[], Task]) -> None:
+        def start() -> None:
+            self._current = spawn()
+
+        self._current = asyncio.get_running_loop().call_later(seconds, start, context=contextvars.Context())
+
+    def cancel(self) -> None:
+        self._current.cancel()
+
+
 class _Runtime:
     now = staticmethod(clock)
     random = staticmethod(random.SystemRandom().random)
@@ -278,6 +290,9 @@ class _Runtime:
 
     def call_later(self, seconds: float, action: Callable[[], None]) -> None:
         asyncio.get_running_loop().call_later(seconds, action)
+
+    def spawn_later(self, seconds: float, work: Callable[[], Coroutine[Any, Any, None]], name: str) -> _LateTask:
+        return _LateTask(seconds, lambda: self.spawn(work(), name))
 
     def spawn(self, work: Coroutine[Any, Any, None], name: str) -> "asyncio.Task[None]":
         task: asyncio.Task[None] = contextvars.Context().run(asyncio.create_task, work, name=name)

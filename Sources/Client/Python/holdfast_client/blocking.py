@@ -153,6 +153,7 @@ class Client:
 
     session = _block(Core.session, _same)
     lock = _block(Core.lock, _same)
+    locks = _block(Core.locks, _same)
     leadership = _block(Core.leadership, _same)
     leader = _method(Core.leader)
 
