@@ -94,6 +94,8 @@ package struct SecondSite: Sendable {
         package var authenticates: Bool
         /// Whether an alarm makes the second site reject requests.
         package var hasAlarm: Bool
+        /// For how long locks wait for holders at the first site. Nil if that cannot be read.
+        package var recoveryMilliseconds: UInt64?
         /// Empty if everything was mirrored.
         package var prefix: [UInt8]
     }
@@ -134,12 +136,15 @@ package struct SecondSite: Sendable {
         let before = try await status()
         let done = try await client.apply(.takeOver(source: id))
         let known = max(before.sourceRevision, first?.clusterID == id ? first?.revision ?? 0 : 0)
+        var request = InspectRequest()
+        request.linearizable = true
+        let locks = hasAlarm ? nil : try? await client.ask(.inspectLocks, request)
         return Takeover(
             revision: done.header?.revision ?? 0, keptThrough: done.revision,
             knownLostRevisions: max(0, known - done.revision),
             lagMilliseconds: before.lagMilliseconds + UInt64((client.clock.now - askedAt) / .milliseconds(1)) + 1,
             doesFirstSiteRespond: first != nil, authenticates: done.authenticates,
-            hasAlarm: hasAlarm, prefix: before.prefix)
+            hasAlarm: hasAlarm, recoveryMilliseconds: locks?.recoveryMilliseconds, prefix: before.prefix)
     }
 
     /// The first site may run at other addresses than those that were asked. A mirror that still copies proves that.

@@ -1,4 +1,5 @@
 internal import Arguments
+internal import EtcdAPI
 internal import Holdfast
 internal import HoldfastAPI
 internal import JSON
@@ -32,7 +33,7 @@ struct CheckCommand: CheckingCommand {
     init(_ line: ParsedArguments) throws(UsageError) {}
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let members: [Member]
+        let members: [Holdfast.Member]
         do {
             members = try await context.withClient { try await $0.members(.local) }
         } catch let error as HoldfastError {
@@ -51,8 +52,13 @@ struct CheckCommand: CheckingCommand {
             do {
                 let alarms = try await context.withClient { try await $0.alarms() }
                 diagnosis = ClusterDiagnosis(visits, alarms: alarms, reports: overview?.members ?? [])
-                // Only Holdfast has an overview, and can list queues.
-                if overview != nil { notes = try await context.withClient { await notesOnQueues($0, context) } }
+                // Only Holdfast has an overview, and can list locks and queues.
+                if overview != nil {
+                    try await context.withClient { client in
+                        diagnosis.add(await findingsOnLocks(client))
+                        notes = await notesOnQueues(client, context)
+                    }
+                }
             } catch let error as HoldfastError {
                 diagnosis.addFailedRead(error)
             }
@@ -60,6 +66,21 @@ struct CheckCommand: CheckingCommand {
         return try show(
             diagnosis, summary + Advice.mirrorState(among: overview?.members ?? []),
             leaderReason: overview?.leaderReason ?? "", notes: notes, context)
+    }
+
+    /// The first page of the list has all deadlocks.
+    private func findingsOnLocks(_ client: HoldfastClient) async -> [ClusterDiagnosis.Finding] {
+        var request = InspectRequest()
+        request.linearizable = true
+        do throws(HoldfastError) {
+            let listing = try await client.ask(.inspectLocks, request)
+            let wait = listing.recoveryMilliseconds
+            return listing.deadlocks.map { .init(severity: .warning, text: VisibleText.cell($0)) }
+                + (wait > 0 ? [.init(severity: .none, text: RecoveryCommands.waiting(for: wait))] : [])
+        } catch {
+            if error.kind == .permissionDenied { return [] }
+            return [.init(severity: .none, text: "the locks were not searched for deadlocks: \(error)")]
+        }
     }
 
     /// A page searches 5,000 keys for queues. Monitoring runs this command often, so it does not search all of a large store.
@@ -121,7 +142,7 @@ struct CheckCommand: CheckingCommand {
 
     /// Queries the members until all have applied the entries that were committed at the first query, or the time limit has passed.
     /// A healthy member needs milliseconds for this.
-    private func visitUntilLevel(_ members: [Member], _ context: CommandContext) async -> Visits {
+    private func visitUntilLevel(_ members: [Holdfast.Member], _ context: CommandContext) async -> Visits {
         let (first, clusters) = await visit(members, at: context.options.endpoints, context)
         var visits = first
         let committed = visits.compactMap(\.status?.committedIndex).max() ?? 0
@@ -147,7 +168,7 @@ struct CheckCommand: CheckingCommand {
 
     /// Queries the given endpoints first, and then the advertised addresses of the members that did not respond there.
     /// Behind a gateway the advertised addresses may be unreachable.
-    private func visit(_ members: [Member], at endpoints: [String], _ context: CommandContext) async -> Visits {
+    private func visit(_ members: [Holdfast.Member], at endpoints: [String], _ context: CommandContext) async -> Visits {
         let survey = EndpointSurvey(context: context)
         typealias Found = (status: MemberStatus, overview: ClusterOverview?, history: UInt64)
         func ask(_ endpoints: [String]) async -> [EndpointSurvey.Response<Found>] {

@@ -115,7 +115,11 @@ struct ClusterDiagnosis: Sendable {
     /// The alarms could not be read, which takes a linearizable read.
     mutating func addFailedRead(_ error: HoldfastError) {
         let severity: Severity = error.kind == .unavailable ? .critical : .warning
-        findings.append(Finding(severity: severity, text: "the alarms cannot be read: \(error.message)"))
+        add([Finding(severity: severity, text: "the alarms cannot be read: \(error.message)")])
+    }
+
+    mutating func add(_ further: [Finding]) {
+        findings += further
         findings.sort { $0.severity > $1.severity }
     }
 

@@ -8,48 +8,61 @@ internal import LinuxSystem
 struct LockListCommand: ClientCommand {
     let prefix: String
 
-    func run(in context: CommandContext) async throws -> ExitCode {
-        let (locks, isIncomplete) = try await context.withClient { client in
-            var (locks, isIncomplete) = ([ListedLock](), false)
-            // The lock delay of an election belongs to a lock with another name.
-            let ofElections = client.lockName(ofElection: Key(prefix))
-            for prefix in ofElections.hasPrefix(prefix) ? [prefix] : [prefix, ofElections] {
-                try await client.inspectAll(.inspectLocks, beginningWith: prefix) { (page: LockListing) in
-                    locks += page.locks.filter { prefix == self.prefix || $0.delayedMilliseconds > 0 }
-                    isIncomplete = isIncomplete || page.incomplete
-                    return page.next
-                }
+    /// All pages as one.
+    private func listing(_ client: HoldfastClient) async throws -> LockListing {
+        var all = LockListing()
+        // In 0.3.0 the lock delay of an election belongs to a lock with another name.
+        let ofElections = client.lockName(ofElection: Key(prefix))
+        for prefix in ofElections.hasPrefix(prefix) ? [prefix] : [prefix, ofElections] {
+            try await client.inspectAll(.inspectLocks, beginningWith: prefix) { (page: LockListing) in
+                all.locks += page.locks.filter { prefix == self.prefix || $0.delayedMilliseconds > 0 }
+                all.deadlocks += page.deadlocks.filter { !all.deadlocks.contains($0) }
+                (all.incomplete, all.recoveryMilliseconds) = (
+                    all.incomplete || page.incomplete, page.recoveryMilliseconds
+                )
+                return page.next
             }
-            return (locks, isIncomplete)
         }
-        let now = Clocks.realtime() / 1_000_000_000
+        return all
+    }
+
+    func run(in context: CommandContext) async throws -> ExitCode {
+        let listing = try await context.withClient { try await self.listing($0) }
+        let (locks, now) = (listing.queues, Clocks.realtime() / 1_000_000_000)
         let rows = locks.map { lock in
-            let holder = lock.entries.first(where: \.held)
-            let since = holder?.sinceUnixSeconds ?? 0
+            let holder = lock.entries.first(where: \.listed.held)
+            let since = holder?.listed.sinceUnixSeconds ?? 0
             return [
                 context.notation.text(key: lock.name), Self.mode(of: lock), "\(lock.length)",
-                holder.map { "\($0.token)" } ?? "-", since == 0 ? "-" : TopCommand.age(of: since, at: now),
-                holder == nil && lock.delayedMilliseconds > 0
-                    ? "a delay, for \((lock.delayedMilliseconds + 999) / 1_000) s more"
-                    : String(decoding: VisibleText.key(holder?.label ?? []), as: UTF8.self),
+                holder.map { "\($0.listed.token)" } ?? "-", since == 0 ? "-" : TopCommand.age(of: since, at: now),
+                holder?.label ?? Self.obstacle(of: lock),
             ]
         }
         let table = TextTable(["name", "mode", "in queue", "token", "held for", "holder"], rows)
         let objects: [JSONValue] = locks.map { lock in
-            let holder = lock.entries.first(where: \.held)
+            let holder = lock.entries.first(where: \.listed.held)?.listed
             return .members([
                 "name": .text(String(decoding: lock.name, as: UTF8.self)), "mode": .text(Self.mode(of: lock)),
                 "length": .unsigned(lock.length), "token": holder.map { .number($0.token) },
                 "label": holder.map { .text(String(decoding: $0.label, as: UTF8.self)) },
+                "broken": lock.entries.contains(where: \.listed.broken) ? .flag(true) : nil,
                 "delayed_ms": lock.delayedMilliseconds > 0 ? .unsigned(lock.delayedMilliseconds) : nil,
             ])
         }
+        var lines =
+            locks.isEmpty && !listing.incomplete
+            ? Lines("no lock is held" + (context.options.user == nil ? "" : " that this user may read")) : table.lines
+        for note in listing.obstacles {
+            if context.options.format == .table { context.note(note) } else { lines.add("\(note)") }
+        }
         try context.show(
-            locks.isEmpty && !isIncomplete
-                ? Lines("no lock is held" + (context.options.user == nil ? "" : " that this user may read"))
-                : table.lines, json: .members(["locks": .array(objects)]),
-            table: table)
-        guard !isIncomplete else {
+            lines,
+            json: .members([
+                "locks": .array(objects),
+                "deadlocks": listing.deadlocks.isEmpty ? nil : .array(listing.deadlocks.map { .text($0) }),
+                "recovery_ms": listing.recoveryMilliseconds > 0 ? .unsigned(listing.recoveryMilliseconds) : nil,
+            ]), table: table)
+        guard !listing.incomplete else {
             throw CommandError(
                 "the list is incomplete: there are too many leases to find all locks of etcd's API. Use --who NAME for each of those"
             )
@@ -57,9 +70,16 @@ struct LockListCommand: ClientCommand {
         return .done
     }
 
-    /// The candidates of an election have values, and the keys of etcd's locks have none.
-    private static func mode(of lock: ListedLock) -> String {
-        guard lock.etcd else { return lock.entries.first?.mode ?? "-" }
-        return lock.entries.contains { !$0.label.isEmpty && $0.mode != ListedLockEntry.otherKey } ? "election" : "etcd"
+    /// What keeps a lock taken that has no holder.
+    private static func obstacle(of lock: LockQueue) -> String {
+        if let broken = lock.entries.first(where: \.listed.broken) { return "a broken lease\(broken.byLabel)" }
+        return lock.delayedMilliseconds > 0 ? "a delay, for \(lock.delayedMilliseconds.asSeconds) more" : ""
+    }
+
+    /// Elections have values or a delay, and the keys of etcd's locks have neither.
+    private static func mode(of lock: LockQueue) -> String {
+        guard lock.isEtcd else { return lock.entries.first?.listed.mode ?? "-" }
+        let hasValue = lock.entries.contains { !$0.listed.label.isEmpty && !$0.isOtherKey }
+        return hasValue || lock.delayedMilliseconds > 0 ? "election" : "etcd"
     }
 }

@@ -64,7 +64,7 @@ struct HelpText {
         A flag overrides both variables, and HOLDFAST_ overrides ETCDCTL_.
 
         The commands and flags of etcdctl 3.5 work and print the same output, with these exceptions: --hex also reads hexadecimal (--print-hex only prints it);
-        --keys-only prints no empty lines; `lease list` prints no title; `user get --detail` also lists the roles; `watch` with a program does not print the changes; `lock` and `elect` print a fencing token; `lock` and `etcdctl lock` do not exclude each other unless `lock` has --etcd.
+        --keys-only prints no empty lines; `lease list` prints no title; `user get --detail` also lists the roles; `watch` with a program does not print the changes; `lock` and `elect` print a fencing token; `lease revoke` lets a holder stop before its lease ends.
         If the program is started through a link named etcdctl, it behaves like etcdctl in these cases, too.
         """
 

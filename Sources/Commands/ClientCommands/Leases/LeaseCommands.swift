@@ -77,24 +77,47 @@ struct LeaseListCommand: ResponseCommand {
 
 /// `lease revoke`: revokes a lease.
 struct LeaseRevokeCommand: ResponseCommand {
+    private static let isImmediate = Flag(
+        "now", "end the lease at once, as etcdctl does; only for a client that you know to be stopped")
+
     static let entry = CommandEntry(
         "revoke", ["LEASE"], "revoke a lease, and delete all keys attached to it",
+        details: """
+            A lease that holds a lock, a leadership, a partition or an item is broken first: its tokens are stale at once, and it cannot be renewed.
+            It ends when its client has stopped its work, or when it runs out, so that the next holder does not begin beside the former one.
+            """,
+        flags: [isImmediate],
         examples: [.init("lease revoke 32695410dcc0ca06", "with the ID that `lease grant` and `lease list` print")]
     ) { line throws(UsageError) in try LeaseRevokeCommand(line) }
 
     let lease: LeaseID
+    let isImmediate: Bool
 
     var changesData: Bool { true }
 
-    init(_ line: ParsedArguments) throws(UsageError) { lease = try LeaseID(line) }
+    init(_ line: ParsedArguments) throws(UsageError) {
+        (lease, isImmediate) = (try LeaseID(line), try line.has(Self.isImmediate))
+    }
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let response: LeaseRevokeResponse = try await context.withClient {
-            try await $0.change(.leaseRevoke, LeaseRevokeRequest(id: lease.number))
+        let result = try await context.withClient { client in
+            guard !isImmediate, context.dialect == .holdfast else { return try await client.endLease(lease) }
+            do throws(HoldfastError) {
+                return try await client.breakLease(lease)
+            } catch {
+                guard error.lacksUpdates else { throw error }
+                return try await client.endLease(lease)
+            }
         }
+        var response = LeaseRevokeResponse()
+        response.header = result.header
+        let remaining = result.remainingMilliseconds
         try context.show(
-            response, Lines("lease \(lease.padded) revoked"), adding: [("id", .number(lease.number))],
-            table: TextTable(["lease revoked"], [[lease.padded]]))
+            response, Lines(result.sentence),
+            adding: [("id", .number(lease.number))] + (remaining > 0 ? [("remaining_ms", .unsigned(remaining))] : []),
+            table: remaining > 0
+                ? TextTable(["lease broken", "ends within"], [[lease.padded, remaining.asSeconds]])
+                : TextTable(["lease revoked"], [[lease.padded]]))
         return .done
     }
 }
@@ -105,7 +128,9 @@ struct LeaseGrantCommand: ResponseCommand {
 
     static let entry = CommandEntry(
         "grant", ["TTL"], "create a lease that expires after TTL unless it is renewed, and print its ID",
-        details: "TTL is a time such as 60s, or a number of seconds.", flags: [id],
+        details:
+            "TTL is a time such as 60s, or a number of seconds. With -w json, `fence` is the lease's token for HOLDFAST_FENCE.",
+        flags: [id],
         examples: [.init("lease grant 60s", "then: holdfast put workers/7 busy --lease LEASE")]
     ) { line throws(UsageError) in try LeaseGrantCommand(line) }
 
@@ -125,11 +150,12 @@ struct LeaseGrantCommand: ResponseCommand {
     }
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let response: LeaseGrantResponse = try await context.withClient { try await $0.change(.leaseGrant, request) }
+        let (response, fence) = try await context.withClient { try await $0.changeWithFence(.leaseGrant, request) }
         let name = LeaseID(response.id).padded
         try context.show(
             response, Lines("lease \(name) granted with TTL(\(response.ttl)s)"),
-            adding: [("id", .number(response.id)), ("ttl", .number(response.ttl))],
+            adding: [("id", .number(response.id)), ("ttl", .number(response.ttl))]
+                + (fence.map { [("fence", .text($0))] } ?? []),
             table: TextTable(["lease", "ttl"], [[name, "\(response.ttl)s"]]))
         return .done
     }

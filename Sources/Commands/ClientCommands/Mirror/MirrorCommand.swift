@@ -42,7 +42,7 @@ struct MirrorCommand: TwoClusterCommand {
             entry(
                 "takeover", "open the second site to clients", [from, isForced],
                 """
-                As after a restore, revisions are raised, so that old fencing tokens are lower than new ones, and all leases end. It prints what may be lost.
+                As after a restore, revisions are raised, so that old fencing tokens are lower than new ones, all leases end, and locks wait for former holders. It prints what may be lost.
                 It is refused while an address of the first site accepts connections. Make sure that the first site stays stopped: nothing else keeps its clients from writing there.
                 """, .init("mirror takeover --from 10.0.0.1:2379 --to 10.1.0.1:2379", "after the first site has failed")
             ) { line throws(UsageError) in .takeOver(isForced: try line.has(isForced)) },
@@ -155,9 +155,14 @@ struct MirrorCommand: TwoClusterCommand {
         lines.add("Sequences and the offsets of topics jump to higher numbers, so that none is used twice.")
         lines.add(
             done.authenticates ? "Authentication is enabled: clients log in again." : "Authentication is not enabled.")
-        lines.add(
-            "Clients of the first site use their locks until their TTL ends: stop them, or wait that long, before others connect."
-        )
+        switch done.recoveryMilliseconds {
+        case nil: lines.add("Clients of the first site may still work. `holdfast check` shows if locks wait for them.")
+        case 0?:
+            lines.add(
+                "Clients of the first site use their locks until their TTL ends: stop them, or wait that long, before others connect."
+            )
+        case let wait?: lines.add("Its \(RecoveryCommands.waiting(for: wait))")
+        }
         for line in Self.scope(done.prefix) { lines.add("\(line)") }
         if done.doesFirstSiteRespond { lines.add("The first site still responds: stop it now.") }
         try context.show(
@@ -166,6 +171,7 @@ struct MirrorCommand: TwoClusterCommand {
                 "revision": .number(done.revision), "kept_through": .number(done.keptThrough),
                 "known_lost_revisions": .number(lost), "lag_milliseconds": .unsigned(done.lagMilliseconds),
                 "authenticates": .flag(done.authenticates), "has_alarm": .flag(done.hasAlarm),
+                "recovery_ms": done.recoveryMilliseconds.map { .unsigned($0) },
             ]),
             table: TextTable(
                 ["revision", "kept through", "known lost", "lag"],

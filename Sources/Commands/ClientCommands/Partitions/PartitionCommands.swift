@@ -19,6 +19,7 @@ enum PartitionCommands {
                 line throws(UsageError) in NamesCommand("groups") { try await $0.partitionGroups() }
             },
             PartitionShowCommand.entry, PartitionConfigureCommand.entry, PartitionJoinCommand.entry,
+            PartitionEvictCommand.entry,
             CommandEntry(
                 "remove", ["GROUP"], "delete a group that has no members",
                 examples: [.init("partition remove orders", "after all its members have left")]
@@ -33,13 +34,17 @@ enum PartitionCommands {
 struct PartitionMembersCommand: ClientCommand {
     static let entry = CommandEntry(
         "members", ["GROUP"], "list the members of a group",
-        examples: [.init("partition members orders -w table", "with partitions, weight, zone and metadata")]
+        examples: [.init("partition members orders -w table", "with partitions, weight, zone, metadata and lease")]
     ) { line throws(UsageError) in PartitionMembersCommand(group: line.words[0]) }
 
     let group: String
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let table = try await context.withClient { try await $0.partitions(of: group).table() }
+        let (table, leases) = try await context.withClient {
+            (try await $0.partitions(of: group).table(), try await $0.memberLeases(of: group))
+        }
+        // A member may have left between the two reads.
+        func lease(of member: PartitionMember) -> String? { leases[member.name].map { "\($0.lease)" } }
         var counts: [String: Int] = [:]
         for partition in 0..<table.count {
             if let owner = table[partition].owner { counts[owner, default: 0] += 1 }
@@ -48,13 +53,13 @@ struct PartitionMembersCommand: ClientCommand {
         let rows = table.members.map { member in
             [
                 member.name, "\(counts[member.name] ?? 0)", "\(member.weight)", member.zone,
-                notation.text(member.metadata.bytes),
+                notation.text(member.metadata.bytes), lease(of: member) ?? "",
             ]
         }
         try context.show(
             Lines(zip(rows, table.members).map { ($0 + ($1.isAway ? ["restarting"] : [])).joined(separator: ", ") }),
-            json: .members(["members": .array(table.members.map(\.json))]),
-            table: TextTable(["member", "partitions", "weight", "zone", "metadata"], rows))
+            json: .members(["members": .array(table.members.map { $0.json(lease: lease(of: $0)) })]),
+            table: TextTable(["member", "partitions", "weight", "zone", "metadata", "lease"], rows))
         return .done
     }
 }

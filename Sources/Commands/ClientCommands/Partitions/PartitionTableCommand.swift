@@ -106,10 +106,13 @@ struct PartitionTableCommand: ClientCommand {
 }
 
 extension PartitionMember {
-    var json: JSONValue {
+    var json: JSONValue { json(lease: nil) }
+
+    func json(lease: String?) -> JSONValue {
         .members([
             "name": .text(name), "weight": .number(weight), "zone": zone.isEmpty ? nil : .text(zone),
             "metadata": metadata.bytes.isEmpty ? nil : .bytes(metadata.bytes), "away": isAway ? .flag(true) : nil,
+            "lease": lease.map { .text($0) },
         ])
     }
 }

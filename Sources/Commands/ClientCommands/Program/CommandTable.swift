@@ -32,7 +32,7 @@ struct CommandTable: Sendable {
                     MemberListCommand.group,
                     AlarmCommand.group,
                     MoveLeaderCommand.entry, DefragmentCommand.entry, UpgradeCommand.group, MigrateCommand.entry,
-                    MirrorCommand.group, MakeMirrorCommand.entry, BenchCommand.group,
+                    MirrorCommand.group, RecoveryCommands.group, MakeMirrorCommand.entry, BenchCommand.group,
                 ]
             ),
             (

@@ -60,7 +60,11 @@ struct NeededPermission {
 
     /// Empty for a request whose permission is not one for keys.
     static func all(of request: DeniedRequest) -> [Self] {
-        let needs = ((try? all(of: request.method, request.message)) ?? []) + request.tokens.flatMap { all(of: $0) }
+        var needs = ((try? all(of: request.method, request.message)) ?? []) + request.tokens.flatMap { all(of: $0) }
+        // The last token is that of the holder.
+        if request.method == .locksBreak, let token = request.tokens.last {
+            needs += all(of: token).map { Self(.readWrite, $0.key, $0.end, resource: $0.resource) }
+        }
         // Two grants for the same keys would replace each other.
         return Dictionary(grouping: needs) { [$0.key, $0.end] }.values.map { same in
             var need = same[0]
@@ -72,7 +76,12 @@ struct NeededPermission {
     private static func all(of method: AnyMethod, _ message: [UInt8]) throws -> [Self] {
         let access: Permission.Kind = method.effect == .read ? .read : .readWrite
         // The requests of these services begin with the name.
-        func name() throws -> String { try DescribeLockRequest(decoding: message, limits: .response).name }
+        func name() throws -> String { try NamingRequest(decoding: message, limits: .response).name }
+        func queues(_ names: [String], _ election: [UInt8]) -> [Self] {
+            guard !election.isEmpty else { return names.filter { !$0.isEmpty }.flatMap { of(.lock, $0, access) } }
+            let bounds = KeyRange.prefix(Key(election + "/".utf8)).bounds
+            return [Self(access, bounds.key, bounds.end)]
+        }
         switch method {
         case .kvRange: return all(of: .range(try RangeRequest(decoding: message)))
         case .kvPut: return all(of: .put(try PutRequest(decoding: message, limits: .response)))
@@ -86,6 +95,20 @@ struct NeededPermission {
             return of(.namespace, namespace, .read).map {
                 Self(.read, Array("\0holdfast/unique/n/\(namespace)".utf8), resource: $0.resource)
             }
+        case .locksTake:
+            let request = try TakeRequest(decoding: message, limits: .response)
+            return queues(request.names, request.election)
+        case .locksWait, .locksRelease:
+            let request = try PlaceRequest(decoding: message, limits: .response)
+            let writes = all(of: .txn(try TxnRequest(decoding: request.transaction, limits: .response)))
+            return queues([request.name] + request.names, request.election) + writes
+        case .locksKeep:
+            let request = try KeepLockRequest(decoding: message)
+            return queues([request.name], request.election)
+        case .locksDescribe:
+            let request = try DescribeLockRequest(decoding: message)
+            return queues([request.name], request.election)
+        case .locksBreak, .locksFinishRecovery: return []
         case .inspectLocks: return of(.lock, try name(), .read)
         case .topicsSubscribe:
             return try SubscribeRequest(decoding: message).topics.flatMap { of(.topic, $0.topic, .read) }
@@ -218,6 +241,14 @@ struct NeededPermission {
         let flags = (isPrefix ? ["--prefix"] : end == [0] ? ["--from-key"] : []) + (isPlain ? [] : ["--hex"])
         return ([word(access)] + words + flags).joined(separator: " ")
     }
+}
+
+/// The first field of a request.
+private struct NamingRequest: DescribedMessage {
+    var name = ""
+
+    static let name = "NamingRequest"
+    static let fields: MessageFields<Self> = [.string(1, "name", \.name)]
 }
 
 extension String {

@@ -1,4 +1,5 @@
 internal import BackupArchive
+internal import ClientCommands
 internal import Coordination
 internal import EtcdFiles
 internal import MVCC
@@ -32,10 +33,8 @@ struct RestoreReport {
     var notes: [String] {
         var notes: [String] = []
         if options.ignoresLogDirectory { notes.append("--wal-dir has no effect: the log is in --data-dir") }
-        if !options.keepsLeases(of: stored.contents.source) {
-            notes.append(
-                "clients of the old cluster use their locks until their TTL ends: stop them, or wait that long, before others connect"
-            )
+        if let end = restored.view.get(Recovery.key).map({ Recovery.end(in: $0.value) }), end > restored.time {
+            notes.append(RecoveryCommands.waiting(for: end - restored.time))
         }
         if let point = stored.point {
             notes.append(
