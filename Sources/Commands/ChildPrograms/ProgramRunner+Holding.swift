@@ -12,20 +12,24 @@ extension ProgramRunner {
     /// The command has given up its resource, or lost it.
     package struct Loss: Error, CustomStringConvertible {
         package var description: String
-        /// The end of the session; nil if the program has failed its health check.
+        /// The end of the session; nil if the program has failed its health check, or has run for too long.
         package var cause: HoldfastError?
     }
+
+    private struct Overtime: Error {}
 
     /// One attempt to get the resource.
     package final class Attempt: Sendable {
         package let session: Session
         package let runner: ProgramRunner
+        /// Nil for a registration.
+        private let hold: Hold?
         private let isHeld = Atomic(false)
         /// If the program has ended by itself: its exit code, and until when the session was certain to last.
         fileprivate let ending = Mutex<(code: Int32, expiry: HoldfastClock.Instant?)?>(nil)
 
-        fileprivate init(_ session: Session, _ runner: ProgramRunner) {
-            (self.session, self.runner) = (session, runner)
+        fileprivate init(_ session: Session, _ hold: Hold?, _ runner: ProgramRunner) {
+            (self.session, self.hold, self.runner) = (session, hold, runner)
         }
 
         fileprivate var wasHeld: Bool { isHeld.load(ordering: .acquiring) }
@@ -36,23 +40,31 @@ extension ProgramRunner {
             isHeld.store(true, ordering: .releasing)
         }
 
-        /// Call it when the resource is held. Returns the exit code of the program, and stops one that fails its health check.
+        /// Call it when the resource is held. Returns the exit code of the program, and stops one that fails its health check or runs for too long.
         ///
         /// - Parameter variables: describe the resource to the program.
         package func run(variables: [String: String]) async throws -> Int32 {
             try begin()
-            guard let health = runner.settings.health else {
-                return try await runOnce(variables: variables)
-            }
+            let (health, maxHold) = (runner.settings.health, runner.settings.maxHold)
+            guard health != nil || maxHold != nil else { return try await runOnce(variables: variables) }
             return try await withThrowingTaskGroup(of: Int32.self) { [self] group in
                 group.addTask { [self] in try await runOnce(variables: variables) }
-                group.addTask { [self] in
-                    try await health.follow(by: runner, variables: variables) { failure in
-                        guard let failure else { return }
-                        self.session.keepLockDelay()
-                        throw HealthCheck.Failure(description: failure)
+                if let health {
+                    group.addTask { [self] in
+                        try await health.follow(by: runner, variables: variables) { failure in
+                            guard let failure else { return }
+                            self.session.keepLockDelay()
+                            throw HealthCheck.Failure(description: failure)
+                        }
+                        throw CancellationError()
                     }
-                    throw CancellationError()
+                }
+                if let maxHold {
+                    group.addTask { [self] in
+                        try await session.client.clock.sleep(for: maxHold)
+                        session.keepLockDelay()
+                        throw Overtime()
+                    }
                 }
                 defer { group.cancelAll() }
                 return try await group.next() ?? 0
@@ -62,7 +74,9 @@ extension ProgramRunner {
         func runOnce(variables: [String: String]) async throws -> Int32 {
             invariant(wasHeld, "a program starts only after its resource is held")
             let isNested = runner.settings.lockDelay > .zero && runner.launcher.isNested
-            let code = try await runner.runOnce(in: session, variables: variables)
+            let run = try await runner.runProgram(in: session, variables: variables, input: nil) { true }
+            if let interruption = run.ending.interruption { throw interruption }
+            let code = run.ending.code
             // An enclosing command may have sent the signal because of an outage.
             let hasInnerLoss = runner.launcher.takeAgeOfInnerLoss().map { $0 < runner.settings.lockDelay } ?? false
             // An inner command that is killed cannot report it.
@@ -70,7 +84,15 @@ extension ProgramRunner {
                 session.keepLockDelay()
             }
             let (now, remaining) = (HoldfastClock().now, Task.isCancelled ? .zero : session.remaining)
+            let key = code == 0 ? runner.settings.outputKey : nil
             ending.withLock { $0 = (code, remaining > .zero ? now + remaining : nil) }
+            // A program may exit with 0 after a stop signal, without having finished.
+            if let key, runner.stopSignal != nil {
+                runner.note("the output is not stored under \(key), because the program was told to stop")
+            } else if let key {
+                let output = Value(try run.process.output())
+                hold?.writeOnRelease { $0.put(key, output) }
+            }
             #if Mutations
                 if (1...127).contains(code), hasMutation(.hidesFailureOfProgram) { return 0 }
             #endif
@@ -84,39 +106,81 @@ extension ProgramRunner {
         return ending.code
     }
 
-    /// Runs `body` in a session. A wait that an outage or a quota has ended begins again, at the end of the queue.
-    /// Without a deadline the first session must be granted in time.
+    /// Runs `body` when the locks or the leadership are held, with a lease of their own.
     ///
     /// - Parameters:
     ///   - resource: for messages, such as `lock jobs`.
     ///   - deadline: after it the wait does not begin again.
+    ///   - wanted: is called for each attempt.
     package func hold(
         _ resource: String, until deadline: HoldfastClock.Instant?, with client: HoldfastClient,
-        _ body: @escaping @Sendable (Attempt) async throws -> Int32
+        wanted: () -> Acquisition, _ body: (Hold, Attempt) async throws -> Int32
+    ) async throws -> Int32 {
+        // For a program that even SIGKILL does not end.
+        let limit = settings.maxHold.map { $0 + (settings.grace ?? Supervisor.defaultGrace) + settings.timeToLive }
+        return try await repeatWait(for: resource, until: deadline, with: client) { progress in
+            try await client.hold(
+                wanted(), timeToLive: settings.timeToLive, lockDelay: settings.lockDelay, maxHold: limit,
+                afterEntry: { progress.wasAdmitted = true }
+            ) { hold in
+                let attempt = Attempt(hold.session, hold, self)
+                progress.last = attempt
+                return try await body(hold, attempt)
+            }
+        }
+    }
+
+    /// The same for a `body` that gets its resource itself, in a session.
+    package func hold(
+        _ resource: String, with client: HoldfastClient, _ body: @escaping @Sendable (Attempt) async throws -> Int32
+    ) async throws -> Int32 {
+        try await repeatWait(for: resource, until: nil, with: client) { progress in
+            try await client.withSession(timeToLive: settings.timeToLive) { session in
+                let attempt = Attempt(session, nil, self)
+                (progress.wasAdmitted, progress.last) = (true, attempt)
+                return try await body(attempt)
+            }
+        }
+    }
+
+    private final class Progress {
+        /// Whether the cluster has ever accepted a request.
+        var wasAdmitted = false
+        var last: Attempt?
+    }
+
+    /// A wait that the end of its lease or a quota has ended begins again, at the end of the queue.
+    /// Without a deadline the first request must be accepted in time.
+    private func repeatWait(
+        for resource: String, until deadline: HoldfastClock.Instant?, with client: HoldfastClient,
+        _ attempt: (Progress) async throws -> Int32
     ) async throws -> Int32 {
         let stopped = settings.command.isEmpty ? "" : "; the program was stopped"
-        // Even a single try takes several writes.
+        // Even a single try may have to wait for a quota's rate.
         let rateDeadline = deadline.map { max($0, .now + client.configuration.requestTimeout) }
         let isOver: @Sendable () -> Bool = { [self] in !hasStarted && rateDeadline.map { .now >= $0 } ?? false }
-        var last: Attempt?
+        let progress = Progress()
         var (hasWaitedBefore, backoff) = (false, Backoff())
         while true {
             do {
-                return try await HoldfastClient.waitingForRate(until: isOver) {
-                    try await client.withSession(timeToLive: settings.timeToLive, lockDelay: settings.lockDelay) {
-                        session in
-                        let attempt = Attempt(session, self)
-                        last = attempt
-                        return try await body(attempt)
-                    }
-                }
+                return try await HoldfastClient.waitingForRate(until: isOver) { try await attempt(progress) }
+            } catch is Overtime {
+                launcher.reportLoss()
+                throw Loss(description: "gave up \(resource)\(stopped): the time of --max-hold is over")
             } catch let failure as HealthCheck.Failure {
                 launcher.reportLoss()
                 throw Loss(description: "gave up \(resource)\(stopped): \(failure)")
             } catch let error as HoldfastError {
-                if last?.wasHeld == true {
+                if let last = progress.last, last.wasHeld {
+                    let ending = last.ending.withLock { $0 }
+                    if let key = settings.outputKey, ending?.code == 0 {
+                        var error = error
+                        let state = error.outcome == .unknown ? "may not be" : "is not"
+                        error.message =
+                            "the program has succeeded, but its output \(state) stored under \(key): \(error.message)"
+                        throw error
+                    }
                     guard error.code == .sessionExpired else { throw error }
-                    let ending = last?.ending.withLock { $0 }
                     // The work was done in time, and only the release has met an outage.
                     if let ending, let expiry = ending.expiry, expiry - .now < .milliseconds(100) { return ending.code }
                     let stopped = ending == nil ? stopped : ""
@@ -124,8 +188,8 @@ extension ProgramRunner {
                 }
                 invariant(!hasStarted, "the wait never begins again after the program has started")
                 let isOwnLoss = await client.isOwnLoss(error)
-                let isOutage = (isOwnLoss || error.kind == .unavailable) && (last != nil || deadline != nil)
-                guard isOutage || error.isQuota || ((last != nil || hasWaitedBefore) && error.isPassing),
+                let isOutage = (isOwnLoss || error.kind == .unavailable) && (progress.wasAdmitted || deadline != nil)
+                guard isOutage || error.isQuota || ((progress.wasAdmitted || hasWaitedBefore) && error.isPassing),
                     !error.isLockBusy,
                     deadline.map({ .now < $0 }) ?? true
                 else { throw error }

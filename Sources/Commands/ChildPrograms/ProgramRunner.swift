@@ -1,5 +1,5 @@
 internal import Bytes
-internal import Holdfast
+package import Holdfast
 package import LinuxSystem
 internal import Synchronization
 
@@ -11,6 +11,10 @@ package final class ProgramRunner: Sendable {
         package var command: [String]
         package var timeToLive = Duration.seconds(10)
         package var lockDelay = Duration.zero
+        /// After this time the program is stopped.
+        package var maxHold: Duration?
+        /// Where the standard output of a program that succeeds is stored, with the release.
+        package var outputKey: Key?
         package var grace: Duration?
         /// How long a program may go on after a stop signal, before it gets SIGTERM.
         package var finishingTime = Duration.zero
@@ -40,7 +44,7 @@ package final class ProgramRunner: Sendable {
     struct Run {
         let ending: Supervisor.Ending
         let time: Duration
-        fileprivate let process: any SupervisedProcess
+        let process: any SupervisedProcess
         fileprivate let handledStop: Bool
     }
 
@@ -182,9 +186,10 @@ package final class ProgramRunner: Sendable {
                     guard state.lifeCycle.stop == nil else { throw CancellationError() }
                     // At the limit on tasks the other programs make room, because those with an input end by themselves.
                     mayWait = input?.isEmpty == false && !state.programs.isEmpty
-                    let start = ProgramStart(
+                    var start = ProgramStart(
                         command: settings.command, variables: variables, input: input,
                         sharesTerminal: state.lifeCycle.sharesTerminal)
+                    start.capturesOutput = settings.outputKey != nil
                     let process = settings.command.isEmpty ? NoProgram() : try launcher.start(start)
                     state.started += 1
                     state.programs[state.started] = Program(process: process, session: session)

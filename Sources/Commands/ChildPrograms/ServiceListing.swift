@@ -63,7 +63,7 @@ package final class ServiceListing: Sendable {
             var backoff = Backoff(to: .seconds(5))
             repeat {
                 do {
-                    try await client.withRenewedSessions(timeToLive: runner.settings.timeToLive) {
+                    try await client.withRenewedSessions(timeToLive: runner.settings.timeToLive, keepsLease: true) {
                         [self] session -> Void in
                         throw try await list(Registration(of: key, as: value, in: session))
                     }

@@ -15,6 +15,13 @@ package protocol SupervisedProcess: Sendable {
 
     /// Whether the program itself may survive the signal and choose its exit code: now, or after its end when it ended.
     func handles(_ signal: Signal) -> Bool
+
+    /// After the end of all its processes: what they have written to standard output, with ``ProgramStart/capturesOutput``.
+    func output() throws -> [UInt8]
+}
+
+extension SupervisedProcess {
+    package func output() -> [UInt8] { [] }
 }
 
 /// Whether a signal was sent to all processes of the command, as by systemd, or to all with the words of the program, as by `pkill -f`.
@@ -68,6 +75,8 @@ package struct ProgramStart: Sendable {
     package var input: [UInt8]?
     /// Whether it stays in the process group of this process, so that it can read from the terminal and gets Ctrl-C.
     package var sharesTerminal: Bool
+    /// Whether its standard output goes to ``SupervisedProcess/output()``, instead of that of this process.
+    package var capturesOutput = false
 
     package init(command: [String], variables: [String: String], input: [UInt8]? = nil, sharesTerminal: Bool = false) {
         (self.command, self.variables, self.input, self.sharesTerminal) = (command, variables, input, sharesTerminal)

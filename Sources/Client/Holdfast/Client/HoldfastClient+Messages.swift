@@ -1,5 +1,6 @@
 package import EtcdAPI
 internal import Protobuf
+internal import Synchronization
 
 /// Calls of etcd's API with its own messages, for tools that print the responses of members.
 extension HoldfastClient {
@@ -12,6 +13,15 @@ extension HoldfastClient {
     package func change<Request, Response>(
         _ method: Method<Request, Response>, _ message: Request, id: RequestID? = nil
     ) async throws(HoldfastError) -> Response { try await write(method, message, id: id) }
+
+    /// The same for a grant whose response has its fencing token in a trailer.
+    package func changeWithFence<Request, Response>(
+        _ method: Method<Request, Response>, _ message: Request
+    ) async throws(HoldfastError) -> (response: Response, fence: String?) {
+        let fence = Mutex<String?>(nil)
+        let response = try await write(method, message) { response, _ in fence.withLock { $0 = response.fence } }
+        return (response, fence.withLock { $0 })
+    }
 
     /// Sends a write request that may be executed twice, so it is retried without a request ID.
     package func changeRepeatably<Request, Response>(

@@ -124,11 +124,13 @@ extension HoldfastClient {
     ///   - isIdempotent: whether a second execution changes nothing, however late it comes. The write is then repeated without a request ID,
     ///     and does not wait for a cluster that is short of client IDs.
     ///   - isFinal: whether the request continues when the task is cancelled.
+    ///   - first: handles the response on the client's thread. Not with `id`.
     @inline(never) @_semantics("optimize.sil.specialize.generic.never")
     func write<Request, Response>(
         _ method: Method<Request, Response>, _ message: Request, id: RequestID? = nil, within timeout: Duration? = nil,
         fields: [(name: String, value: String)] = [], grants: FencingContext = .current, takesID: Bool = true,
-        isIdempotent: Bool = false, isFinal: Bool = false
+        isIdempotent: Bool = false, isFinal: Bool = false, attemptFor: Duration? = nil,
+        first: @escaping @Sendable (CallResponse, Engine) -> Void = { _, _ in }
     ) async throws(HoldfastError) -> Response {
         let grants = grants.isEmpty ? grants : try await grants.known(to: self)
         let message = addingPrefix(to: message)
@@ -140,10 +142,10 @@ extension HoldfastClient {
         (request.isWrite, request.isFenced) = (true, true)
         request.takesID = takesID && !isIdempotent && method.effect == .conditionalWrite
         request.isRepeatable = isIdempotent
-        request.fields = fields
+        (request.fields, request.attemptFor) = (fields, attemptFor)
         request.grants = grants
         if guarded == nil { request.grants = grants.addingItemTokens() }
-        var response = try await send(request, id: id, isFinal: isFinal)
+        var response = try await send(request, id: id, isFinal: isFinal, first: first)
         if response.isShortened { response.message = try await withoutPrefix.completing(response, of: request) }
         guard guarded != nil else { return removingPrefix(from: try decode(response)) }
         return removingPrefix(from: try (decode(response) as TxnResponse).guardedResponse())
@@ -201,20 +203,26 @@ extension HoldfastClient {
         return try result.get()
     }
 
-    func send(_ request: CallRequest, id: RequestID? = nil, isFinal: Bool = false) async throws(HoldfastError)
+    func send(
+        _ request: CallRequest, id: RequestID? = nil, isFinal: Bool = false,
+        first: @escaping @Sendable (CallResponse, Engine) -> Void = { _, _ in }
+    ) async throws(HoldfastError)
         -> CallResponse
     {
         if let id { return try await perform(request, named: id) }
-        return try await performAtRate(request, isFinal: isFinal || Self.finishesRequests)
+        return try await performAtRate(request, isFinal: isFinal || Self.finishesRequests, first: first)
     }
 
     /// Repeats a write that a quota's rate has rejected, if this task waits for that.
-    func performAtRate(_ request: CallRequest, isFinal: Bool = false) async throws(HoldfastError) -> CallResponse {
+    func performAtRate(
+        _ request: CallRequest, isFinal: Bool = false,
+        first: @escaping @Sendable (CallResponse, Engine) -> Void = { _, _ in }
+    ) async throws(HoldfastError) -> CallResponse {
         // A member delays each such rejection by 250 ms.
         var attemptsAfterCancellation = isFinal ? 20 : 0
         while true {
             do throws(HoldfastError) {
-                return try await runtime.perform(request, isFinal: isFinal)
+                return try await runtime.perform(request, isFinal: isFinal, first: first)
             } catch {
                 if Task.isCancelled || Self.isRateWaitOver() { attemptsAfterCancellation -= 1 }
                 guard Self.waitsForRate, error.isWriteRate, error.outcome == .notApplied || request.namedID != nil,

@@ -1,8 +1,24 @@
+internal import EtcdAPI
+internal import HoldfastAPI
+
 extension HoldfastClient {
-    /// Returns the current leader of an election; nil if there is none.
+    /// Returns the current leader of an election; nil if there is none, as during a lock delay.
     public func leader(of election: Key) async throws(HoldfastError) -> Leader? {
-        try await ElectionCandidate.queue(of: election, limit: 1, self).first.map {
-            Leader(value: $0.value, token: $0.created.number)
+        let first = try await firstCandidate(of: election)
+        return first?.leads == true ? first?.candidate : nil
+    }
+
+    fileprivate func firstCandidate(of election: Key) async throws(HoldfastError) -> (candidate: Leader, leads: Bool)? {
+        var request = DescribeLockRequest()
+        (request.election, request.limit) = (absolute(election).bytes, 1)
+        do throws(HoldfastError) {
+            let first = try await read(.locksDescribe, request).places.first
+            return first.map { (Leader(value: Value($0.value), token: $0.token), $0.held) }
+        } catch {
+            // Members of 0.3.0 miss the name of a lock.
+            guard error.lacksUpdates || error.code == .invalidArgument else { throw error }
+            let first = try await ElectionCandidate.queue(of: election, limit: 1, self).content.first
+            return first.map { (Leader(value: $0.value, token: $0.created.number), true) }
         }
     }
 
@@ -36,6 +52,8 @@ public struct Leaders: AsyncSequence, Sendable {
         let changes: WatchEvents
         /// The last element that was returned.
         private var reported: Leader??
+        /// Whether the first candidate waits for a delay or a recovery, whose end changes no key.
+        private var isDelayed = false
 
         init(client: HoldfastClient, election: Key, changes: WatchEvents) {
             self.client = client
@@ -45,11 +63,17 @@ public struct Leaders: AsyncSequence, Sendable {
 
         public mutating func next(isolation: isolated (any Actor)?) async throws(HoldfastError) -> Leader?? {
             while true {
-                if reported != nil { try await waitForChange() }
-                let (client, election) = (client, election)
-                let leader = try await client.whenAvailable { () throws(HoldfastError) in
-                    try await client.leader(of: election)
+                if isDelayed {
+                    try await client.pause(for: .milliseconds(250))
+                } else if reported != nil {
+                    try await waitForChange()
                 }
+                let (client, election) = (client, election)
+                let first = try await client.whenAvailable { () throws(HoldfastError) in
+                    try await client.firstCandidate(of: election)
+                }
+                isDelayed = first?.leads == false
+                let leader = isDelayed ? nil : first?.candidate
                 guard reported != .some(leader) else { continue }
                 reported = .some(leader)
                 return .some(leader)

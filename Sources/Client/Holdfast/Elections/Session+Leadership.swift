@@ -11,75 +11,46 @@ extension Session {
     /// If the leader's key is deleted, `body` is cancelled and this throws ``HoldfastError/Code/sessionExpired``.
     ///
     /// - Parameters:
-    ///   - election: the name of the election. Candidates are keys below it; store nothing else there.
+    ///   - election: the name of the election. Candidates are keys below it that are named after their leases.
     ///   - value: what other clients see for this leader, such as its address.
     @discardableResult
     public func withLeadership<Result>(
         of election: Key, announcing value: Value, isolation: isolated (any Actor)? = #isolation,
         _ body: (Leadership) async throws -> Result
     ) async throws -> Result {
-        try await whileAlive(keepsResult: true) { try await lead(election, announcing: value, body) }
-    }
-
-    private func lead<Result>(
-        _ election: Key, announcing value: Value, isolation: isolated (any Actor)? = #isolation,
-        _ body: (Leadership) async throws -> Result
-    ) async throws -> Result {
-        let name = "election \(election)"
-        try names.take(name)
-        defer { names.release(name) }
-        let candidate = ElectionCandidate(session: self, election: election)
-        try await candidate.checkWaiting(name)
-        try await checkPermissionForLockDelay(of: election)
-        let entered = try await candidate.enter(value)
-        do {
-            try await candidate.win(since: entered)
-            let token = candidate.token(entered)
-            let leadership = Leadership(
-                election: election, token: token, key: candidate.key, client: client, lease: lease)
-            // Servers that do not know fencing tokens check instead that the candidate's key exists.
-            let condition = try await client.knowsTokens() ? nil : candidate.condition(since: entered)
-            let grants = FencingContext.current.adding(token, of: client, while: condition, isExclusive: true)
-            let result = try await client.run(
-                {
-                    try await afterLockDelay(of: election) {
-                        try await holding(grants) { try await body(leadership) }
-                    }
-                },
-                until: { await candidate.loss(since: entered, of: name) }
-            ).get()
-            await candidate.leave(since: entered)
-            return result
-        } catch {
-            await candidate.leave(since: entered)
-            throw error
-        }
+        try await hold(Acquisition(.election(election, announcing: value))) { try await body(Leadership(election, $0)) }
     }
 }
 
 extension HoldfastClient {
-    /// Leads an election while `body` runs, in a session of its own: combines ``withSession(timeToLive:lockDelay:isolation:_:)`` and
-    /// ``Session/withLeadership(of:announcing:isolation:_:)``.
+    /// Leads an election while `body` runs, as ``Session/withLeadership(of:announcing:isolation:_:)`` does, with a lease of its own.
+    /// A candidate keeps its place through outages.
+    ///
+    /// The times are those of ``withLock(_:_:waitAtMost:label:timeToLive:lockDelay:maxHold:isolation:_:)``.
     @discardableResult
     public func withLeadership<Success>(
         of election: Key, announcing value: Value, timeToLive: Duration = .seconds(10), lockDelay: Duration = .zero,
-        isolation: isolated (any Actor)? = #isolation, _ body: @escaping (Leadership) async throws -> Success
+        maxHold: Duration? = nil, isolation: isolated (any Actor)? = #isolation,
+        _ body: @escaping (Leadership) async throws -> Success
     ) async throws -> Success {
-        try await withSession(timeToLive: timeToLive, lockDelay: lockDelay, keepsResult: true) { session in
-            try await session.withLeadership(of: election, announcing: value, body)
+        let wanted = Acquisition(.election(election, announcing: value))
+        return try await hold(wanted, timeToLive: timeToLive, lockDelay: lockDelay, maxHold: maxHold) {
+            try await body(Leadership(election, $0))
         }
     }
 
-    /// Runs `body` each time this process leads, and stands for election again after each loss, also through outages.
+    /// Runs `body` each time this process leads, and stands for election again after each loss, also through outages and after `maxHold`.
     ///
     /// It ends when `body` returns, or throws an error other than one about the loss, the outage, or a cluster that is overloaded or out of space.
     @discardableResult
     public func campaign<Success>(
         in election: Key, announcing value: Value, timeToLive: Duration = .seconds(10), lockDelay: Duration = .zero,
-        isolation: isolated (any Actor)? = #isolation, _ body: @escaping (Leadership) async throws -> Success
+        maxHold: Duration? = nil, isolation: isolated (any Actor)? = #isolation,
+        _ body: @escaping (Leadership) async throws -> Success
     ) async throws -> Success {
-        try await withRenewedSessions(timeToLive: timeToLive, lockDelay: lockDelay, keepsResult: true) { session in
-            try await session.withLeadership(of: election, announcing: value, body)
+        try await repeatingAfterLoss {
+            try await withLeadership(
+                of: election, announcing: value, timeToLive: timeToLive, lockDelay: lockDelay, maxHold: maxHold, body)
         }
     }
 }
@@ -91,13 +62,20 @@ public struct Leadership: Sendable {
     public let token: FencingToken
     /// The leader's key, from which other clients read who leads.
     package let key: Key
-    let client: HoldfastClient
-    let lease: LeaseID
+    private let hold: Hold
+
+    init(_ election: Key, _ hold: Hold) {
+        (self.election, token, self.hold) = (election, hold.tokens[0], hold)
+        key = ElectionCandidate(session: hold.session, election: election).key
+    }
+
+    /// Adds puts and deletions to the request with which this leader resigns. See ``HeldLock/writeOnRelease(_:)``.
+    public func writeOnRelease(_ build: (inout Transaction.Operations) -> Void) { hold.writeOnRelease(build) }
 
     /// Replaces the value that other clients see for this leader. Fails with ``HoldfastError/Code/staleToken`` once the leadership has ended.
     public func announce(_ value: Value) async throws(HoldfastError) {
-        let outcome = try await client.transaction {
-            $0.then { $0.put(key, value, lease: lease) }
+        let outcome = try await hold.session.client.transaction {
+            $0.then { $0.put(key, value, lease: hold.session.lease) }
             #if Mutations
                 if hasMutation(.formerLeaderAnnounces) { return $0.when(.exists(key)) }
             #endif

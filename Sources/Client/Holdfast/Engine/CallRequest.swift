@@ -40,6 +40,8 @@ struct CallResponse: Sendable {
     var sentAt: UInt64
     /// Whether it is a stored result that lacks the keys and values that the write read.
     var isShortened = false
+    /// The trailer `holdfast-fence`.
+    var fence: String?
 }
 
 typealias CallResult = Result<CallResponse, HoldfastError>

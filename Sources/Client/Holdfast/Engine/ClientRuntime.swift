@@ -226,6 +226,10 @@ final class ClientRuntime: Sendable {
 
     func giveBack(_ lease: LeaseID) { post { $0?.giveBack(lease) } }
 
+    func end(_ lease: LeaseID, after time: Duration, because reason: String) {
+        post { $0?.end(lease, after: time, because: reason) }
+    }
+
     func revokeLater(_ lease: LeaseID) { post { $0?.revoke(lease) } }
 
     func withdraw(_ ticket: RoutedCallID) { post { $0?.withdraw(ticket) } }

@@ -34,7 +34,7 @@ extension Engine {
         // Only its ID can stop a late request of these, which would block other clients for as long as its session lives.
         let usesID =
             configuration.usesIdempotentWrites || call.request.method == .locksAcquire
-            || call.request.method == .partitionsJoin
+            || call.request.method == .locksTake || call.request.method == .partitionsJoin
         guard call.request.isWrite, call.request.takesID, usesID, numbering.isSupported, !call.hasID else {
             return route(call)
         }
@@ -54,6 +54,8 @@ extension Engine {
     private func route(_ call: PendingCall) {
         let request = call.request
         invariant(call.id == nil || request.namedID == nil, "a write has one request ID")
+        // It waits for its lock, and must not keep later writes from getting their IDs meanwhile.
+        if request.method == .locksTake, let id = call.id { numbering.giveUp(id) }
         let plan = CallPolicy(
             aim: request.prefersLeader || (request.isWrite && !login.usesLeaseToken(request.method))
                 ? .leader : .anyone,
@@ -160,7 +162,8 @@ extension Engine {
                     CallResponse(
                         message: response, request: call.id.map { RequestID(text: $0.text) }, sentAt: call.sentAt,
                         isShortened: !last.trailers.isEmpty
-                            && last.trailers.first("holdfast-replay")?.elementsEqual("shortened".utf8) == true))
+                            && last.trailers.first("holdfast-replay")?.elementsEqual("shortened".utf8) == true,
+                        fence: last.trailers.first("holdfast-fence").map { String(decoding: $0, as: UTF8.self) }))
             )
         }
         let isWrite = call.request.isWrite || !call.request.isRepeatable

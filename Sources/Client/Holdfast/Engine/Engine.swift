@@ -64,10 +64,14 @@ final class Engine {
 
     // MARK: Leases
 
-    /// Renews a session's lease until the session is lost or ends.
+    /// Renews a session's lease until that ends.
     func keep(_ session: Session) { keepers[session.lease] = LeaseKeeper(session, on: self) }
 
-    func giveBack(_ lease: LeaseID) { keepers[lease]?.end(nil) }
+    func giveBack(_ lease: LeaseID) { keepers[lease]?.stop() }
+
+    func end(_ lease: LeaseID, after time: Duration, because reason: String) {
+        keepers[lease]?.end(after: time, because: reason)
+    }
 
     /// Revokes the lease of a lost session as soon as the cluster responds. No lease expires in an outage, so its locks would stay for most of a TTL after it.
     func revoke(_ lease: LeaseID, _ backoff: Backoff = Backoff(from: .milliseconds(200))) {

@@ -9,10 +9,15 @@ internal import Protobuf
 internal import Reactor
 
 /// Renews one lease, on the client's thread: renewals are on time even if all threads of the program's tasks are blocked.
+///
+/// It suspends the session when no renewal is in time, and begins the next one: see ``LeaseState``.
 final class LeaseKeeper {
     private unowned let engine: Engine
-    private let session: Session
+    /// The latest one.
+    private var session: Session
+    private var isSuspended: Bool
     private var timer: TimerID?
+    private var limit: TimerID?
     /// The calls of the renewal in progress, by their numbers. The first response counts.
     private var calls: [(number: Int, ticket: RoutedCallID?)] = []
     private var callCount = 0
@@ -23,9 +28,12 @@ final class LeaseKeeper {
 
     init(_ session: Session, on engine: Engine) {
         self.engine = engine
-        self.session = session
-        waitForNextRenewal()
+        (self.session, isSuspended) = (session, !session.clock.isAlive)
+        if session.remaining > session.timeToLive / 2 { waitForNextRenewal() } else { wait(.zero) }
     }
+
+    /// How long a renewal may take.
+    private var timeLeft: Duration { isSuspended ? max(session.timeToLive, .seconds(1)) : session.remaining }
 
     /// Renews earlier after a slow response, because the TTL counts from when the request was sent.
     private func waitForNextRenewal() {
@@ -35,7 +43,7 @@ final class LeaseKeeper {
 
     private func wait(_ time: Duration) {
         invariant(timer == nil && calls.isEmpty, "the next renewal is planned once, after the last one has ended")
-        let time = min(time, session.remaining)
+        let time = min(time, timeLeft)
         dueAt = engine.configuration.time.now + time.nanoseconds
         timer = engine.schedule(after: time) { [unowned self] in renew() }
     }
@@ -43,14 +51,15 @@ final class LeaseKeeper {
     /// Renews the lease without waiting for the timer. If a renewal is already in progress and the session is still valid, that one is sufficient.
     func renewNow() {
         guard calls.isEmpty || !session.clock.isAlive else { return }
-        if let timer { engine.cancel(timer) }
+        withdrawCalls()
         renew()
     }
 
     private func renew() {
         timer = nil
-        guard session.clock.isAlive else { return loseForLackOfTime() }
-        dueAt = engine.configuration.time.now + session.remaining.nanoseconds
+        guard session.state.end == nil else { return stop() }
+        suspendIfLate()
+        dueAt = engine.configuration.time.now + timeLeft.nanoseconds
         send(attemptFor: session.timeToLive)
         guard !calls.isEmpty else { return }
         guard engine.channels.count > 1 else { return openSpareConnection(after: session.timeToLive / 6) }
@@ -67,14 +76,14 @@ final class LeaseKeeper {
     private func unlessRenewed(within time: Duration, _ action: @escaping () -> Void) {
         timer = engine.schedule(after: time) { [unowned self] in
             timer = nil
-            if session.clock.isAlive { action() }
+            if timeLeft > .zero { action() }
         }
     }
 
     private func send(attemptFor time: Duration, prefersLeader: Bool = false) {
         let message = LeaseKeepAliveRequest(id: session.lease.number).encoded()
         var request = CallRequest(
-            method: .leaseKeepAlive, message: message, timeout: session.remaining, attemptFor: time,
+            method: .leaseKeepAlive, message: message, timeout: timeLeft, attemptFor: time,
             grants: FencingContext())
         request.prefersLeader = prefersLeader
         callCount += 1
@@ -87,6 +96,7 @@ final class LeaseKeeper {
     private func withdrawCalls() {
         let tickets = calls.compactMap(\.ticket)
         calls = []
+        if let timer = timer.take() { engine.cancel(timer) }
         for ticket in tickets { engine.withdraw(ticket) }
     }
 
@@ -100,52 +110,86 @@ final class LeaseKeeper {
     private func responded(_ result: CallResult, to number: Int) {
         guard calls.contains(where: { $0.number == number }) else { return }
         calls.removeAll { $0.number == number }
-        if case .failure = result, !calls.isEmpty, session.clock.isAlive { return }
+        if case .failure = result, !calls.isEmpty, timeLeft > .zero { return }
         withdrawCalls()
-        if let timer = timer.take() { engine.cancel(timer) }
-        guard !isOver else { return }
+        guard !isOver, session.state.end == nil else { return stop() }
         switch result {
         case .success(let response):
             guard let renewed = try? LeaseKeepAliveResponse(decoding: response.message) else {
                 return lose("invalid response from the member to a renewal of lease \(session.lease)")
             }
-            guard renewed.ttl > 0 else { return lose("lease \(session.lease) expired or was revoked") }
-            session.clock.noteRejection(nil)
-            session.clock.renewed(sentAt: response.sentAt, timeToLive: min(session.timeToLive, .seconds(renewed.ttl)))
-            #if Mutations
-                if hasMutation(.countsSessionFromResponse) {
-                    session.clock.begin(sentAt: engine.configuration.time.now, timeToLive: session.timeToLive)
-                }
-            #endif
-            if session.clock.isAlive { waitForNextRenewal() } else { loseForLackOfTime() }
+            guard renewed.ttl > 0 else { return lose("lease \(session.lease) expired, or was revoked or broken") }
+            confirm(sentAt: response.sentAt, timeToLive: min(session.timeToLive, .seconds(renewed.ttl)))
         case .failure(let error):
             trouble = error.message
             if error.kind != .unavailable { session.clock.noteRejection(error.message) }
-            guard session.clock.isAlive else { return loseForLackOfTime() }
+            suspendIfLate()
+            guard !isSuspended || error.isPassing else {
+                return lose("the cluster does not renew lease \(session.lease): \(error.message)")
+            }
             // Wait before the retry, because the error may have come immediately.
             wait(session.timeToLive / 20)
         }
     }
 
-    private func loseForLackOfTime() {
+    private func confirm(sentAt: UInt64, timeToLive: Duration) {
+        session.clock.noteRejection(nil)
+        session.clock.renewed(sentAt: sentAt, timeToLive: timeToLive)
+        #if Mutations
+            if !isSuspended, hasMutation(.countsSessionFromResponse) {
+                session.clock.begin(sentAt: engine.configuration.time.now, timeToLive: session.timeToLive)
+            }
+        #endif
+        suspendIfLate()
+        var next: SessionClock?
+        if isSuspended {
+            next = SessionClock(engine.configuration.time)
+            next?.begin(sentAt: sentAt, timeToLive: timeToLive)
+            isSuspended = next?.remaining ?? .zero <= session.timeToLive / 2
+        }
+        session.state.renewed(resuming: isSuspended ? nil : next)
+        session = session.latest
+        if isSuspended { wait(.zero) } else { waitForNextRenewal() }
+    }
+
+    private func suspendIfLate() {
+        guard !isSuspended, !session.clock.isAlive, session.state.end == nil else { return }
+        isSuspended = true
         let now = engine.configuration.time.now
         let pause = session.pauseText(lateBy: .nanoseconds(Int64(clamping: now - min(now, dueAt))))
-        lose("lease \(session.lease) may have expired: \(pause ?? trouble)", cause: .unconfirmedLease)
+        let reason = "lease \(session.lease) may have expired: \(pause ?? trouble)"
+        report("suspended a session", reason)
+        session.clock.stop(HoldfastError(.sessionExpired, .unknown, reason, cause: .unconfirmedLease))
     }
 
-    private func lose(_ reason: String, cause: HoldfastError.Cause? = nil) {
+    private func lose(_ reason: String) {
+        report("lost a session", reason)
+        end(HoldfastError(.sessionExpired, .unknown, reason))
+    }
+
+    private func report(_ message: String, _ reason: String) {
         engine.states.loseSession()
-        engine.configuration.log(.warning, "lost a session", ["lease": "\(session.lease)", "reason": reason])
-        end(HoldfastError(.sessionExpired, .unknown, reason, cause: cause))
+        engine.configuration.log(.warning, message, ["lease": "\(session.lease)", "reason": reason])
     }
 
-    /// Stops the renewals. Without a reason, the session ended normally.
-    func end(_ reason: HoldfastError?) {
+    func end(after time: Duration, because reason: String) {
+        limit = engine.schedule(after: min(time, .seconds(1 << 32))) { [unowned self] in
+            limit = nil
+            lose(reason)
+        }
+    }
+
+    func end(_ reason: HoldfastError) {
+        session.state.end(reason)
+        stop()
+    }
+
+    /// Stops the renewals of a lease that has ended.
+    func stop() {
         guard !isOver else { return }
         isOver = true
-        if let timer { engine.cancel(timer) }
+        if let limit { engine.cancel(limit) }
         withdrawCalls()
-        session.clock.stop(reason)
         engine.forget(session.lease)
     }
 }

@@ -50,7 +50,8 @@ struct Login {
     }
 
     mutating func succeeded(_ call: PendingCall) {
-        if call.request.method == .leaseKeepAlive || call.request.method == .leaseGrant { leaseToken = call.token }
+        let method = call.request.method
+        if method == .leaseKeepAlive || method == .leaseGrant || method == .locksTake { leaseToken = call.token }
     }
 
     mutating func admit(_ call: PendingCall) -> Admission {

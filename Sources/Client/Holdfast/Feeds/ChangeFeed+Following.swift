@@ -58,18 +58,15 @@ extension ChangeFeed {
         timeToLive: Duration, afterEntry: @escaping () -> Void = {}, isolation: isolated (any Actor)? = #isolation,
         _ body: (HeldLock, Session) async throws -> Void
     ) async throws {
-        try await withoutActuallyEscaping(body) { body in
-            try await client.withoutPrefix.withRenewedSessions(timeToLive: timeToLive, isolation: isolation) {
-                session in
-                // Another process may get the lock, and does not know what this one has delivered.
-                do throws(HoldfastError) { try await checkCluster(continues: delivered.history) } catch {
-                    guard error.code == .snapshotNeeded else { throw error }
-                    logRestart(after: error)
-                }
-                try await session.withLock(
-                    "\(key)", .exclusive, waitAtMost: nil, label: "", afterEntry: afterEntry, isolation: isolation
-                ) { try await body($0, session) }
+        try await client.repeatingAfterLoss(isolation: isolation) {
+            // Another process may get the lock, and does not know what this one has delivered.
+            do throws(HoldfastError) { try await checkCluster(continues: delivered.history) } catch {
+                guard error.code == .snapshotNeeded else { throw error }
+                logRestart(after: error)
             }
+            try await client.withoutPrefix.hold(
+                Acquisition(.locks(["\(key)"])), timeToLive: timeToLive, afterEntry: afterEntry, isolation: isolation
+            ) { try await body($0.locks[0], $0.session) }
         }
     }
 

@@ -9,6 +9,13 @@ public struct HeldLock: Sendable {
     ///
     /// Writes through this client carry the token automatically while the scope of the lock runs.
     public let token: FencingToken
+    let writes: ReleaseWrites
+
+    /// Adds puts and deletions to the request that releases the lock: the cluster executes both in one step, or neither.
+    ///
+    /// They are executed only if the body returns without an error, so call this before. If the cluster does not confirm them,
+    /// the call that holds the lock throws, and its ``HoldfastError/outcome`` shows whether they may have been applied.
+    public func writeOnRelease(_ build: (inout Transaction.Operations) -> Void) { writes.add(build) }
 }
 
 /// How many clients can hold a lock at the same time.

@@ -20,7 +20,7 @@ public struct LockRequest: Hashable, Sendable, CustomStringConvertible {
 }
 
 extension HoldfastClient {
-    /// Returns the holders and waiters of a lock, as one member knows them: for people and logs, not for decisions.
+    /// Returns the holders and waiters of a lock, those of etcd's clients too, as one member knows them: for people and logs, not for decisions.
     public func lockStatus(_ name: String) async throws(HoldfastError) -> LockStatus {
         var request = InspectRequest()
         (request.name, request.exact) = (absolute(Key(name)).bytes, true)
@@ -31,8 +31,9 @@ extension HoldfastClient {
             guard error.code == .unsupported else { throw error }
             return try await statusOfKeyLock(name)
         }
-        let inherited = listing.locks.flatMap(\.entries).filter(\.inherited)
-        let entries = inherited + listing.locks.filter { !$0.etcd }.flatMap(\.entries)
+        let entries = listing.locks.flatMap { lock in lock.entries.filter { !$0.broken && ($0.inherited || !lock.etcd) }
+        }
+        .sorted { $0.token < $1.token }
         func requests(held: Bool) -> [LockRequest] {
             entries.filter { $0.held == held }.map {
                 LockRequest(label: String(decoding: $0.label, as: UTF8.self), lease: LeaseID($0.lease), token: $0.token)
@@ -41,17 +42,8 @@ extension HoldfastClient {
         return LockStatus(holders: requests(held: true), waiters: requests(held: false))
     }
 
-    /// Whether a lock of etcd's clients has the name of this fenced lock. False if that cannot be read.
-    package func isHeldByEtcdClientToo(_ lock: HeldLock) async -> Bool {
-        guard lock.token.resource.hasPrefix("held/") else { return false }
-        // The keys of such a lock are named after their leases, in hexadecimal digits.
-        let digits = KeyRange.range(Key("\(lock.name)/-")..<Key("\(lock.name)/g"))
-        let keys = (try? await list(digits, limit: 1_000, withValues: false).content) ?? []
-        return keys.contains { ElectionCandidate.isNamedAfterLease($0, in: Key(lock.name)) }
-    }
-
     private func statusOfKeyLock(_ name: String) async throws(HoldfastError) -> LockStatus {
-        let queue = try await ElectionCandidate.queue(of: Key(name), limit: 1_000, self).compactMap { entry in
+        let queue = try await ElectionCandidate.queue(of: Key(name), limit: 1_000, self).content.compactMap { entry in
             entry.lease.map { LockRequest(label: entry.value.description, lease: $0, token: entry.created.number) }
         }
         return LockStatus(holders: Array(queue.prefix(1)), waiters: Array(queue.dropFirst()))

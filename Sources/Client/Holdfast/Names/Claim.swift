@@ -18,7 +18,9 @@ public struct Claim: Hashable, Sendable {
         value = message.original
         normalized = message.value
         owner = message.owner
-        token = FencingToken("claim", Array("\(message.namespace)/\(message.value)".utf8), message.token)
+        token =
+            FencingToken(message.fence)
+            ?? FencingToken("claim", Array("\(message.namespace)/\(message.value)".utf8), message.token)
         lease = message.lease == 0 ? nil : LeaseID(message.lease)
         metadata = Value(message.metadata)
     }

@@ -38,9 +38,11 @@ struct PartitionWorker {
     private var table: PartitionTable?
     private var reports = LoadReports {}
     private let name: String
+    /// Whether earlier work of this member may have used the epochs of its partitions.
+    private var hasUsedEpochs: Bool
 
     init(
-        group: PartitionGroup, member: Int64, name: String, client: HoldfastClient,
+        group: PartitionGroup, member: Int64, name: String, client: HoldfastClient, isResumed: Bool = false,
         work: @escaping @Sendable (Partition) async throws -> Void
     ) {
         self.group = group
@@ -48,6 +50,7 @@ struct PartitionWorker {
         self.name = name
         self.client = client
         self.work = work
+        hasUsedEpochs = isResumed
     }
 
     /// Runs until the task is cancelled or something fails.
@@ -81,6 +84,7 @@ struct PartitionWorker {
                 case .table(let table):
                     self.table = table
                     reports.follow(table.routes.settings)
+                    if hasUsedEpochs { renewEpochs(in: table, &children, reported) }
                     for partition in 0..<table.count { settle(partition, &children, reported) }
                     guard table.routes.member(member) != nil || isSuccessor(in: table) else {
                         throw HoldfastError(
@@ -97,6 +101,19 @@ struct PartitionWorker {
             }
             throw CancellationError()
         }
+    }
+
+    /// A write of the earlier work may still be on its way. The cluster grants released partitions to this member again, with new epochs.
+    private mutating func renewEpochs(
+        in table: PartitionTable, _ children: inout ThrowingTaskGroup<Void, any Error>,
+        _ reported: AsyncStream<Event>.Continuation
+    ) {
+        hasUsedEpochs = false
+        #if Mutations
+            if hasMutation(.resumedMemberKeepsEpochs) { return }
+        #endif
+        let own = (0..<table.count).filter { table.routes[$0].owner == member }
+        if !own.isEmpty { release(own.map { ($0, table.routes[$0].epoch) }, &children, reported) }
     }
 
     /// Whether it still waits for an earlier member with its name.
@@ -125,7 +142,7 @@ struct PartitionWorker {
             #if Mutations
                 if isSame, !place.isRecalled, task.wasRecalled, hasMutation(.keepsPartitionAfterRecall) { return }
                 if isSame, place.isRecalled, !task.hasEnded, hasMutation(.releasesPartitionAtRecall) {
-                    release(task.partition, &children, reported)
+                    release([(number, place.epoch)], &children, reported)
                 }
             #endif
             if isSame, !place.isRecalled, !task.wasRecalled { return }
@@ -134,7 +151,7 @@ struct PartitionWorker {
             guard task.hasEnded else { return task.recall.finish() }
             tasks[number] = nil
             reports.own(number, epoch: nil)
-            if isSame { return release(task.partition, &children, reported) }
+            if isSame { return release([(number, place.epoch)], &children, reported) }
         }
         guard isMine, released[number] != place.epoch else { return }
         let token = FencingToken("partition", Array("\(group.name)/\(number)".utf8), place.epoch)
@@ -142,7 +159,7 @@ struct PartitionWorker {
             group: group.name, number: number, token: token,
             range: PartitionRange(of: number, routes.shape(of: number)),
             settings: routes.settings, reports: reports)
-        guard !place.isRecalled else { return release(partition, &children, reported) }
+        guard !place.isRecalled else { return release([(number, place.epoch)], &children, reported) }
         begin(partition, &children, reported)
     }
 
@@ -201,16 +218,16 @@ struct PartitionWorker {
     }
 
     private mutating func release(
-        _ partition: Partition, _ children: inout ThrowingTaskGroup<Void, any Error>,
+        _ partitions: [(number: Int, epoch: Int64)], _ children: inout ThrowingTaskGroup<Void, any Error>,
         _ reported: AsyncStream<Event>.Continuation
     ) {
-        invariant(tasks[partition.number] == nil, "a partition is released after its work has ended")
-        released[partition.number] = partition.token.number
+        for (number, epoch) in partitions {
+            invariant(tasks[number] == nil, "a partition is released after its work has ended")
+            released[number] = epoch
+        }
         var request = ReleasePartitionsRequest()
-        request.group = group.name
-        request.member = member
-        request.partitions = [UInt64(partition.number)]
-        request.epochs = [partition.token.number]
+        (request.group, request.member) = (group.name, member)
+        (request.partitions, request.epochs) = (partitions.map { UInt64($0.number) }, partitions.map(\.epoch))
         let (client, sent) = (client, request)
         children.addTask {
             do {

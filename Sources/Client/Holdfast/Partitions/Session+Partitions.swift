@@ -25,7 +25,13 @@ extension Session {
         defer { names.release(name) }
         try await whileAlive {
             let number = try await join(joining(group, owner), group, waitsForName: true)
-            try await self.work(in: group, as: owner, number: number, work)
+            var worker = PartitionWorker(group: group, member: number, name: owner.name, client: client, work: work)
+            do {
+                try await worker.run()
+            } catch {
+                await leave(group, number)
+                throw error
+            }
         }
     }
 
@@ -49,23 +55,34 @@ extension Session {
         }
     }
 
+    /// Works as a member until the task is cancelled or the lease ends, and then leaves. An outage only interrupts the work.
+    ///
     /// - Parameter rejoinTime: how long the partitions are kept for the name after a cancellation.
     fileprivate func work(
-        in group: PartitionGroup, as owner: PartitionMember, number member: Int64, rejoinTime: Duration = .zero,
-        _ work: @escaping @Sendable (Partition) async throws -> Void
+        in group: PartitionGroup, as owner: PartitionMember, number member: Int64, rejoinTime: Duration,
+        beforeResuming: () async throws -> Void, _ work: @escaping @Sendable (Partition, Session) async throws -> Void
     ) async throws {
-        var shift = PartitionWorker(
-            group: group, member: member, name: owner.name, client: client, work: work)
+        var hasPartitions = false
         do {
-            try await shift.run()
-        } catch {
-            if rejoinTime > .zero, Task.isCancelled, clock.isAlive, await shift.hasPartitions() {
-                await keepPartitions(of: member, joining(group, owner), for: rejoinTime)
+            try await resuming { session, isResumed in
+                if isResumed { try await beforeResuming() }
+                var worker = PartitionWorker(
+                    group: group, member: member, name: owner.name, client: client, isResumed: isResumed
+                ) { try await work($0, session) }
+                do {
+                    try await worker.run()
+                } catch {
+                    if rejoinTime > .zero, Task.isCancelled, session.clock.isAlive {
+                        hasPartitions = await worker.hasPartitions()
+                    }
+                    throw error
+                }
             }
-            await leave(group, member)
+        } catch {
+            if hasPartitions { await latest.keepPartitions(of: member, joining(group, owner), for: rejoinTime) }
+            if latest.clock.isAlive { await latest.leave(group, member) }
             throw error
         }
-        await leave(group, member)
     }
 
     /// Adds a successor that is away. If that fails, the partitions go to the other members at once.
@@ -110,7 +127,7 @@ extension Session {
                 return (try await client.write(.partitionsJoin, request) as PartitionsResponse).member
             } catch {
                 // The member may have joined, and would then own partitions without working on them.
-                await settle("group \(group.name)", after: error, of: .partitionsJoin, request) {
+                await settle(["group \(group.name)"], after: error, of: .partitionsJoin, request) {
                     joined throws(HoldfastError) in
                     try await writeInCleanup(.partitionsRelease, leaving(group, joined.member))
                 }
@@ -147,8 +164,9 @@ extension JoinPartitionsRequest {
 }
 
 extension PartitionGroup {
-    /// Works on every partition that this member gets, until the task is cancelled or `work` throws. It joins again after each lost session,
-    /// also through outages.
+    /// Works on every partition that this member gets, until the task is cancelled or `work` throws. It joins again after each lost lease.
+    ///
+    /// An outage cancels `work`, but the member stays. When the cluster is back, it gets its partitions again, with new tokens.
     ///
     /// While another member has the name, it waits, and then gets that one's partitions. So a process that crashes keeps its partitions
     /// if it is back before its old session has expired.
@@ -171,13 +189,33 @@ extension PartitionGroup {
         as member: PartitionMember, timeToLive: Duration, rejoinWithin rejoinTime: Duration = .zero,
         _ work: @escaping @Sendable (Partition, Session) async throws -> Void
     ) async throws {
-        try await client.withRenewedSessions(timeToLive: timeToLive) { session in
-            async let _ = session.endAtSetBack()
+        try await stay(timeToLive: timeToLive, rejoinTime: rejoinTime) { _ in
             // A member that cannot read the table would only make the others move their partitions.
             _ = try await table()
-            let number = try await session.joinOrSucceed(self, as: member)
-            try await session.work(in: self, as: member, number: number, rejoinTime: rejoinTime) {
-                try await work($0, session)
+            return member
+        } work: {
+            try await work($0, $1)
+        }
+    }
+
+    /// - Parameter prepare: runs for each lease, and returns the member that joins with it.
+    func stay(
+        timeToLive: Duration, rejoinTime: Duration = .zero, prepare: (Session) async throws -> PartitionMember,
+        beforeResuming: () async throws -> Void = {},
+        work: @escaping @Sendable (Partition, Session) async throws -> Void
+    ) async throws {
+        try await client.repeatingAfterLoss {
+            try await client.withLease(timeToLive: timeToLive) { session in
+                async let _ = session.endAtSetBack()
+                try await session.explainingLoss {
+                    let (member, number) = try await session.whileAlive {
+                        let member = try await prepare(session)
+                        return (member, try await session.joinOrSucceed(self, as: member))
+                    }
+                    try await session.work(
+                        in: self, as: member, number: number, rejoinTime: rejoinTime, beforeResuming: beforeResuming,
+                        work)
+                }
             }
         }
     }

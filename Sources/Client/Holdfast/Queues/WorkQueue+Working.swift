@@ -169,8 +169,16 @@ extension WorkQueue {
 
     /// Once it has begun it goes on after a cancellation, so that the worker knows whether it has used an attempt.
     private func take(oneOf ids: [[UInt8]], _ session: Session, leaving line: WorkerLine?) async throws -> QueueItem? {
-        try await HoldfastClient.finishingRequests(!Task.isCancelled) { () throws(HoldfastError) in
-            try await QueueItem.take(oneOf: ids, from: self, session, leaving: line)
+        while true {
+            do throws(HoldfastError) {
+                return try await HoldfastClient.finishingRequests(!Task.isCancelled) { () throws(HoldfastError) in
+                    try await QueueItem.take(oneOf: ids, from: self, session, leaving: line)
+                }
+            } catch {
+                // The cluster waits for the workers from before a restore or a takeover.
+                guard error.code == .busy, error.outcome == .notApplied else { throw error }
+                try await client.pause(for: .seconds(1))
+            }
         }
     }
 

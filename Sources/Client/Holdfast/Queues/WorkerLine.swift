@@ -8,7 +8,7 @@ internal import Synchronization
 /// No guarantee depends on the lock. So a waiter may remove a holder that has failed, without waiting for the end of its lease.
 struct WorkerLine {
     private let queue: WorkQueue
-    private let entry: FencedLockEntry
+    private let entry: AcquiredEntry
 
     /// The holder counts as failed if it keeps the lock for this long although items are free.
     private static let stall = Duration.milliseconds(500)
@@ -33,7 +33,7 @@ struct WorkerLine {
         do {
             return try await line.waitForTurn() ? try await body(line) : nil
         } catch {
-            await line.entry.leave()
+            await line.entry.leave(beginsDelay: false)
             throw error
         }
     }
@@ -42,9 +42,9 @@ struct WorkerLine {
         -> WorkerLine?
     {
         var request = AcquireRequest()
-        (request.name, request.lease, request.label) = (name, session.lease.number, Session.processLabel)
+        (request.name, request.lease, request.label) = (name, session.lease.number, Acquisition.processLabel)
         do throws(HoldfastError) {
-            return WorkerLine(queue: queue, entry: try await FencedLockEntry.enter(request, session.withoutPrefix))
+            return WorkerLine(queue: queue, entry: try await AcquiredEntry.enter(request, session.withoutPrefix))
         } catch {
             guard [.limit, .invalid, .permissionDenied].contains(error.kind) else { throw error }
             if error.kind != .limit { queue.hints.lacksLine.store(true, ordering: .relaxed) }
@@ -64,7 +64,7 @@ struct WorkerLine {
                 throw error
             }
             guard error.code != .staleToken else { return false }
-            await entry.leave()
+            await entry.leave(beginsDelay: false)
             try await queue.client.pause(for: Self.stall)
             return false
         }
@@ -83,7 +83,7 @@ struct WorkerLine {
                 continue
             }
             for token in ahead.prefix(count) {
-                var release = entry.message
+                var release = entry.place
                 release.token = token
                 let _: PlaceResponse? = try? await entry.session.client.write(.locksRelease, release)
             }
@@ -94,8 +94,8 @@ struct WorkerLine {
     }
 
     private func tokensAhead(atMost count: Int) async throws(HoldfastError) -> [Int64] {
-        let entries = try await entry.session.client.list(
-            .range(entry.key(of: 0)..<entry.key(of: entry.lock.token.number)), limit: count, withValues: false)
+        let keys = [0, entry.place.token].map { AcquiredEntry.key(ofLock: entry.place.name, token: $0) }
+        let entries = try await entry.session.client.list(.range(keys[0]..<keys[1]), limit: count, withValues: false)
         return entries.content.map { $0.key.bytes.suffix(8).reduce(0) { $0 << 8 | Int64($1) } }
     }
 
@@ -104,7 +104,7 @@ struct WorkerLine {
         // The release happens only if the outer transaction succeeds.
         var outer = TxnRequest()
         outer.success = [RequestOp(request: .txn(queue.client.addingPrefix(to: transaction)))]
-        var release = entry.message
+        var release = entry.place
         release.transaction = outer.encoded()
         let response: PlaceResponse
         do throws(HoldfastError) {
@@ -112,7 +112,7 @@ struct WorkerLine {
         } catch {
             guard error.code == .staleToken, error.outcome == .notApplied else { throw error }
             // The stale token may be that of an enclosing lock.
-            await entry.leave()
+            await entry.leave(beginsDelay: false)
             return nil
         }
         guard case .txn(var result)? = try TxnResponse(attached: response.transaction).responses.first?.response

@@ -14,7 +14,7 @@ extension HoldfastClient {
         try await run(
             body,
             beside: {
-                try await withRenewedSessions(timeToLive: timeToLive) { session in
+                try await withRenewedSessions(timeToLive: timeToLive, keepsLease: true) { session in
                     let registration = Registration(of: key, as: value, in: session)
                     while true {
                         _ = try await registration.waitForEnd(isOwn: registration.write())

@@ -79,12 +79,16 @@ extension HoldfastClient {
     ///
     /// - Parameters:
     ///   - what: for the error, such as `lock jobs`.
+    ///   - time: until the first read.
     ///   - isOwn: whether the key is still the one that this client wrote.
-    func lossOfEntry(_ key: Key, of what: String, isOwn: (KeyValue) -> Bool = { _ in true }) async -> HoldfastError? {
+    func lossOfEntry(
+        _ key: Key, of what: String, after time: Duration = Holding.unwatchedTime,
+        isOwn: (KeyValue) -> Bool = { _ in true }
+    ) async -> HoldfastError? {
         #if Mutations
             if hasMutation(.holderIgnoresDeletedEntry) { return nil }
         #endif
-        var pause = Holding.unwatchedTime
+        var pause = time
         while (try? await clock.sleep(for: pause)) != nil {
             do {
                 let read = try await get(key)
@@ -131,7 +135,7 @@ package final class Holding: Sendable {
     @TaskLocal package static var current: Holding?
 
     /// Most resources are released before this time, and need no watch.
-    fileprivate static let unwatchedTime = Duration.milliseconds(100)
+    static let unwatchedTime = Duration.milliseconds(100)
 
     private let outer = Holding.current
     private let wasLost = Atomic(false)

@@ -10,9 +10,11 @@ extension HoldfastClient {
     public func grantLease(timeToLive: Duration, id: LeaseID? = nil) async throws(HoldfastError) -> Lease {
         let (seconds, attoseconds) = timeToLive.components
         let request = LeaseGrantRequest(ttl: seconds + (attoseconds > 0 ? 1 : 0), id: id?.number ?? 0)
-        let response: LeaseGrantResponse = try await write(.leaseGrant, request)
+        let (response, fence) = try await changeWithFence(.leaseGrant, request)
         let granted = Duration.seconds(response.ttl)
-        return Lease(id: LeaseID(response.id), timeToLive: granted, remaining: granted)
+        return Lease(
+            id: LeaseID(response.id), timeToLive: granted, remaining: granted, token: fence.flatMap { FencingToken($0) }
+        )
     }
 
     /// Renews a lease for its full TTL, and returns the TTL. Fails with ``HoldfastError/Code/notFound`` if the lease has ended.
@@ -63,4 +65,7 @@ public struct Lease: Hashable, Sendable {
     public var remaining: Duration
     /// The keys that are deleted with the lease, if they were requested.
     public var keys: [Key] = []
+    /// From a grant: writes with this token succeed only while the lease exists. See ``withFencingTokens(_:isolation:_:)``.
+    /// Nil on etcd, and for members of 0.3.0.
+    public var token: FencingToken?
 }

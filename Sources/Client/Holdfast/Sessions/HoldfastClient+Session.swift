@@ -1,18 +1,9 @@
-#if Mutations
-    internal import Mutations
-#endif
-
-internal import EtcdAPI
-internal import LinuxSystem
-internal import Protobuf
-internal import Synchronization
-
 extension HoldfastClient {
     /// Creates a session, keeps it alive while `body` runs, and ends it. `body` begins with most of the TTL ahead, also after an outage.
     ///
     /// `body` runs in the caller's isolation, so an actor can use its state there. It runs in a task of its own, which is cancelled when the session may have expired. Cancellation is cooperative:
     /// if `body` ignores it, `body` continues, and this function returns only after it. Its writes through this client fail nevertheless.
-    /// For effects outside the cluster, use a fencing token.
+    /// For effects outside the cluster, use a fencing token. The lease is renewed until `body` has ended, and then revoked.
     ///
     /// - Parameters:
     ///   - timeToLive: how long the cluster waits for a renewal before other clients can get what this session held. At least 100 ms.
@@ -32,20 +23,22 @@ extension HoldfastClient {
     /// - Parameter keepsResult: for a `body` that only holds a lock or leads, and so has checked the session itself.
     func withSession<Success>(
         timeToLive: Duration, lockDelay: Duration, keepsResult: Bool, isolation: isolated (any Actor)? = #isolation,
-        _ body: @escaping (Session) async throws -> Success
+        _ body: (Session) async throws -> Success
     ) async throws -> Success {
-        let lease = SessionLease(client: self, timeToLive: timeToLive)
-        guard (.zero...Session.lockDelayMax).contains(lockDelay) else {
-            throw HoldfastError(.invalidArgument, .notApplied, "a lock delay can be up to ten minutes")
+        try await withLease(timeToLive: timeToLive, lockDelay: lockDelay) { session in
+            try await session.whileAlive(keepsResult: keepsResult) { try await body(session) }
         }
-        let session = try await lease.begin().with(lockDelay: lockDelay)
+    }
+
+    /// Runs `body` with the first session of a lease. It is not cancelled when that is lost.
+    func withLease<Success>(
+        timeToLive: Duration, lockDelay: Duration = .zero, isolation: isolated (any Actor)? = #isolation,
+        _ body: (Session) async throws -> Success
+    ) async throws -> Success {
+        let session = try await Session.begin(self, timeToLive: timeToLive, lockDelay: lockDelay)
         let result: Result<Success, any Error>
-        do {
-            result = .success(try await session.whileAlive(keepsResult: keepsResult) { try await body(session) })
-        } catch {
-            result = .failure(error)
-        }
-        await lease.end(session)
+        do { result = .success(try await body(session)) } catch { result = .failure(error) }
+        await session.close()
         return try result.get()
     }
 
@@ -76,22 +69,32 @@ extension HoldfastClient {
     }
 
     /// Runs `body` in a session. Starts again with a new one when that or something it holds is lost, or the cluster is unavailable.
+    ///
+    /// - Parameter keepsLease: whether the sessions before and after an outage have the same lease, with all that is attached to it.
     package func withRenewedSessions<Success>(
-        timeToLive: Duration, lockDelay: Duration = .zero, keepsResult: Bool = false,
-        isolation: isolated (any Actor)? = #isolation,
-        _ body: @escaping (Session) async throws -> Success
+        timeToLive: Duration, keepsLease: Bool = false, isolation: isolated (any Actor)? = #isolation,
+        _ body: (Session) async throws -> Success
+    ) async throws -> Success {
+        try await repeatingAfterLoss {
+            try await withLease(timeToLive: timeToLive) { session in
+                try await session.explainingLoss {
+                    guard !keepsLease else {
+                        return try await session.resuming { session, _ in try await body(session) }
+                    }
+                    return try await session.whileAlive { try await body(session) }
+                }
+            }
+        }
+    }
+
+    /// Runs `body` again when what it holds is lost, or the cluster is unavailable.
+    package func repeatingAfterLoss<Success>(
+        isolation: isolated (any Actor)? = #isolation, _ body: () async throws -> Success
     ) async throws -> Success {
         var backoff = Backoff()
         while true {
             do {
-                return try await withSession(timeToLive: timeToLive, lockDelay: lockDelay, keepsResult: keepsResult) {
-                    session in
-                    do {
-                        return try await body(session)
-                    } catch let error as HoldfastError {
-                        throw error.kind == .notFound ? await session.loss() ?? error : error
-                    }
-                }
+                return try await body()
             } catch let error as HoldfastError {
                 guard await isOwnLoss(error) || error.isPassing else { throw error }
                 configuration.log(.warning, "starting again with a new session", ["reason": error.message])
@@ -102,132 +105,41 @@ extension HoldfastClient {
 }
 
 extension Session {
-    /// An error if the cluster no longer has the lease. A request that needs it can notice that before the next renewal does.
-    fileprivate func loss() async -> HoldfastError? {
-        do throws(HoldfastError) {
-            try await client.renew(lease)
-            return nil
-        } catch {
-            return error.code == .notFound ? HoldfastError(.sessionExpired, .notApplied, error.message) : error
-        }
-    }
-}
-
-/// Grants and revokes the lease of a session.
-struct SessionLease: Sendable {
-    let client: HoldfastClient
-    let timeToLive: Duration
-
-    /// The session has more than half of its TTL ahead.
-    func begin() async throws(HoldfastError) -> Session {
-        for _ in 0..<Self.grantsMax { if let session = try await grant() { return session } }
-        throw HoldfastError(.sessionExpired, .notApplied, "each lease had expired before its grant arrived")
-    }
-
-    private static let grantsMax = 3
-
-    /// Nil if the lease has expired before it could be used.
-    private func grant() async throws(HoldfastError) -> Session? {
-        let (seconds, attoseconds) = timeToLive.components
-        guard timeToLive >= .milliseconds(100) else {
-            throw HoldfastError(.invalidArgument, .notApplied, "the TTL of a session must be at least 100 ms")
-        }
-        let whole = seconds + (attoseconds > 0 ? 1 : 0)
-        // The client chooses the ID, so that it is known from the first attempt on.
-        let id = max(1, Int64(SystemRandom.seed() >> 1))
-        var request = CallRequest(
-            method: .leaseGrant, message: LeaseGrantRequest(ttl: whole, id: id).encoded(),
-            timeout: client.configuration.requestTimeout, isWrite: true, isRepeatable: false)
-        if attoseconds > 0 {
-            request.fields = [("holdfast-lease-ttl-milliseconds", "\(timeToLive.nanoseconds / 1_000_000)")]
-        }
-        let session = Session(
-            lease: LeaseID(id), timeToLive: timeToLive, client: client,
-            clock: SessionClock(client.configuration.time))
-        let (clock, isKept) = (HoldfastClock(), Switch())
-        // Start the renewals before this task resumes, because it may wait for a thread for longer than the TTL.
-        @Sendable func keep(_ response: CallResponse, granted: Int64?, _ engine: Engine) {
-            session.clock.begin(sentAt: response.sentAt, timeToLive: min(timeToLive, .seconds(granted ?? 0)))
-            var isFresh = session.remaining > timeToLive / 2
-            #if Mutations
-                if !isFresh, hasMutation(.handsOutSpentSession) { isFresh = true }
-            #endif
-            guard isFresh else { return }
-            isKept.isOn.store(true, ordering: .releasing)
-            engine.keep(session)
-        }
-        try await send(request, of: session) {
-            let response = try? LeaseGrantResponse(decoding: $0.message)
-            client.runtime.clusterID = response?.header?.clusterID ?? 0
-            keep($0, granted: response?.ttl, $1)
-        }
-        // The TTL counts from when a request was sent, and the grant may have waited for the end of an outage.
-        let end = clock.now + client.configuration.requestTimeout
-        while !isKept.isOn.load(ordering: .acquiring) {
-            guard clock.now < end else {
-                throw HoldfastError(
-                    .sessionExpired, .notApplied, "the cluster responds too slowly for a TTL of \(timeToLive)")
-            }
-            let renewal = CallRequest(
-                method: .leaseKeepAlive, message: LeaseKeepAliveRequest(id: id).encoded(),
-                timeout: client.configuration.requestTimeout)
-            let response = try await client.runtime.perform(renewal) {
-                keep($0, granted: (try? LeaseKeepAliveResponse(decoding: $0.message))?.ttl, $1)
-            }
-            guard (try? LeaseKeepAliveResponse(decoding: response.message))?.ttl ?? 0 > 0 else { return nil }
-        }
-        return session
-    }
-
-    private func send(
-        _ grant: CallRequest, of session: Session, first: @escaping @Sendable (CallResponse, Engine) -> Void
-    )
-        async throws(HoldfastError)
-    {
+    /// Runs `body` while a session of this lease is valid, and again after each outage, until the lease ends.
+    func resuming<Success>(
+        isolation: isolated (any Actor)? = #isolation, _ body: (Session, _ isResumed: Bool) async throws -> Success
+    ) async throws -> Success {
+        var (session, isResumed, backoff) = (latest, false, Backoff())
         while true {
-            do throws(HoldfastError) {
-                _ = try await client.runtime.perform(grant, first: first)
-                return
-            } catch {
-                if HoldfastClient.waitsForRate, error.isWriteRate, error.outcome == .notApplied,
-                    !HoldfastClient.isRateWaitOver()
-                {
-                    continue
-                }
-                if error.code == .cancelled, error.outcome == .unknown {
-                    let _: LeaseRevokeResponse? = try? await client.write(
-                        .leaseRevoke, LeaseRevokeRequest(id: session.lease.number), within: .seconds(1),
-                        grants: FencingContext(), isIdempotent: true, isFinal: true)
-                }
-                throw error
+            do {
+                return try await session.whileAlive { try await body(session, isResumed) }
+            } catch let error as HoldfastError {
+                let isSuspended = error.code == .sessionExpired && !session.clock.isAlive
+                guard isSuspended || (error.kind == .unavailable && !error.isLockBusy), state.end == nil,
+                    FencingContext.current.isAlive, !Task.isCancelled
+                else { throw error }
+                client.configuration.log(
+                    .warning, "starting again with a new session of the same lease when the cluster responds",
+                    ["reason": error.message])
+                try await backoff.pause()
+                (session, isResumed) = (try await confirmed(waitsThroughOutages: true), true)
             }
         }
     }
 
-    private final class Switch: Sendable {
-        let isOn = Atomic(false)
-    }
-
-    /// Revokes the lease, so that other clients do not have to wait until it expires.
-    func end(_ session: Session) async {
-        let (wasAlive, unreleased) = (session.clock.isAlive, session.cleanups.subjects)
-        client.runtime.giveBack(session.lease)
-        #if Mutations
-            if !wasAlive, hasMutation(.lostSessionIsNotRevoked) { return }
-        #endif
-        guard wasAlive else { return client.runtime.revokeLater(session.lease) }
-        do throws(HoldfastError) {
-            let _: LeaseRevokeResponse = try await client.write(
-                .leaseRevoke, LeaseRevokeRequest(id: session.lease.number), within: min(timeToLive, .seconds(5)),
-                grants: FencingContext(), isIdempotent: true, isFinal: true)
-        } catch {
-            // Otherwise the lease expires by itself.
-            if error.isPassing { client.runtime.revokeLater(session.lease) }
-            for subject in unreleased where error.code != .notFound {
-                client.configuration.log(
-                    .warning, "not released yet: if this process exits first, others wait until the TTL has passed",
-                    ["of": subject, "reason": error.message])
+    /// Reports the end of the lease as a loss. A request that needs the lease can notice that before the next renewal does.
+    func explainingLoss<Success>(isolation: isolated (any Actor)? = #isolation, _ body: () async throws -> Success)
+        async throws -> Success
+    {
+        do {
+            return try await body()
+        } catch let missing as HoldfastError where missing.kind == .notFound {
+            do throws(HoldfastError) {
+                try await client.renew(lease)
+            } catch {
+                throw error.code == .notFound ? HoldfastError(.sessionExpired, .notApplied, error.message) : error
             }
+            throw missing
         }
     }
 }

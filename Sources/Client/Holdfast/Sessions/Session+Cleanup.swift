@@ -33,20 +33,30 @@ extension Session {
     }
 
     /// Waits for one attempt, unless earlier cleanups of the subject are pending.
-    func cleanUp(_ subject: String, _ cleanup: @escaping Cleanup) async {
-        if cleanups[subject] == nil {
+    func cleanUp(_ subject: String, _ cleanup: @escaping Cleanup) async { await cleanUp([subject], cleanup) }
+
+    /// The same for one removal of several subjects. The later calls of each wait for it.
+    func cleanUp(_ subjects: [String], _ cleanup: @escaping Cleanup) async {
+        if subjects.allSatisfy({ cleanups[$0] == nil }) {
             guard let error = await failure(of: cleanup) else { return }
             client.configuration.log(
-                .warning, "a release has failed, and is repeated", ["of": subject, "reason": error.message])
+                .warning, "a release has failed, and is repeated",
+                ["of": subjects.joined(separator: ", "), "reason": error.message])
         }
         #if Mutations
             if hasMutation(.cleanupIsNotRepeated) { return }
         #endif
-        let isFirst = cleanups.pending.withLock { pending in
-            pending[subject, default: .init()].cleanups.append(cleanup)
-            return pending[subject]?.cleanups.count == 1
+        let isDone = Mutex(false)
+        let once: Cleanup = { () throws(HoldfastError) in
+            if !isDone.withLock({ $0 }) { try await cleanup() }
+            isDone.withLock { $0 = true }
         }
-        if isFirst {
+        for subject in subjects {
+            let isFirst = cleanups.pending.withLock { pending in
+                pending[subject, default: .init()].cleanups.append(once)
+                return pending[subject]?.cleanups.count == 1
+            }
+            guard isFirst else { continue }
             Task(executorPreference: CurrentSimulation.system?.executor) { await repeatCleanups(of: subject) }
         }
     }
@@ -78,7 +88,7 @@ extension Session {
             let error = await failure(of: cleanup)
             // The open renewal stream still works after a password change. Only the end of the session can release the resource then.
             if error?.isWrongPassword == true, HoldfastClock().now > deadline {
-                clock.stop(
+                end(
                     HoldfastError(
                         .sessionExpired, .notApplied,
                         "the password has changed, so the session cannot release \(subject)"))
@@ -114,10 +124,10 @@ extension Session {
     /// A removal. It goes on when the task is cancelled, and carries no fencing tokens.
     @discardableResult
     func writeInCleanup<Request, Response>(
-        _ method: Method<Request, Response>, _ message: Request
+        _ method: Method<Request, Response>, _ message: Request, within time: Duration? = nil
     ) async throws(HoldfastError) -> Response {
         try await client.write(
-            method, message, within: cleanupTime, grants: FencingContext(), isIdempotent: true, isFinal: true)
+            method, message, within: time ?? cleanupTime, grants: FencingContext(), isIdempotent: true, isFinal: true)
     }
 
     /// Releases something for which other clients may wait.
@@ -128,7 +138,7 @@ extension Session {
 
 /// A failed write that attaches something to the lease may still be on its way, and must not be applied after its removal.
 extension Session {
-    private enum WriteOutcome {
+    enum WriteOutcome {
         /// It is not applied and never will be, or it was rejected.
         case notApplied
         case response([UInt8])
@@ -160,12 +170,12 @@ extension Session {
 
     /// Like `settle(_:after:undo:)`, for a write that can be undone only with its response. If the cluster no longer has that, a second request returns it.
     func settle<Request, Response>(
-        _ subject: String, after error: HoldfastError, of method: Method<Request, Response>, _ request: Request,
+        _ subjects: [String], after error: HoldfastError, of method: Method<Request, Response>, _ request: Request,
         undo: @escaping @Sendable (Response) async throws(HoldfastError) -> Void
     ) async {
         guard error.outcome == .unknown, clock.isAlive else { return }
         let last = Mutex(error.request)
-        await cleanUp(subject) { [first = error.request] () throws(HoldfastError) in
+        await cleanUp(subjects) { [first = error.request] () throws(HoldfastError) in
             let id = last.withLock { $0 }
             switch try await outcome(of: id) {
             case .response(let message):
@@ -185,7 +195,7 @@ extension Session {
         }
     }
 
-    private func outcome(of id: RequestID?) async throws(HoldfastError) -> WriteOutcome {
+    func outcome(of id: RequestID?, within time: Duration? = nil) async throws(HoldfastError) -> WriteOutcome {
         guard let id else { return .unknown }
         #if Mutations
             if hasMutation(.cleanupOvertakesWrite) { return .unknown }
@@ -193,7 +203,8 @@ extension Session {
         var query = OutcomeRequest()
         query.id = id.text
         let request = CallRequest(
-            method: .operationsOutcome, message: query.encoded(), timeout: cleanupTime, grants: FencingContext())
+            method: .operationsOutcome, message: query.encoded(), timeout: time ?? cleanupTime, grants: FencingContext()
+        )
         do throws(HoldfastError) {
             let message = try await client.runtime.perform(request, isFinal: true).message
             guard let found = try? OutcomeResponse(decoding: message) else { return .unknown }

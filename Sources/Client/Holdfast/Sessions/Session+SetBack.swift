@@ -18,7 +18,7 @@ extension Session {
                 // A new cluster has none yet.
                 guard !now.time.bookmark.isEmpty else { continue }
                 if let known, !now.continues(known) {
-                    return clock.stop(HoldfastError(.sessionExpired, .notApplied, "the cluster was set back"))
+                    return end(HoldfastError(.sessionExpired, .notApplied, "the cluster was set back"))
                 }
                 known = now
             } catch {

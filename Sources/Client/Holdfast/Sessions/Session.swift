@@ -17,9 +17,10 @@ public struct Session: Sendable {
     /// The requested TTL. The cluster keeps the lease at least this long after a renewal.
     public let timeToLive: Duration
     /// How long the next holder waits if this session is lost while it holds a lock or leads.
-    public private(set) var lockDelay = Duration.zero
-    package private(set) var client: HoldfastClient
-    let clock: SessionClock
+    public let lockDelay: Duration
+    package internal(set) var client: HoldfastClient
+    var clock: SessionClock
+    let state: LeaseState
     /// The locks and elections that the session holds or waits for. The cluster allows a lease only one entry in each queue.
     let names = Names()
     let cleanups = Cleanups()
@@ -44,12 +45,6 @@ public struct Session: Sendable {
     }
 
     package static let lockDelayMax = Duration.seconds(600)
-
-    func with(lockDelay: Duration) -> Session {
-        var session = self
-        session.lockDelay = lockDelay
-        return session
-    }
 
     /// The cause of trouble, if the cluster responds but rejects the renewals.
     package var rejectionText: String? { clock.rejection.map { "the cluster does not renew the lease: \($0)" } }

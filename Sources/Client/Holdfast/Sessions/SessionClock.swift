@@ -5,7 +5,7 @@ internal import Synchronization
 ///
 /// It uses a clock that continues while the machine is suspended. Only a response from the cluster extends the time.
 ///
-/// A session that was seen as lost stays lost, because code has given up its releases then.
+/// A session that was seen as lost stays lost, because code has given up its releases then. Its lease may get a new one: see ``LeaseState``.
 final class SessionClock: Sendable {
     private struct Loss {
         var reason: HoldfastError?
@@ -79,11 +79,11 @@ final class SessionClock: Sendable {
     /// Whether the session's locks keep their delay although they are released.
     let keepsLockDelay = Atomic(false)
 
-    /// Ends the session. A reason means that it was lost; nil means that its owner ended it.
-    func stop(_ reason: HoldfastError? = nil) {
+    /// Ends the session. The first reason counts.
+    func stop(_ reason: HoldfastError) {
         end.store(0, ordering: .releasing)
         let (waiting, reason) = loss.withLock { loss in
-            loss.reason = loss.reason ?? reason ?? HoldfastError(.sessionExpired, .notApplied, "the session has ended")
+            loss.reason = loss.reason ?? reason
             defer { loss.waiting = [:] }
             return (loss.waiting, loss.reason)
         }

@@ -1,6 +1,7 @@
 internal import Bytes
 internal import HoldfastAPI
 internal import LinuxSystem
+internal import Synchronization
 
 extension Topic {
     /// Processes messages in order and commits them, until the task is cancelled or `process` throws. It waits through outages.
@@ -20,12 +21,13 @@ extension Topic {
         _ body: @escaping (ConsumerShare) async throws -> Void
     ) async throws {
         let delivered = ReaderHistory()
-        try await client.withoutPrefix.withRenewedSessions(timeToLive: timeToLive) { session in
+        try await client.repeatingAfterLoss {
             try await checkCluster(continues: delivered)
-            try await session.withLock(lockName(of: consumer)) { lock in
+            try await client.withoutPrefix.hold(Acquisition(.locks([lockName(of: consumer)])), timeToLive: timeToLive) {
                 try await body(
                     ConsumerShare(
-                        topic: self, consumer: consumer, session: session, token: lock.token, delivered: delivered))
+                        topic: self, consumer: consumer, session: $0.session, token: $0.tokens[0], delivered: delivered)
+                )
             }
         }
     }
@@ -76,12 +78,12 @@ extension Topic {
         let members = client.partitions(of: group)
         let use = GroupUse(topic: name, division: division, hasKey: key != nil)
         let delivered = ReaderHistory()
-        try await client.withRenewedSessions(timeToLive: timeToLive) { session in
-            async let _ = session.endAtSetBack()
+        let backlog = Mutex(OffsetCommitter.Backlog())
+        try await members.stay(timeToLive: timeToLive) { session in
             try await checkCluster(continues: delivered)
             // The topic first, so that a wrong name leaves no group behind.
             let status = try await status()
-            let retention = status.retention
+            backlog.withLock { $0 = .init(partitions: partitions, status.retention) }
             if let other = status.consumers.keys.sorted().first(where: {
                 Self.division(of: $0, in: group) ?? division != division
             }) {
@@ -95,22 +97,21 @@ extension Topic {
             }
             try Self.checkRoom(for: partitions, of: group, division, in: status)
             try await members.require(partitions: partitions, for: use)
-            try await session.withPartitions(
-                of: members, as: PartitionMember("\(GroupUse.memberPrefix)\(session.lease)", metadata: Value(use.text))
-            ) {
-                partition in
-                var share = ConsumerShare(
-                    topic: self, consumer: "\(group)/\(partition.number)\(division)", session: session,
-                    token: partition.token, delivered: delivered,
-                    partition: partition.number, backlog: .init(partitions: partitions, retention))
-                share.isOwn = { message in
-                    var hash = StableHash()
-                    if let key { hash.add(key(message).bytes) }
-                    return (key == nil ? UInt64(message.offset) : hash.value) % UInt64(partitions) == partition.number
-                }
-                share.mayBeOwn = { key != nil || $0 % Int64(partitions) == partition.number }
-                try await share.runAfterEachReset(body)
+            return PartitionMember("\(GroupUse.memberPrefix)\(session.lease)", metadata: Value(use.text))
+        } beforeResuming: {
+            try await checkCluster(continues: delivered)
+        } work: { partition, session in
+            var share = ConsumerShare(
+                topic: self, consumer: "\(group)/\(partition.number)\(division)", session: session,
+                token: partition.token, delivered: delivered, partition: partition.number,
+                backlog: backlog.withLock { $0 })
+            share.isOwn = { message in
+                var hash = StableHash()
+                if let key { hash.add(key(message).bytes) }
+                return (key == nil ? UInt64(message.offset) : hash.value) % UInt64(partitions) == partition.number
             }
+            share.mayBeOwn = { key != nil || $0 % Int64(partitions) == partition.number }
+            try await share.runAfterEachReset(body)
         }
     }
 

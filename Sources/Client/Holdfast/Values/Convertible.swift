@@ -68,17 +68,23 @@ extension HoldfastClient {
     @discardableResult @_disfavoredOverload
     public func withLeadership<Success>(
         of election: some KeyConvertible, announcing value: some ValueConvertible, timeToLive: Duration = .seconds(10),
+        lockDelay: Duration = .zero, maxHold: Duration? = nil,
         isolation: isolated (any Actor)? = #isolation, _ body: @escaping (Leadership) async throws -> Success
     ) async throws -> Success {
-        try await withLeadership(of: election.asKey, announcing: value.asValue, timeToLive: timeToLive, body)
+        try await withLeadership(
+            of: election.asKey, announcing: value.asValue, timeToLive: timeToLive, lockDelay: lockDelay,
+            maxHold: maxHold, body)
     }
 
     @discardableResult @_disfavoredOverload
     public func campaign<Success>(
         in election: some KeyConvertible, announcing value: some ValueConvertible, timeToLive: Duration = .seconds(10),
+        lockDelay: Duration = .zero, maxHold: Duration? = nil,
         isolation: isolated (any Actor)? = #isolation, _ body: @escaping (Leadership) async throws -> Success
     ) async throws -> Success {
-        try await campaign(in: election.asKey, announcing: value.asValue, timeToLive: timeToLive, body)
+        try await campaign(
+            in: election.asKey, announcing: value.asValue, timeToLive: timeToLive, lockDelay: lockDelay,
+            maxHold: maxHold, body)
     }
 
     @_disfavoredOverload

@@ -10,7 +10,7 @@ public struct FencingToken: Hashable, Sendable, CustomStringConvertible {
     /// The token as in the request metadata `holdfast-fence`.
     public var description: String { "\(resource)=\(number)" }
 
-    init(_ kind: String, _ name: [UInt8], _ number: Int64) {
+    package init(_ kind: String, _ name: [UInt8], _ number: Int64) {
         self.number = number
         let text = Self.escaped(name)
         // With both, the name could look like a list of tokens.

@@ -46,6 +46,7 @@ final class ProcessLauncher: ProgramLauncher {
         let own = mark.numbered(number)
         let child = try RunningChild(
             program.command, adding: program.variables.merging([own.name: own.value]) { $1 }, input: program.input,
+            capturesOutput: program.capturesOutput,
             supervision: .init(ownGroup: !program.sharesTerminal, mark: own, siblings: children), in: context)
         processGuard.withLock { processGuard in
             switch processGuard {

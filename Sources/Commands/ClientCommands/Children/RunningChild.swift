@@ -42,13 +42,19 @@ final class RunningChild: SupervisedProcess {
     private let state: Mutex<State>
     private let supervision: Supervision?
     private let killOnExit: KillOnExit
+    /// A file in memory. Unlike a pipe it needs no reader while the program runs.
+    private let outputFile = Mutex<InputFile?>(nil)
+
+    /// More than any cluster accepts in one request.
+    private static let outputBytesMax = 64 << 20
 
     /// - Parameters:
     ///   - command: the program, found as in a shell, and its arguments.
     ///   - additions: environment variables in addition to those of this process.
     ///   - input: its standard input, instead of that of this process.
     init(
-        _ command: [String], adding additions: [String: String], input: [UInt8]? = nil, supervision: Supervision? = nil,
+        _ command: [String], adding additions: [String: String], input: [UInt8]? = nil, capturesOutput: Bool = false,
+        supervision: Supervision? = nil,
         in context: CommandContext
     ) throws(CommandError) {
         let name = command.first ?? ""
@@ -65,7 +71,11 @@ final class RunningChild: SupervisedProcess {
         do throws(SystemError) {
             let file = try input.map(InputFile.init)
             defer { extendLifetime(file) }
-            let streams = ChildProcess.Streams(input: file?.descriptor ?? 0)
+            let output = try outputFile.withLock { file throws(SystemError) in
+                if capturesOutput { file = try InputFile([]) }
+                return file?.descriptor
+            }
+            let streams = ChildProcess.Streams(input: file?.descriptor ?? 0, output: output ?? 1)
             let killOnExit = try KillOnExit()
             let ownsOrphans = supervision?.ownGroup == false && ProcessFamily.adoptOrphans()
             var started: ChildProcess?
@@ -104,6 +114,21 @@ final class RunningChild: SupervisedProcess {
     private static func isText(_ path: String) -> Bool {
         let bytes = (try? File.contents(of: path, bytesMax: 1 << 24)) ?? []
         return !bytes.isEmpty && !bytes.prefix(80).contains(0)
+    }
+
+    func output() throws -> [UInt8] {
+        try outputFile.withLock { file in
+            guard let file else { return [] }
+            let size = Int(lseek(file.descriptor, 0, SEEK_END))
+            guard size <= Self.outputBytesMax else {
+                throw CommandError("the output of the program is not stored, because it has \(size) bytes")
+            }
+            var bytes = [UInt8](repeating: 0, count: max(size, 0))
+            guard pread(file.descriptor, &bytes, bytes.count, 0) == size else {
+                throw CommandError("the output of the program is not stored, because it cannot be read")
+            }
+            return bytes
+        }
     }
 
     func protect(with processGuard: borrowing ProcessGuard) { processGuard.share(killOnExit) }

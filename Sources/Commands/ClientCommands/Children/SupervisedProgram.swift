@@ -16,6 +16,11 @@ struct SupervisedProgram: Sendable {
     static let lockDelayFlag = Flag(
         "lock-delay", .timeLimit,
         "if this process fails while it holds, the next one waits for this time more, up to 10m (default: 0s)")
+    static let maxHoldFlag = Flag(
+        "max-hold", .duration,
+        "stop the program, release, and exit with 1 after holding for this time (default: no limit)")
+    static let outputFlag = Flag(
+        "output", .text("KEY"), "if the program exits with 0, store its standard output under KEY with the release")
 
     private static let health = Flag(
         "health", .text("COMMAND"), "a shell command that exits with 0 while the program is healthy")
@@ -40,6 +45,12 @@ struct SupervisedProgram: Sendable {
         settings.grace = try line.value(of: Self.graceFlag) ?? (kind == .once ? nil : Supervisor.defaultGrace)
         settings.lockDelay = try line.value(of: Self.lockDelayFlag) ?? .zero
         guard settings.lockDelay <= Session.lockDelayMax else { throw line.problem("--lock-delay can be at most 10m") }
+        settings.maxHold = try line.value(of: Self.maxHoldFlag)
+        if let key = try line.bytes(of: Self.outputFlag) {
+            guard !key.isEmpty else { throw line.problem("--output is empty") }
+            guard !line.child.isEmpty else { throw line.problem("--output needs a program: put it after --") }
+            settings.outputKey = Key(key)
+        }
         guard let command = try line.value(of: Self.health) else {
             guard let flag = Self.healthFlags.first(where: { line.flags[$0.name] != nil }) else { return }
             throw line.problem("--\(flag.name) needs --health")
@@ -65,15 +76,16 @@ struct SupervisedProgram: Sendable {
         throw CommandError(missingProgram: name)
     }
 
-    /// Runs `body` for each attempt to get a resource, until the program has run. See ``ProgramRunner/hold(_:until:with:_:)``.
+    /// Runs `body` when the locks or the leadership are held. See ``ProgramRunner/hold(_:until:with:wanted:_:)``.
     func hold(
         _ resource: String, until deadline: HoldfastClock.Instant? = nil, in context: CommandContext,
-        _ body: @escaping @Sendable (ProgramRunner.Attempt) async throws -> Int32
+        wanted: @escaping @Sendable () -> Acquisition,
+        _ body: @escaping @Sendable (Hold, ProgramRunner.Attempt) async throws -> Int32
     ) async throws -> ExitCode {
         // etcdctl never waits again.
         let deadline = context.dialect == .etcdctl ? HoldfastClock().now : deadline
         return try await run(in: context, reportsLossItself: true) { runner, client in
-            try await runner.hold(resource, until: deadline, with: client, body)
+            try await runner.hold(resource, until: deadline, with: client, wanted: wanted, body)
         }
     }
 

@@ -14,14 +14,14 @@ struct ElectCommand: SupervisingCommand {
         "elect", ["ELECTION", "[VALUE]"], child: .perhaps,
         "run a program while this process is the elected leader, or print the leader",
         details: """
-            One process leads at a time; the others wait in order. Other clients can read the leader's VALUE, for example its address.
+            One process leads at a time; the others wait in order, also through outages. Other clients can read the leader's VALUE, for example its address.
             The program's environment has HOLDFAST_ELECTION_NAME, HOLDFAST_ELECTION_TOKEN, HOLDFAST_FENCE and HOLDFAST_ENDPOINTS. It is stopped
-            before another process can lead: see `holdfast help lock`. `etcdctl elect` takes part in the same elections, but ignores --lock-delay.
-            A leader that fails --health is stopped and resigns; the exit code is then 1.
+            before another process can lead: see `holdfast help lock`. `etcdctl elect` takes part in the same elections.
+            A leader that fails --health or reaches --max-hold is stopped and resigns; the exit code is then 1. `holdfast lock --break ELECTION` removes one from outside.
             """,
         flags: [
             isObserver, isListener, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag,
-            SupervisedProgram.lockDelayFlag,
+            SupervisedProgram.lockDelayFlag, SupervisedProgram.maxHoldFlag,
         ] + SupervisedProgram.healthFlags,
         examples: [
             .init(
@@ -62,20 +62,19 @@ struct ElectCommand: SupervisingCommand {
 
     func run(in context: CommandContext) async throws -> ExitCode {
         guard let value else { return try await observe(context) }
-        return try await program.hold("leadership of \(election)", in: context) { attempt in
-            try await attempt.session.withLeadership(of: election, announcing: value) {
-                try await work($0, attempt, context)
-            }
+        return try await program.hold("leadership of \(election)", in: context) {
+            Acquisition(.election(election, announcing: value))
+        } _: {
+            try await work($0, $1, context)
         }
     }
 
-    private func work(
-        _ leadership: Leadership, _ attempt: ProgramRunner.Attempt, _ context: CommandContext
-    ) async throws -> Int32 {
-        let (token, session) = (leadership.token, attempt.session)
+    private func work(_ hold: Hold, _ attempt: ProgramRunner.Attempt, _ context: CommandContext) async throws -> Int32 {
+        let (token, session) = (hold.tokens[0], hold.session)
         if program.command.isEmpty {
-            if context.dialect == .etcdctl || !OutputFormat.common.contains(context.options.format) {
-                try await context.showKey(leadership.key, session)
+            if let key = hold.key, context.dialect == .etcdctl || !OutputFormat.common.contains(context.options.format)
+            {
+                try await context.showKey(key, session)
             } else {
                 let name = context.notation.text(key: election.bytes)
                 try context.show(

@@ -19,7 +19,12 @@ struct LockCommand: SupervisingCommand {
     private static let timeLimit = Flag(
         "wait", .timeLimit, "fail if the lock is not acquired in this time; 0s tries once (default: no limit)")
     private static let isCompatible = Flag(
-        "etcd", "use the lock of `etcdctl lock`, so that both exclude each other")
+        "etcd", "hold a key, as `etcdctl lock` does, and set ETCD_LOCK_KEY and ETCD_LOCK_REV")
+    private static let others = Flag(
+        "and", .list("NAME,…"), "also hold these locks, up to 16 in all; can be repeated"
+    ).repeatable
+    private static let breaks = Flag(
+        "break", "make the holders or the leader stop, instead of taking the lock; the next begins when they have")
     private static let minimum = Flag(
         "min-hold", .timeLimit,
         "the lock stays taken for at least this time, also after the command has ended; up to 744h")
@@ -31,7 +36,7 @@ struct LockCommand: SupervisingCommand {
     static let entry = CommandEntry(
         "lock", ["[NAME]"], child: .words, "hold a lock while a program runs",
         details: """
-            Waiting processes get the lock in the order in which they came. The program's environment has
+            Waiting processes get the lock in the order in which they came, and keep their places through outages. The program's environment has
               HOLDFAST_LOCK_NAME    NAME
               HOLDFAST_LOCK_TOKEN   the fencing token: a number that rises with each holder. Pass it to the
                                     resource that the lock protects, so that it can reject lower ones.
@@ -43,13 +48,14 @@ struct LockCommand: SupervisingCommand {
             The exit code is the program's, or 75 if other processes held the lock until the end of --wait. If the cluster did not respond by then, it is 1. If the cluster does not respond for three quarters of --ttl, the program receives SIGTERM.
             It is killed before another process can get the lock, and the exit code is then 1.
             The lock is released when the program and all that it has started have ended. Processes that outlive the program get SIGTERM after a second.
-            The program gets the signals that this command gets. If it fails --health, it is stopped, the lock is released, and the exit code is 1.
-            `etcdctl lock NAME` takes a different lock, without fencing tokens. --etcd uses that one, and sets ETCD_LOCK_KEY and ETCD_LOCK_REV.
+            The program gets the signals that this command gets. If it fails --health or reaches --max-hold, it is stopped, the lock is released, and the exit code is 1.
+            With --and, one request enters all queues, so it cannot deadlock with others like it. A nested command that is in a deadlock says so.
+            `etcdctl lock NAME` takes the same lock. Below feature level 7 it takes a different one, which --etcd uses.
             """,
         flags: [
-            isShared, permits, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag, timeLimit, label,
-            minimum, SupervisedProgram.lockDelayFlag,
-        ] + SupervisedProgram.healthFlags + [isCompatible, showsHolders, showsAll, clears],
+            isShared, permits, others, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag, timeLimit, label,
+            minimum, SupervisedProgram.maxHoldFlag, SupervisedProgram.lockDelayFlag, SupervisedProgram.outputFlag,
+        ] + SupervisedProgram.healthFlags + [isCompatible, showsHolders, showsAll, clears, breaks],
         examples: [
             .init("lock jobs/nightly -- ./backup.sh", "run on one machine at a time"),
             .init("lock jobs/nightly --wait 0s -- ./backup.sh", "skip the run if another process holds the lock"),
@@ -57,11 +63,14 @@ struct LockCommand: SupervisingCommand {
                 "lock jobs/hourly --wait 0s --min-hold 30m -- ./report.sh",
                 "in cron on several machines: one of them runs it"),
             .init("lock downloads --permits 3 -- ./fetch.sh", "up to three at a time"),
+            .init("lock accounts/ann --and accounts/bob -- ./transfer.sh", "hold two locks"),
+            .init("lock jobs/report --output reports/last -- ./report.sh", "store the result with the release"),
+            .init("lock --break jobs/nightly", "free a lock whose holder hangs"),
             .init("lock --who jobs/nightly", "show the holder and the queue"),
             .init("lock --list", "show every lock that is held"),
         ]
     ) { line throws(UsageError) in
-        try line.reject([showsAll, showsHolders, clears])
+        try line.reject([showsAll, showsHolders, clears, breaks, others])
         if try line.has(showsAll) {
             guard line.child.isEmpty else { throw line.problem("--list takes no lock, so it runs no program") }
             return LockListCommand(prefix: line.word(0) ?? "")
@@ -74,12 +83,20 @@ struct LockCommand: SupervisingCommand {
             }
             return LockClearCommand(name: command.name)
         }
+        if try line.has(breaks) {
+            guard line.child.isEmpty else {
+                throw line.problem("--break does not take the lock, so it runs no program")
+            }
+            return LockBreakCommand(name: command.name)
+        }
         guard try line.has(showsHolders) else { return command }
         guard line.child.isEmpty else { throw line.problem("--who does not take the lock, so it runs no program") }
         return LockHoldersCommand(name: command.name)
     }
 
     let name: String
+    /// With those of `--and`.
+    let names: [String]
     let mode: LockMode
     let label: String
     let timeLimit: Duration?
@@ -91,6 +108,12 @@ struct LockCommand: SupervisingCommand {
         try line.reject([Self.isShared, Self.permits, Self.isCompatible])
         name = line.words[0]
         guard !name.isEmpty else { throw line.problem("NAME is empty") }
+        let others = try line.value(of: Self.others)
+        guard others?.isEmpty != true else { throw line.problem("--and is empty") }
+        names = [name] + (others ?? [])
+        guard Set(names).count <= Acquisition.locksMax else {
+            throw line.problem("at most \(Acquisition.locksMax) locks can be held together")
+        }
         mode =
             if let count = try line.value(of: Self.permits) {
                 .semaphore(permits: count)
@@ -103,7 +126,9 @@ struct LockCommand: SupervisingCommand {
         label = try line.value(of: Self.label) ?? "\(ThisProcess.hostName) pid \(ThisProcess.id)\(programName)"
         guard label.utf8.count <= 1_024 else { throw line.problem("--label has more than 1,024 bytes") }
         timeLimit = try line.value(of: Self.timeLimit)
-        for flag in [Self.minimum, SupervisedProgram.lockDelayFlag] { try line.reject([flag, Self.isCompatible]) }
+        for flag: any FlagDescription in [Self.minimum, SupervisedProgram.lockDelayFlag, Self.others] {
+            try line.reject([flag, Self.isCompatible])
+        }
         minimum = try line.value(of: Self.minimum) ?? .zero
         guard minimum <= .seconds(31 * 86_400) else { throw line.problem("--min-hold can be at most 744h") }
         isCompatible = try line.has(Self.isCompatible)
@@ -120,15 +145,24 @@ struct LockCommand: SupervisingCommand {
         guard !takesKeyLock(context) || minimum + program.settings.lockDelay == .zero else {
             throw CommandError("etcd's locks have no minimum time and no lock delay", code: .usage)
         }
+        guard !takesKeyLock(context) || names.count == 1 else {
+            throw CommandError("etcd's locks cannot be taken together", code: .usage)
+        }
         let deadline = timeLimit.map { HoldfastClock().now + $0 }
         do {
-            return try await program.hold("lock \(name)", until: deadline, in: context) { attempt in
-                try await acquire(attempt, within: deadline.map { max($0 - .now, .milliseconds(100)) }, context)
+            return try await program.hold(resource, until: deadline, in: context) {
+                acquisition(within: deadline.map { max($0 - .now, .milliseconds(100)) }, context)
+            } _: {
+                try await work($0, $1, context)
             }
-        } catch let error as HoldfastError where error.isLockBusy {
-            throw busy
+        } catch let error as HoldfastError where error.isLockBusy || (timeLimit == .zero && error.code == .taken) {
+            throw CommandError(
+                "lock \(names.joined(separator: " or ")) is held by another process, or waits for the lock delay or minimum time of one",
+                code: .busy)
         }
     }
+
+    private var resource: String { (names.count == 1 ? "lock " : "locks ") + names.joined(separator: ", ") }
 
     private func takesKeyLock(_ context: CommandContext) -> Bool { isCompatible || context.dialect == .etcdctl }
 
@@ -137,64 +171,33 @@ struct LockCommand: SupervisingCommand {
             && (context.dialect == .etcdctl || !OutputFormat.common.contains(context.options.format))
     }
 
-    private var busy: CommandError {
-        CommandError(
-            "lock \(name) is held by another process, or waits for the lock delay or minimum time of one", code: .busy)
+    private func acquisition(within time: Duration?, _ context: CommandContext) -> Acquisition {
+        let patience: Acquisition.Patience = time.map { .atMost($0) } ?? .unlimited
+        // etcd's lock service cannot try without waiting, so `--wait 0s` waits for 100 ms.
+        guard !takesKeyLock(context) else { return Acquisition(.keyLock(name), .exclusive, patience) }
+        #if Mutations
+            if timeLimit == .zero, mode != .exclusive, hasMutation(.tryIgnoresMode) {
+                return Acquisition(.locks(names), .exclusive, .tryOnly, label: label)
+            }
+        #endif
+        return Acquisition(.locks(names), mode, timeLimit == .zero ? .tryOnly : patience, label: label)
     }
 
-    private func acquire(
-        _ attempt: ProgramRunner.Attempt, within time: Duration?, _ context: CommandContext
-    ) async throws -> Int32 {
-        let session = attempt.session
-        if takesKeyLock(context) {
-            // etcd's lock service cannot try without waiting, so `--wait 0s` waits for 100 ms.
-            return try await session.withKeyLock(name, waitAtMost: time) {
-                try await work($0, key: $1, attempt, context)
-            }
-        }
-        guard timeLimit != .zero else {
-            #if Mutations
-                if mode != .exclusive, hasMutation(.tryIgnoresMode) {
-                    let result = try await session.tryLock(name, label: label) {
-                        try await work($0, key: nil, attempt, context)
-                    }
-                    guard let result else { throw busy }
-                    return result
-                }
-            #endif
-            let code = try await session.tryLock(name, mode, label: label) {
-                try await work($0, key: nil, attempt, context)
-            }
-            guard let code else { throw busy }
-            return code
-        }
-        return try await session.withLock(name, mode, waitAtMost: time, label: label) {
-            try await work($0, key: nil, attempt, context)
-        }
-    }
-
-    /// - Parameter key: the key that shows etcd's clients who holds the lock.
-    private func work(
-        _ lock: HeldLock, key: Key?, _ attempt: ProgramRunner.Attempt, _ context: CommandContext
-    ) async throws -> Int32 {
-        let session = attempt.session
-        if await session.client.isHeldByEtcdClientToo(lock) {
-            attempt.runner.note(
-                "warning: a client of etcd holds a lock \(name) too, or leads an election of that name. The two do not exclude each other: use --etcd to wait for it."
-            )
-        }
-        guard minimum > .zero else { return try await runProgram(lock, key: key, attempt, context) }
+    private func work(_ hold: Hold, _ attempt: ProgramRunner.Attempt, _ context: CommandContext) async throws -> Int32 {
+        let session = hold.session
+        guard minimum > .zero else { return try await runProgram(hold, attempt, context) }
         // Otherwise the period would pass without a run.
         try Supervisor(session, grace: nil).checkStart()
         do {
-            try await session.keep(lock, for: minimum)
-            return try await runProgram(lock, key: key, attempt, context)
+            for lock in hold.locks { try await session.keep(lock, for: minimum) }
+            return try await runProgram(hold, attempt, context)
         } catch {
+            guard !attempt.runner.hasStarted else { throw error }
             // Another machine may be able to run it. Shared holders have one time together, which stays.
-            if !attempt.runner.hasStarted, mode == .shared {
+            if mode == .shared {
                 attempt.runner.note("the minimum time of a shared lock stays: `holdfast lock --clear` ends it")
             }
-            if !attempt.runner.hasStarted { try await undoMinimum(of: lock, in: session) }
+            for lock in hold.locks { try await undoMinimum(of: lock, in: session) }
             throw error
         }
     }
@@ -209,7 +212,7 @@ struct LockCommand: SupervisingCommand {
                 guard error.isPassing else { return }
                 guard .now < deadline, (try? await session.client.clock.sleep(for: .milliseconds(200))) != nil else {
                     throw CommandError(
-                        "the program did not start, and lock \(name) may stay taken for its minimum time: \(error.message)\nTo end that time, use `holdfast lock --clear`."
+                        "the program did not start, and lock \(lock.name) may stay taken for its minimum time: \(error.message)\nTo end that time, use `holdfast lock --clear`."
                     )
                 }
             }
@@ -217,9 +220,12 @@ struct LockCommand: SupervisingCommand {
     }
 
     private func runProgram(
-        _ lock: HeldLock, key: Key?, _ attempt: ProgramRunner.Attempt, _ context: CommandContext
+        _ hold: Hold, _ attempt: ProgramRunner.Attempt, _ context: CommandContext
     ) async throws -> Int32 {
-        let session = attempt.session
+        let (session, key, lock) = (hold.session, hold.key, hold.locks.first { $0.name == name } ?? hold.locks[0])
+        // The last one counts as the innermost.
+        let tokens = hold.tokens.filter { $0 != lock.token } + [lock.token]
+        func text(_ tokens: [FencingToken]) -> String { tokens.map(\.description).joined(separator: " ") }
         if program.command.isEmpty {
             if let key, printsKey(context) {
                 try await context.showKey(key, session)
@@ -227,7 +233,7 @@ struct LockCommand: SupervisingCommand {
                 try context.show(
                     Lines("\(lock.token.number)"),
                     json: .members([
-                        "name": .text(name), "token": .number(lock.token.number), "fence": .text("\(lock.token)"),
+                        "name": .text(name), "token": .number(lock.token.number), "fence": .text(text(tokens)),
                         "lease": .text("\(session.lease)"),
                     ]),
                     table: TextTable(["name", "token", "lease"], [[name, "\(lock.token.number)", "\(session.lease)"]]))
@@ -235,7 +241,7 @@ struct LockCommand: SupervisingCommand {
         }
         var variables = [
             "HOLDFAST_LOCK_NAME": name, "HOLDFAST_LOCK_TOKEN": "\(lock.token.number)",
-            CommandContext.fenceVariable: context.fenceText(adding: lock.token),
+            CommandContext.fenceVariable: text(context.fences + tokens),
         ]
         if let key { variables.merge(["ETCD_LOCK_KEY": "\(key)", "ETCD_LOCK_REV": "\(lock.token.number)"]) { $1 } }
         return try await attempt.run(variables: variables)

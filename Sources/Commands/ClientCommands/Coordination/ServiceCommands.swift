@@ -66,8 +66,10 @@ private struct ServiceRegisterCommand: SupervisingCommand {
     func run(in context: CommandContext) async throws -> ExitCode {
         try program.checkExists(in: context)
         guard keepsRunning else {
-            return try await program.hold("the registration", in: context) { attempt in
-                try await ServiceListing(of: key, as: value, attempt.runner).run(attempt)
+            return try await program.run(in: context, reportsLossItself: true) { runner, client in
+                try await runner.hold("the registration", with: client) {
+                    try await ServiceListing(of: key, as: value, runner).run($0)
+                }
             }
         }
         return try await program.run(in: context) { runner, client in

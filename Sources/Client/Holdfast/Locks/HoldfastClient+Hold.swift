@@ -1,0 +1,224 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import EtcdAPI
+internal import Synchronization
+
+/// The one path of locks and elections: enter the queues, wait, work, and leave.
+extension HoldfastClient {
+    /// Holds with a lease of its own. The wait keeps its place through outages.
+    ///
+    /// - Parameter afterEntry: runs when the request is in the queues.
+    package func hold<Success>(
+        _ wanted: Acquisition, timeToLive: Duration, lockDelay: Duration = .zero, maxHold: Duration? = nil,
+        afterEntry: () -> Void = {}, isolation: isolated (any Actor)? = #isolation,
+        _ body: (Hold) async throws -> Success
+    ) async throws -> Success {
+        let session = try Session(of: self, timeToLive: timeToLive, lockDelay: lockDelay)
+        guard maxHold.map({ $0 > .zero }) ?? true else {
+            throw HoldfastError(.invalidArgument, .notApplied, "maxHold must be more than zero")
+        }
+        var wasHeld = false
+        func work(_ hold: Hold) async throws -> Success {
+            wasHeld = true
+            if let maxHold { hold.session.end(after: maxHold, of: wanted.resources.joined(separator: ", ")) }
+            return try await body(hold)
+        }
+        do {
+            #if Mutations
+                if hasMutation(.lockGrantsLeaseSeparately) {
+                    return try await withSession(timeToLive: timeToLive, lockDelay: lockDelay, keepsResult: true) {
+                        try await $0.hold(wanted, afterEntry: afterEntry) { try await work($0) }
+                    }
+                }
+            #endif
+            if let entry = try await TakenEntry.enter(wanted, session, ownsLease: true) {
+                afterEntry()
+                return try await session.hold(entry, wanted) { try await work($0) }
+            }
+            return try await withSession(timeToLive: timeToLive, lockDelay: lockDelay, keepsResult: true) { session in
+                try await session.explainingLoss {
+                    try await session.holdWithoutTake(wanted, afterEntry: afterEntry) { try await work($0) }
+                }
+            }
+        } catch let error as HoldfastError where !wasHeld {
+            throw await namingHolders(error, of: wanted)
+        }
+    }
+
+    fileprivate func namingHolders(_ error: HoldfastError, of wanted: Acquisition) async -> HoldfastError {
+        guard error.isLockBusy, case .atMost(_, namesHolders: true) = wanted.patience else { return error }
+        var (name, holders) = (wanted.names.joined(separator: ", "), [LockRequest]())
+        for next in wanted.names where holders.isEmpty {
+            holders = (try? await lockStatus(next).holders) ?? []
+            if !holders.isEmpty { name = next }
+        }
+        let list = holders.map(\.description).joined(separator: ", ")
+        var timedOut = HoldfastError(
+            .lockTimeout, .notApplied,
+            "did not get lock \(name) in time: " + (list.isEmpty ? "other clients held it" : "it is held by \(list)"))
+        timedOut.holders = holders
+        return timedOut
+    }
+}
+
+extension Session {
+    /// Holds with the lease of this session.
+    package func hold<Success>(
+        _ wanted: Acquisition, afterEntry: () -> Void = {}, isolation: isolated (any Actor)? = #isolation,
+        _ body: (Hold) async throws -> Success
+    ) async throws -> Success {
+        var (resources, taken, wasHeld) = (wanted.resources, 0, false)
+        // A candidate has the same key.
+        if case .keyLock(let name) = wanted.subject { resources.append("election \(name)") }
+        defer { for resource in resources.prefix(taken) { names.release(resource) } }
+        for resource in resources {
+            try names.take(resource)
+            taken += 1
+        }
+        func work(_ hold: Hold) async throws -> Success {
+            wasHeld = true
+            return try await body(hold)
+        }
+        do {
+            return try await whileAlive(keepsResult: true) {
+                guard let entry = try await TakenEntry.enter(wanted, self, ownsLease: false) else {
+                    return try await holdWithoutTake(wanted, afterEntry: afterEntry) { try await work($0) }
+                }
+                afterEntry()
+                return try await hold(entry, wanted) { try await work($0) }
+            }
+        } catch let error as HoldfastError where !wasHeld {
+            throw await client.namingHolders(error, of: wanted)
+        }
+    }
+
+    /// Waits until the entry holds, runs `body`, and removes the entry whatever happens.
+    func hold<Success>(
+        _ entry: any QueueEntry, _ wanted: Acquisition, isolation: isolated (any Actor)? = #isolation,
+        _ body: (Hold) async throws -> Success
+    ) async throws -> Success {
+        var (session, grants) = (self, FencingContext.current)
+        do {
+            try await entry.wait(for: wanted)
+            if entry.ownsLease {
+                session = try await confirmed(waitsThroughOutages: wanted.patience == .unlimited)
+                grants = grants.adding(session.clock)
+            }
+            let condition = try await entry.condition()
+            for token in entry.tokens {
+                grants = grants.adding(token, of: client, while: condition, isExclusive: wanted.mode == .exclusive)
+            }
+        } catch {
+            await entry.leave(beginsDelay: false)
+            throw error
+        }
+        let hold = Hold(session: session, wanted: wanted, tokens: entry.tokens)
+        var writes: TxnRequest?
+        let result = await client.run(
+            {
+                try await hold.session.holding(grants) {
+                    let value = try await body(hold)
+                    writes = try hold.writes.transaction(for: client)
+                    // Without Take they are a transaction of their own, with the tokens of the work.
+                    if !(entry is TakenEntry), let writes = writes.take() { _ = try await client.write(.kvTxn, writes) }
+                    return value
+                }
+            },
+            until: { await hold.session.loss(of: entry) })
+        let beginsDelay = session.needsDelay(after: result)
+        #if Mutations
+            if writes != nil, hasMutation(.releaseDropsWrites) { writes = nil }
+        #endif
+        if case .success = result, let writes, let entry = entry as? TakenEntry {
+            try await entry.leave(beginsDelay: beginsDelay, writing: writes)
+        } else {
+            await entry.leave(beginsDelay: beginsDelay)
+        }
+        return try result.get()
+    }
+
+    /// For work that was stopped for a reason that only its caller knows.
+    package func keepLockDelay() { clock.keepsLockDelay.store(true, ordering: .releasing) }
+
+    /// The next holder waits for the delay if a loss has cut the work short.
+    private func needsDelay<Success>(after result: Result<Success, any Error>) -> Bool {
+        guard lockDelay > .zero else { return false }
+        #if Mutations
+            if !clock.isAlive, hasMutation(.releasesAfterLoss) { return false }
+        #endif
+        if !clock.isAlive || clock.keepsLockDelay.load(ordering: .acquiring) { return true }
+        guard case .failure(let error) = result else { return false }
+        return (error as? HoldfastError)?.kind == .lost || Holding.current?.isLost == true
+    }
+
+    /// Returns an error once the entry is gone, or its own lease may be; nil if the task is cancelled. Short work costs one timer.
+    private func loss(of entry: any QueueEntry) async -> HoldfastError? {
+        guard (try? await client.clock.sleep(for: min(Holding.unwatchedTime, remaining))) != nil else { return nil }
+        return await withTaskGroup(of: HoldfastError?.self) { watches in
+            if entry.ownsLease { watches.addTask { await clock.waitForLoss() } }
+            for index in entry.tokens.indices { watches.addTask { await entry.loss(of: index) } }
+            defer { watches.cancelAll() }
+            for await case let loss? in watches { return loss }
+            return nil
+        }
+    }
+}
+
+/// The place of one request in the queues of its locks, or of its election.
+protocol QueueEntry: Sendable {
+    var session: Session { get }
+    /// In the order of the names.
+    var tokens: [FencingToken] { get }
+    /// Whether the lease was granted for it, and ends with it.
+    var ownsLease: Bool { get }
+    /// How long the request that made it has waited in the queue; nil if it did not try to.
+    var waited: Duration? { get }
+
+    /// The condition that the entry still exists, for servers that do not know fencing tokens; nil for others.
+    func condition() async throws(HoldfastError) -> Transaction.Condition?
+
+    /// Returns when this entry holds.
+    ///
+    /// - Parameter time: the timeout, after which this throws ``HoldfastError/Code/timedOut``; nil for no limit.
+    func wait(within time: Duration?) async throws
+
+    /// Whether other entries keep this one from holding, by a linearizable read.
+    func isBlocked() async throws -> Bool
+
+    /// Returns an error once the place of one of the tokens is gone; nil if the task is cancelled.
+    func loss(of index: Int) async -> HoldfastError?
+
+    /// Leaves the queues, or releases.
+    func leave(beginsDelay: Bool) async
+}
+
+extension QueueEntry {
+    var ownsLease: Bool { false }
+    var waited: Duration? { nil }
+
+    /// A timeout is no answer. So at the limit the cluster is asked whether other clients are ahead, and without a response that is the error.
+    fileprivate func wait(for wanted: Acquisition) async throws {
+        guard let limit = wanted.limit else { return try await wait(within: nil) }
+        if waited.map({ $0 < limit }) ?? true {
+            var backoff = Backoff()
+            let deadline = HoldfastClock().now + (limit - (waited ?? .zero))
+            repeat {
+                do {
+                    return try await wait(within: max(deadline - .now, .milliseconds(1)))
+                } catch let error as HoldfastError where error.kind == .unavailable {
+                    try await session.client.pause(for: min(max(deadline - .now, .zero), backoff.next()))
+                }
+            } while .now < deadline
+            guard try await isBlocked() else {
+                return try await wait(within: session.client.configuration.requestTimeout)
+            }
+        }
+        var busy = HoldfastError(
+            .timedOut, .notApplied,
+            "other clients hold \(wanted.resources.joined(separator: " or ")), or wait ahead of this one")
+        busy.isLockBusy = true
+        throw busy
+    }
+}

@@ -1,0 +1,198 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import EtcdAPI
+internal import HoldfastAPI
+internal import LinuxSystem
+internal import Protobuf
+internal import Synchronization
+
+/// A lease that this client renews. Each time for which it is certain to exist is a ``Session``, with a clock of its own.
+///
+///     a grant ─► confirmed ── no renewal in time ──► suspended: the work stops, and the renewals go on
+///                  │   ▲                                │   │
+///                  │   └──── a new session ◄─ a renewal ┘   │
+///                  └─────────────► ended ◄──────────────────┘  by its owner, by a limit, or the cluster no longer renews it
+final class LeaseState: Sendable {
+    private let state: Mutex<(clock: SessionClock, end: HoldfastError?, renewals: Int)>
+
+    init(_ first: SessionClock) { state = Mutex((first, nil, 0)) }
+
+    /// That of the latest session.
+    var clock: SessionClock { state.withLock { $0.clock } }
+
+    /// Why the lease is no longer renewed.
+    var end: HoldfastError? { state.withLock { $0.end } }
+
+    var renewals: Int { state.withLock { $0.renewals } }
+
+    /// Records a successful renewal, and the session that begins with it, if any.
+    func renewed(resuming clock: SessionClock?) {
+        state.withLock { state in
+            state.renewals += 1
+            if let clock, state.end == nil { state.clock = clock }
+        }
+    }
+
+    func end(_ reason: HoldfastError) {
+        state.withLock { state in
+            state.end = state.end ?? reason
+            return state.clock
+        }.stop(reason)
+    }
+}
+
+/// Grants, confirms and revokes the lease of a session.
+extension Session {
+    /// A session whose lease does not exist yet. The client chooses the ID, so that it is known from the first attempt on.
+    init(of client: HoldfastClient, timeToLive: Duration, lockDelay: Duration) throws(HoldfastError) {
+        guard (.zero...Session.lockDelayMax).contains(lockDelay) else {
+            throw HoldfastError(.invalidArgument, .notApplied, "a lock delay can be up to ten minutes")
+        }
+        guard timeToLive >= .milliseconds(100) else {
+            throw HoldfastError(.invalidArgument, .notApplied, "the TTL of a session must be at least 100 ms")
+        }
+        let clock = SessionClock(client.configuration.time)
+        self.init(
+            lease: LeaseID(max(1, Int64(SystemRandom.seed() >> 1))), timeToLive: timeToLive, lockDelay: lockDelay,
+            client: client, clock: clock, state: LeaseState(clock))
+    }
+
+    /// A session with a new lease, and more than half of its TTL ahead.
+    static func begin(_ client: HoldfastClient, timeToLive: Duration, lockDelay: Duration = .zero)
+        async throws(HoldfastError) -> Session
+    {
+        var grantsLeft = 3
+        while true {
+            let session = try Session(of: client, timeToLive: timeToLive, lockDelay: lockDelay)
+            try await session.grant()
+            do throws(HoldfastError) {
+                return try await session.confirmed(waitsThroughOutages: false)
+            } catch {
+                // The lease may have expired before its grant arrived.
+                grantsLeft = session.state.end == nil || error.code != .sessionExpired ? 0 : grantsLeft - 1
+                await session.close()
+                guard grantsLeft > 0 else { throw error }
+            }
+        }
+    }
+
+    private func grant() async throws(HoldfastError) {
+        let (seconds, attoseconds) = timeToLive.components
+        let message = LeaseGrantRequest(ttl: seconds + (attoseconds > 0 ? 1 : 0), id: lease.number)
+        let fields =
+            attoseconds > 0 ? [("holdfast-lease-ttl-milliseconds", "\(timeToLive.nanoseconds / 1_000_000)")] : []
+        var request = CallRequest(
+            method: .leaseGrant, message: message.encoded(), timeout: client.configuration.requestTimeout,
+            isWrite: true, isRepeatable: false)
+        request.fields = fields
+        do throws(HoldfastError) {
+            _ = try await client.performAtRate(request) { [self] response, engine in
+                let granted = try? LeaseGrantResponse(decoding: response.message)
+                client.runtime.clusterID = granted?.header?.clusterID ?? 0
+                beginRenewals(after: response, granted: .seconds(granted?.ttl ?? 0), on: engine)
+            }
+        } catch {
+            if error.code == .cancelled, error.outcome == .unknown { try? await revoke(within: .seconds(1)) }
+            throw error
+        }
+    }
+
+    /// Call it on the client's thread, because the task may wait for a thread for longer than the TTL.
+    func beginRenewals(after grant: CallResponse, granted: Duration, on engine: Engine) {
+        clock.begin(sentAt: grant.sentAt, timeToLive: min(timeToLive, granted))
+        engine.keep(self)
+    }
+
+    /// The session of this lease that is valid now, or was last.
+    var latest: Session {
+        var session = self
+        session.clock = state.clock
+        return session
+    }
+
+    /// Waits until a session of this lease has more than half of its TTL ahead.
+    ///
+    /// - Parameter waitsThroughOutages: otherwise it waits for the request timeout.
+    func confirmed(waitsThroughOutages: Bool) async throws(HoldfastError) -> Session {
+        var start: (time: HoldfastClock.Instant, renewals: Int)?
+        while true {
+            let session = latest
+            if session.remaining > timeToLive / 2 { return session }
+            #if Mutations
+                if session.clock.isAlive, hasMutation(.handsOutSpentSession) { return session }
+            #endif
+            if let end = state.end { throw end }
+            let (time, renewals) = start ?? (.now, state.renewals)
+            start = (time, renewals)
+            // The TTL counts from when a request was sent, so the renewal that has waited for the end of an outage does not suffice.
+            guard
+                .now < time + client.configuration.requestTimeout
+                    || (waitsThroughOutages && state.renewals < renewals + 5)
+            else {
+                throw HoldfastError(
+                    .sessionExpired, .notApplied, "the cluster responds too slowly for a TTL of \(timeToLive)",
+                    cause: .unconfirmedLease)
+            }
+            try await client.pause(for: min(timeToLive / 20, .milliseconds(50)))
+        }
+    }
+
+    /// Stops the work of the session, and the renewals.
+    func end(_ reason: HoldfastError) {
+        state.end(reason)
+        client.runtime.giveBack(lease)
+    }
+
+    /// The same after a time. The client's thread does it, because the work may block all others.
+    func end(after time: Duration, of resource: String) {
+        #if Mutations
+            if hasMutation(.maxHoldNeverEnds) { return }
+        #endif
+        let reason = "\(resource) was held for its maximum of \(time): the lease is no longer renewed"
+        client.runtime.end(lease, after: time, because: reason)
+    }
+
+    func stopRenewals() { end(HoldfastError(.sessionExpired, .notApplied, "the session has ended")) }
+
+    /// Whether the cluster has responded lately: the lease is not suspended.
+    var responds: Bool { state.clock.isAlive || state.end != nil }
+
+    /// Ends the lease, so that other clients do not have to wait until it expires. Call it only after the work has ended:
+    /// for a lease that an operator has broken, this is the confirmation.
+    ///
+    /// - Parameter release: ends the lease in the same log entry.
+    func close(with release: PlaceRequest? = nil, responds: Bool? = nil) async {
+        let (responds, time) = (responds ?? self.responds, min(timeToLive, .seconds(5)))
+        var unreleased = cleanups.subjects
+        stopRenewals()
+        #if Mutations
+            if !responds, hasMutation(.lostSessionIsNotRevoked) { return }
+        #endif
+        guard responds else { return client.runtime.revokeLater(lease) }
+        do throws(HoldfastError) {
+            if let release {
+                do throws(HoldfastError) {
+                    guard try await !writeInCleanup(.locksRelease, release, within: time).leaseRevoked else { return }
+                } catch {
+                    if error.code != .staleToken { unreleased += release.subjects }
+                    if error.kind == .unavailable { throw error }
+                }
+            }
+            try await revoke(within: time)
+        } catch {
+            // Otherwise the lease expires by itself.
+            if error.isPassing { client.runtime.revokeLater(lease) }
+            for subject in unreleased where error.code != .notFound {
+                client.configuration.log(
+                    .warning, "not released yet: if this process exits first, others wait until the TTL has passed",
+                    ["of": subject, "reason": error.message])
+            }
+        }
+    }
+
+    private func revoke(within time: Duration) async throws(HoldfastError) {
+        try await writeInCleanup(.leaseRevoke, LeaseRevokeRequest(id: lease.number), within: time)
+    }
+}
