@@ -203,7 +203,6 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case slowBackupLeavesThreads = 345
     case childrenOutliveProgram = 346
     case acceptsTokenOfLostItem = 347
-    case electionReadsNestedElections = 348
     case searchEndsAtTakenItems = 349
     case largeItemCannotFail = 350
     case feedAcceptsForeignPosition = 351
@@ -267,7 +266,6 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case deniedCleanupIsDropped = 431
     case delayBlocksOtherHolders = 432
     case keepsNoMinimumTime = 433
-    case leaderIgnoresLockDelay = 434
     case successorInheritsNothing = 435
     case rejectedWatchEndsMember = 436
     case failedPartitionEndsMember = 437
@@ -364,7 +362,6 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case repeatsWriteWithoutID = 621
     case cancelBetweenAttemptsIsNotApplied = 640
     case releasesAfterLoss = 641
-    case locksInGivenOrder = 642
     case candidateWinsAtResume = 643
     case releaseIsNotRepeated = 644
     case retryReplacesNewItem = 645

@@ -145,7 +145,7 @@
             case .expiresLeasesAheadOfInput:
                 Row("leases are checked by a time that is later than the last look at what has come in", seeds: 0)
             case .clusterTimeNeverCorrects:
-                Row("a member's estimate of cluster time never goes down while its leader leads", seeds: 1_000)
+                Row("a member keeps the cluster time of a former leader that was ahead", seeds: 1_000)
             case .checksFirstKeyOfRangeOnly:
                 Row("who may touch the first key of a range may touch all of it", seeds: 1_000)
             case .ignoresFeatureLevel: Row("a new kind of command is proposed before all members know it", seeds: 100)

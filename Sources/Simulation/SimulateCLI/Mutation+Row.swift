@@ -71,7 +71,7 @@
                 Row("a leader whose key was deleted goes on leading", whole: "election", seeds: 40)
             case .outageCountsForLeases:
                 Row(
-                    "leases end at once after an outage if the member that stayed up wins the election",
+                    "a new leader makes up the time of an outage, so leases end at once",
                     whole: "lease,outage", seeds: 40)
             case .restoresToFixedRevision:
                 Row(
@@ -251,7 +251,7 @@
                     "a change of users or policies is applied with a stale fencing token", whole: "fenced-change",
                     seeds: 40)
             case .stalledCommitsCountForLeases:
-                Row("leases expire while a leader has no quorum for its entries", whole: "lease", seeds: 0)
+                Row("cluster time runs on while a leader is frozen, or has no quorum", whole: "lease,pause", seeds: 40)
             case .staysAtSilentMember:
                 Row(
                     "a client keeps its calls at a member that does not respond to probes", minority: "pause", seeds: 40

@@ -71,7 +71,7 @@ final class RecordingConnection: CallConnection {
     func has(_ field: [UInt8], _ call: CallID) -> Bool { false }
     func unknownField(of call: CallID) -> String? { nil }
 
-    func respond(_ call: CallID, _ message: [UInt8], again replay: Outcome.Replay) {
+    func respond(_ call: CallID, _ message: [UInt8], again replay: Outcome.Replay, fence: String?) {
         calls[call]?.replay = replay
         _ = send(call, message)
         finish(call)

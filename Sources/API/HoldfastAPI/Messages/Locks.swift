@@ -283,7 +283,7 @@ extension AnyMethod {
         "/holdfast.v1.Locks/Keep", .unary, json: .standard, page: .none,
         access: .byContents, effect: .conditionalWrite, needs: .write)
     public static let locksTake = Method<TakeRequest, TakeResponse>(
-        "/holdfast.v1.Locks/Take", .unary, json: .standard, page: .none,
+        "/holdfast.v1.Locks/Take", .waiting, json: .standard, page: .none,
         access: .byContents, effect: .conditionalWrite, needs: .write)
     public static let locksBreak = Method<BreakRequest, BreakResponse>(
         "/holdfast.v1.Locks/Break", .unary, json: .standard, page: .none,

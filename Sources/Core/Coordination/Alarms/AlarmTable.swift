@@ -86,7 +86,7 @@ extension AlarmTable {
     func prohibition(of command: Command) -> StoreError? {
         guard !raised.isEmpty else { return nil }
         switch command {
-        case .put, .deleteRange, .transaction, .compact, .grantLease, .revokeLease, .registry, .operation:
+        case .put, .deleteRange, .transaction, .compact, .grantLease, .revokeLease, .breakLease, .registry, .operation:
             if isCorrupt(Alarm.everyone) { return .corrupt }
             return isRaised(.noSpace) && command.needsRoom ? .noSpace : nil
         case .conditional(_, let command): return prohibition(of: command)

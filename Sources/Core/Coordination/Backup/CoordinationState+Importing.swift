@@ -17,7 +17,7 @@ extension CoordinationState {
         var state = self
         state.replaceStore(with: view)
         state.leases.attach(attached)
-        state.indexInheritedLocks()
+        state.buildIndexes()
         return state
     }
 
@@ -26,6 +26,7 @@ extension CoordinationState {
     public mutating func removeRegistries(at revision: Revision) {
         replaceStore(with: revision > self.revision ? counters(at: revision) : StoreView(emptyAt: revision))
         leases.attach(LeasedKeys())
+        buildIndexes()
         registryHistory = RegistryHistory()
         let issued = operations.issued
         operations = ClientRequestTable()
@@ -77,6 +78,7 @@ extension CoordinationState {
         table.attach(attached)
         replaceStore(with: view)
         (leases, self.auth) = (table, auth)
+        buildIndexes()
         for id in ended {
             var unlimited = Int.max
             _ = revoke(id, at: Place(index: appliedIndex, term: appliedTerm, stamp: time), about: [], &unlimited)

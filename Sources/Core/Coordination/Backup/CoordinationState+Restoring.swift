@@ -16,7 +16,7 @@ extension CoordinationState {
     ///
     /// - The revision is higher by at least `raise`. The first leader raises it further with its ``TimeOfDay``, so the state has this
     ///   release's feature level. Nothing before that revision can be read or watched.
-    /// - Unless `keepingLeases`, all leases have ended. The keys that were attached to them are deleted, and their lock delays and quarantines begin.
+    /// - Unless `keepingLeases`, all leases have ended. The keys that were attached to them are deleted, and their lock delays, quarantines and a ``Recovery`` begin.
     ///
     /// See ``restoredAtSameRevision(from:)`` for everything else.
     public func restored(
@@ -55,10 +55,13 @@ extension CoordinationState {
             if leases.count > 0 { hash.add(UInt64(leases.count)) }
             var table = LeaseTable(grants: leases.grants)
             for (id, lease) in leases.byDeadline {
-                let deadline = Lease.deadline(lease.timeToLive, from: time)
-                table.insert(id, Lease(generation: lease.generation, timeToLive: lease.timeToLive, deadline: deadline))
+                var kept = lease
+                (kept.deadline, kept.isDeferred) = (Lease.deadline(lease.timeToLive, from: time), false)
+                table.insert(id, kept)
             }
             new.leases = table
+        } else {
+            new.recoveryMilliseconds = history.longestHoldMilliseconds
         }
         var restored = self
         restored.begin(new, at: time)

@@ -69,6 +69,7 @@ extension Command {
         case .pledgeVote: return .pledgeVote(try reader.pledge())
         case .grantLease: return .grantLease(try reader.lease(), try reader.timeToLive())
         case .revokeLease: return .revokeLease(try reader.lease())
+        case .breakLease: return .breakLease(try reader.lease())
         case .renewLeases: return .renewLeases(try reader.leases())
         case .expireLeases: return .expireLeases(try reader.expiry())
         case .deferLeases: return .deferLeases(try reader.deferral())
@@ -102,7 +103,7 @@ extension Command {
             guard let id = conditions.operation, conditions.fences.isEmpty else { throw CommandReader.Malformed() }
             return .operation(.settle(id))
         case .fence, .hold, .topic, .unique, .partitions, .unicodeNames, .partitionLoad, .keepLock, .partitionSuccessor,
-            .nameRules, .topicUpdate, .partitionUpdate, .namespaceUpdate:
+            .nameRules, .topicUpdate, .partitionUpdate, .namespaceUpdate, .oneLock, .deadline:
             let hasTransaction = try reader.flags(1) != 0
             guard let command = try RegistryCommand(kind, &reader) else { throw CommandReader.Malformed() }
             var own = ReusedFields()

@@ -43,6 +43,9 @@ extension Command {
         case .revokeLease(let lease):
             bytes.begin(.revokeLease)
             bytes.appendBigEndian(lease.rawValue)
+        case .breakLease(let lease):
+            bytes.begin(.breakLease)
+            bytes.appendBigEndian(lease.rawValue)
         case .renewLeases(let leases):
             bytes.reserveCapacity(bytes.count + 8 * leases.count + 12)
             bytes.begin(.renewLeases)

@@ -8,7 +8,8 @@ extension Command {
         case .transaction(let transaction): transaction.hasPuts
         case .registry(let command, let transaction): command.needsRoom || transaction?.hasPuts == true
         case .conditional(_, let command), .authorised(_, let command), .attributed(_, let command): command.needsRoom
-        case .deleteRange, .compact, .revokeLease, .operation, .pledgeVote, .renewLeases, .expireLeases, .deferLeases,
+        case .deleteRange, .compact, .revokeLease, .breakLease, .operation, .pledgeVote, .renewLeases, .expireLeases,
+            .deferLeases,
             .stamp, .timeOfDay, .publish, .raiseFeatureLevel, .alarm, .checkpoint, .compareStates, .compactByItself,
             .auth,
             .migration, .policy:
@@ -20,7 +21,9 @@ extension Command {
 extension RegistryCommand {
     fileprivate var needsRoom: Bool {
         switch self {
-        case .hold(.release), .topic(.delete), .unique(.remove), .unique(.convert), .unique(.resume): false
+        case .hold(.release), .hold(.leave), .hold(.clearElection), .deadline, .topic(.delete), .unique(.remove),
+            .unique(.convert), .unique(.resume):
+            false
         case .hold(.keep(_, _, let milliseconds)): milliseconds > 0
         case .topic(.commit(let commit)): commit.change != .forget
         case .unique(.change(let steps)): steps.contains { $0.action != .release && $0.action != .unblock }
@@ -29,7 +32,8 @@ extension RegistryCommand {
             case .remove, .release, .leave: false
             case .configure, .update, .join, .succeed, .decide, .propose: true
             }
-        case .fence, .hold(.acquire), .topic(.configure), .topic(.update), .topic(.publish), .unique(.submit),
+        case .fence, .hold(.acquire), .hold(.take), .topic(.configure), .topic(.update), .topic(.publish),
+            .unique(.submit),
             .unique(.allocate),
             .unique(.define), .unique(.update),
             .unique(.standStill), .unique(.index), .unique(.redefine):

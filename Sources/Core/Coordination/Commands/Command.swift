@@ -12,6 +12,9 @@ public enum Command: Hashable, Sendable {
     case grantLease(LeaseID, TimeToLive)
     /// Ends a lease and deletes its keys.
     case revokeLease(LeaseID)
+    /// Makes the tokens of a lease stale, and rejects its renewals. Its keys stay until it is revoked or expires, so the next holder
+    /// does not begin beside a former one that is still stopping. A lease that has no hold is revoked at once.
+    case breakLease(LeaseID)
     /// Renews each of the leases for its full TTL, counted from the entry's time stamp.
     /// This combines the keepalives of many clients, at most ``LeaseLimits/renewalsMax``.
     case renewLeases([LeaseID])

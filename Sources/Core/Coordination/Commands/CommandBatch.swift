@@ -17,7 +17,7 @@ public enum CommandBatch {
                 switch kind {
                 case .put, .deleteRange, .transaction, .compact, .grantLease, .revokeLease, .conditional, .fence,
                     .topic,
-                    .hold, .unique, .partitions:
+                    .hold, .unique, .partitions, .oneLock:
                     return true
                 case .authorised, .attributed: guard reader.skipsToCommand(behind: kind) else { return false }
                 default: return false

@@ -33,6 +33,7 @@ enum CommandFormat {
         case timeOfDay = 26
         /// Not a command, but several: see ``CommandBatch``.
         case batch = 27
+        case breakLease = 28
         /// A principal, followed by a complete command of a client.
         case authorised = 32
         case authEnable = 33
@@ -66,6 +67,8 @@ enum CommandFormat {
         /// Like ``policy``, it does not belong to a registry.
         case quotaUpdate = 77
         case namespaceUpdate = 78
+        case oneLock = 79
+        case deadline = 80
     }
 
     enum OperationKind: UInt8 {
@@ -93,7 +96,7 @@ enum CommandFormat {
             .authDeleteRole, .authGrantPermission, .authRevokePermission, .authAuthenticate, .authExtendToken, .fence,
             .topic, .hold, .unique, .partitions, .migration, .policy, .attributed, .reclaim, .timeOfDay, .batch,
             .unicodeNames, .partitionLoad, .keepLock, .partitionSuccessor, .nameRules, .reclaimKeys, .topicUpdate,
-            .partitionUpdate, .quotaUpdate, .namespaceUpdate:
+            .partitionUpdate, .quotaUpdate, .namespaceUpdate, .breakLease, .oneLock, .deadline:
             1
         }
     }
@@ -114,6 +117,8 @@ enum CommandFormat {
         case .reclaim, .unicodeNames, .partitionLoad, .timeOfDay, .batch: 5
         case .keepLock, .partitionSuccessor, .reclaimKeys, .nameRules: 6
         case .topicUpdate, .partitionUpdate, .quotaUpdate, .namespaceUpdate: Feature.updates.level
+        case .breakLease, .oneLock: Feature.oneLock.level
+        case .deadline: Feature.deadlines.level
         }
     }
 

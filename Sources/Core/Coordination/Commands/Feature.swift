@@ -10,12 +10,16 @@ public enum Feature: CaseIterable, Sendable {
     case nestedAuditRanges
     /// An operator cannot clear a CORRUPT alarm that a comparison of the members' data has raised.
     case lastingCorruptAlarms
+    /// A name is one lock for all clients (``LockView``, ``StandIn``), with ``LockTake``, broken leases and a ``Recovery``.
+    case oneLock
+    /// The leader ends delays and old messages when their ``Deadline`` is due.
+    case deadlines
 
     /// The feature level that introduced it. It never changes after a release.
     @inlinable
     public var level: UInt32 {
         switch self {
-        case .updates, .nestedAuditRanges, .lastingCorruptAlarms: 7
+        case .updates, .nestedAuditRanges, .lastingCorruptAlarms, .oneLock, .deadlines: 7
         }
     }
 }

@@ -1,9 +1,8 @@
 public import MVCC
 
-/// Adds a lease to an ``EtcdLockQueue``, once. One log entry creates the lease's key if it does not exist, and reads the oldest key.
+/// Adds a lease to an ``EtcdLockQueue``, once. One log entry creates the lease's key if it does not exist.
 ///
-/// This is the transaction that etcd's clients send themselves, so they can share a queue with this service.
-/// Whether the lease exists, whether the key is new, and whether it is the oldest are all decided when the entry is applied.
+/// etcd's clients create the same key themselves, so they can share a queue with this service.
 /// A second execution changes nothing more, so an acquisition with an unknown outcome can be retried.
 public struct EtcdLockAcquisition: Hashable, Sendable {
     public enum Aim: Hashable, Sendable {
@@ -17,8 +16,6 @@ public struct EtcdLockAcquisition: Hashable, Sendable {
         public var place: EtcdLockEntry
         /// Whether this acquisition created the key.
         public var isNew: Bool
-        /// Whether no other key is older.
-        public var isHolder: Bool
     }
 
     public let aim: Aim
@@ -47,26 +44,22 @@ public struct EtcdLockAcquisition: Hashable, Sendable {
                 .transaction(Transaction(comparisons: [Comparison(range, .notEqual, .value(value))], success: [put]))
             ]
         }
-        transaction.success.append(.range(queue.oldest))
-        transaction.failure += [.range(RangeQuery(range)), .range(queue.oldest)]
+        // With this read, the entry needs permission to see the queue.
+        transaction.success.insert(.range(RangeQuery(queue.range, limit: 1, keysOnly: true)), at: 0)
+        transaction.failure.append(.range(RangeQuery(range, keysOnly: true)))
         return transaction
     }
 
     /// Reads the result of ``transaction``; nil for the result of another one.
     public func standing(in result: TransactionResult) -> Standing? {
-        guard result.results.count >= 2, case .range(let oldest, _) = result.results[result.results.count - 1] else {
-            return nil
-        }
         let created: Revision
-        switch result.results[result.results.count - 2] {
+        switch result.results.last {
         case .put(_, let revision): created = revision
         case .range(let own, _): created = own.keyValues.first?.created ?? .zero
-        case .deleteRange, .transaction: return nil
+        case .deleteRange, .transaction, nil: return nil
         }
         guard created > .zero else { return nil }
-        return Standing(
-            place: EtcdLockEntry(key: key, created: created), isNew: result.succeeded,
-            isHolder: oldest.keyValues.first?.created == created)
+        return Standing(place: EtcdLockEntry(key: key, created: created), isNew: result.succeeded)
     }
 }
 
@@ -89,7 +82,7 @@ public struct EtcdLockEntry: Hashable, Sendable {
         Transaction(comparisons: [isUnchanged], success: [.deleteRange(DeleteRangeOperation(KeyRange(key: key)))])
     }
 
-    /// Removes the entry only while it waits. Once it is the oldest, another call with the same lease may have returned with the lock.
+    /// Below ``Feature/oneLock``: removes the entry only while it waits. Once it is the oldest, another call with the same lease may have returned with the lock.
     public func withdrawal(from queue: EtcdLockQueue) -> Transaction {
         let isOldest = Comparison(queue.range, .greater, .created(Revision(created.number - 1)))
         return Transaction(comparisons: [isOldest], failure: [.transaction(release)])

@@ -1,10 +1,9 @@
 public import MVCC
 
-/// The waiters for a lock, or the candidates of an election: the keys with one prefix, in the order in which they were created.
-/// The oldest one holds the lock, and its create revision is the fencing token.
+/// The waiters for a lock of etcd's clients, or the candidates of an election: the keys `NAME/LEASE` that are attached to that lease,
+/// in the order in which they were created. The create revision is the fencing token.
 ///
 /// These are ordinary keys of users. They can be created and deleted by these services, a client's own recipe, a plain write or the end of a lease.
-/// Only their order matters.
 public struct EtcdLockQueue: Hashable, Sendable {
     /// The name that clients use; may be empty.
     public let name: [UInt8]
@@ -19,6 +18,37 @@ public struct EtcdLockQueue: Hashable, Sendable {
         name + [UInt8(ascii: "/")] + Array(String(lease.rawValue, radix: 16).utf8)
     }
 
-    /// Finds the key that holds the lock, with its value.
+    /// The queue that a key of this lease is in; nil if it does not have etcd's form.
+    public init?(key: [UInt8], of lease: LeaseID) {
+        guard let slash = Self.slash(in: key, before: lease) else { return nil }
+        name = Array(key[..<slash])
+    }
+
+    @inline(__always)
+    static func isEntry(_ key: [UInt8], of lease: LeaseID) -> Bool {
+        lease != .none && slash(in: key, before: lease) != nil
+    }
+
+    /// It compares digit by digit, because it runs for each write with a lease.
+    private static func slash(in key: [UInt8], before lease: LeaseID) -> Int? {
+        var (rest, end) = (lease.rawValue.magnitude, key.count)
+        while rest > 0 {
+            let digit = UInt8(rest & 15)
+            guard end > 0, key[end - 1] == digit + (digit < 10 ? UInt8(ascii: "0") : UInt8(ascii: "a") - 10) else {
+                return nil
+            }
+            (rest, end) = (rest >> 4, end - 1)
+        }
+        if lease.rawValue < 0 {
+            guard end > 0, key[end - 1] == UInt8(ascii: "-") else { return nil }
+            end -= 1
+        }
+        guard lease != .none, end > 0, key[end - 1] == UInt8(ascii: "/"), !SystemKeyspace.contains(key) else {
+            return nil
+        }
+        return end - 1
+    }
+
+    /// Finds the oldest of all keys below the name, as etcd's clients do.
     public var oldest: RangeQuery { RangeQuery(range, limit: 1, order: .ascending, target: .created) }
 }

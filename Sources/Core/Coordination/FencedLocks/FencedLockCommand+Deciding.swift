@@ -6,27 +6,21 @@ internal import Bytes
 internal import MVCC
 
 extension FencedLockCommand {
-    func decide(in registry: RegistryView) -> RegistryDecision {
+    func decide(in registry: RegistryView, hasTransaction: Bool) -> RegistryDecision {
         switch self {
-        case .acquire(let request): return request.decide(in: registry)
+        case .acquire(let request): return LockTake(request).decide(in: registry)
+        case .take(let take): return take.decide(in: registry)
         case .release(let queue, let token):
-            let key = queue.key(of: token)
-            guard registry[key] != nil else {
-                return .rejected(RegistryError(.staleToken, "no place of this lock has token \(token) any more"))
-            }
-            return .done([.deleteRange(DeleteRangeOperation(KeyRange(key: key)))], .hold(.released))
-        case .keep(let queue, let token, milliseconds: 0):
-            var delays = queue.delays(in: registry.store)
-            delays.remove(of: token)
-            if token != 0, !delays.all.isEmpty {
-                return .done([.put(PutOperation(key: queue.delayKey, value: delays.encoded))], .hold(.released))
-            }
-            let deletion = MVCC.Operation.deleteRange(DeleteRangeOperation(KeyRange(key: queue.delayKey)))
-            return .done(registry[queue.delayKey] == nil ? [] : [deletion], .hold(.released))
+            // Below level 7 a transaction does not need the lock.
+            return LockLeave([.lock(queue)], token: token)
+                .decide(in: registry, mustHold: hasTransaction && registry.allows(Feature.oneLock))
+        case .leave(let leave): return leave.decide(in: registry, mustHold: hasTransaction)
+        case .clearElection(let queue): return Self.clear(LockName.election(queue).delayed, of: 0, registry)
+        case .keep(let queue, let token, milliseconds: 0): return Self.clear(queue, of: token, registry)
         case .keep(let queue, let token, let milliseconds):
-            guard let holder = registry[queue.key(of: token)].flatMap(FencedLockEntry.init),
-                registry.standing(of: token, in: queue) == .holds
-            else { return .rejected(RegistryError(.staleToken, "token \(token) does not hold this lock")) }
+            guard let holder = registry.locks.entry(token, in: .lock(queue)),
+                registry.locks.standing(of: token, in: .lock(queue)) == .holds
+            else { return .rejected(.notHolding(token)) }
             #if Mutations
                 if hasMutation(.keepsNoMinimumTime) { return .done([], .hold(.released)) }
             #endif
@@ -34,80 +28,148 @@ extension FencedLockCommand {
             delays.add(
                 of: holder, milliseconds: milliseconds, after: registry.time, timeOfDay: registry.timeOfDay,
                 isPerHolder: true)
-            let put = MVCC.Operation.put(PutOperation(key: queue.delayKey, value: delays.encoded))
-            return .done([put] + registry.deletionsOfEndedDelays(besides: queue), .hold(.released))
+            return .done([queue.storing(delays)] + registry.deletionsOfEndedDelays(besides: queue), .hold(.released))
         }
+    }
+
+    /// Ends the delay of a token; with 0, all delays.
+    private static func clear(_ queue: FencedLockQueue, of token: Int64, _ registry: RegistryView) -> RegistryDecision {
+        var delays = token == 0 ? LockDelays() : queue.delays(in: registry.store)
+        delays.remove(of: token)
+        return .done(registry[queue.delayKey] == nil ? [] : [queue.storing(delays)], .hold(.released))
     }
 }
 
-extension FencedLockRequest {
+extension RegistryError {
+    fileprivate static func notHolding(_ token: Int64) -> Self {
+        RegistryError(.staleToken, "token \(token) does not hold this lock")
+    }
+}
+
+extension LockTake {
+    public init(_ request: FencedLockRequest) {
+        self.init([.lock(request.queue)], request.mode, lease: request.lease)
+        (mayWait, delayMilliseconds, label) = (request.mayWait, request.delayMilliseconds, request.label)
+    }
+
     fileprivate func decide(in registry: RegistryView) -> RegistryDecision {
-        let store = registry.store
-        guard registry.leases[lease] != nil else {
+        guard registry.leases[lease].map({ !$0.isBroken }) ?? (timeToLive != nil) else {
             return .rejected(
                 RegistryError(.expired, "lease \(String(lease.rawValue, radix: 16)) has ended or never was"))
         }
-        let range = queue.range
-        if let own = ownPlace(in: range, registry) {
-            guard own.mode == mode else {
-                return .rejected(
-                    RegistryError(.exists, "the lease has a place of another mode in this queue", current: own.token))
+        do throws(RegistryError) {
+            if let token = try earlierToken(in: registry) {
+                return .done([], output(token, names.map { registry.locks.standing(of: token, in: $0) }))
             }
-            return .done([], output(own.token, registry.standing(of: own.token, in: queue)))
+            var entry = FencedLockEntry(
+                token: registry.revision.number, mode: mode, delayMilliseconds: delayMilliseconds, label: label)
+            // A request for several locks keeps each of them while it waits for the others.
+            entry.enclosing = registry.enclosingTokens + (names.count > 1 ? [entry.token] : [])
+            var changes = names.map {
+                MVCC.Operation.put(PutOperation(key: $0.entryKey(entry.token), value: entry.encode(), lease: lease))
+            }
+            var standings: [LockStanding] = []
+            for name in names { standings.append(try enter(entry, name, registry, &changes)) }
+            return .done(changes, output(entry.token, standings))
+        } catch {
+            return .rejected(error)
         }
-        var (delays, changes) = (queue.delays(in: store), [MVCC.Operation]())
+    }
+
+    /// The token of the same request, if the lease has its entries already.
+    private func earlierToken(in registry: RegistryView) throws(RegistryError) -> Int64? {
+        let own = names.map { name -> KeyValue? in
+            switch name {
+            case .lock(let queue):
+                registry.leases.attached.first(of: lease, in: queue.range).flatMap(registry.store.get)
+            case .election(let queue): registry[queue.key(of: lease)]
+            }
+        }
+        guard let token = own.lazy.compactMap(\.self).first?.created.number else { return nil }
+        guard names.allSatisfy({ registry.locks.entry(token, in: $0)?.mode == mode }) else {
+            throw RegistryError(.exists, "the lease has a place of another mode in this queue", current: token)
+        }
+        return token
+    }
+
+    /// Returns the standing that the new entry has in one queue.
+    private func enter(
+        _ entry: FencedLockEntry, _ name: LockName, _ registry: RegistryView, _ changes: inout [MVCC.Operation]
+    ) throws(RegistryError) -> LockStanding {
+        let (locks, standing) = (registry.locks, try standing(of: entry, in: name, registry, &changes))
+        guard !mayWait, standing != .holds else { return standing }
+        if case .lock = name, locks.table.records[name.bytes]?.inheritedKeys.isEmpty == false {
+            throw RegistryError(.taken, "the lock is held since before the move from etcd")
+        }
+        guard locks.table.recoveryEnd == nil else {
+            throw RegistryError(
+                .taken, "after a restore or a takeover, locks wait until their former holders must have stopped")
+        }
+        throw RegistryError(
+            .taken, "the lock is held", current: locks.tickets(in: name, atMost: 1).first?.ticket.token ?? 0)
+    }
+
+    private func standing(
+        of entry: FencedLockEntry, in name: LockName, _ registry: RegistryView, _ changes: inout [MVCC.Operation]
+    ) throws(RegistryError) -> LockStanding {
+        guard case .lock(let queue) = name else {
+            return registry.locks.standing(ofKey: entry.token, in: EtcdLockQueue(name.bytes))
+        }
+        let (store, record) = (registry.store, registry.locks.table.records[queue.name])
+        var delays = queue.delays(in: store)
         if delays.isPerHolder, delays.shortenMinimumTimes(at: registry.time, timeOfDay: registry.timeOfDay) {
-            changes.append(.put(PutOperation(key: queue.delayKey, value: delays.encoded)))
+            changes.append(queue.storing(delays))
         }
-        let (count, former) = (store.count(range), queue.formerHolders(delays, in: store, at: registry.time))
+        let count = record?.entries.reduce(0) { $0 + $1.line.count } ?? 0
+        let former = queue.formerHolders(delays, in: store, at: registry.time)
         guard count + former.count(where: { $0.token != 0 }) < FencedLockLimits.placesMax else {
-            return .rejected(
-                RegistryError(.limit, "as many wait for this lock as may", current: Int64(FencedLockLimits.placesMax)))
+            throw RegistryError(.limit, "as many wait for this lock as may", current: Int64(FencedLockLimits.placesMax))
         }
-        let hold = FencedLockEntry(
-            token: registry.revision.number, mode: mode, delayMilliseconds: delayMilliseconds, label: label)
-        // An exclusive entry is compatible with no other, so the others need not be read.
-        let places = mode == .exclusive ? [] : queue.places(in: store)
-        let first = places.first {
-            if case .permit = $0.mode { true } else { !registry.allows(.semaphoresWait) }
+        let first = record?.firstEntry { if case .permit = $0 { true } else { !registry.allows(.semaphoresWait) } }
+        if case .permit = mode, let first, first.mode != mode {
+            throw RegistryError(
+                .exists, "the lock is in use with another number of permits, or without any", current: first.token)
         }
-        if case .permit = mode, let other = first, other.mode != mode {
-            return .rejected(
-                RegistryError(
-                    .exists, "the lock is in use with another number of permits, or without any", current: other.token))
-        }
-        let holders = FencedLockQueue.holders(of: places)
-        let isDelayed = !former.isEmpty && !hold.fits(beside: former + holders)
-        let fits = mode == .exclusive ? count == 0 : holders.count == places.count && hold.fits(beside: holders)
-        var standing: FencedLockQueue.Standing = fits && !isDelayed ? .holds : .waits(behind: fits ? 0 : count)
-        if registry.inheritedLocks.block(queue, in: store) {
-            guard mayWait else {
-                return .rejected(RegistryError(.taken, "the lock is held since before the move from etcd"))
-            }
-            standing = .waits(behind: count + 1)
-        }
-        guard mayWait || standing == .holds else {
-            return .rejected(RegistryError(.taken, "the lock is held", current: firstToken(store)))
-        }
-        let put = PutOperation(key: queue.key(of: hold.token), value: hold.encode(), lease: lease)
         if delayMilliseconds > 0, registry.allows(.delayPerHolder) {
             changes += registry.deletionsOfEndedDelays(besides: queue)
         }
-        return .done([.put(put)] + changes, output(hold.token, standing))
+        return registry.locks.standing(of: entry, in: queue, delays)
     }
 
-    private func output(_ token: Int64, _ standing: FencedLockQueue.Standing) -> RegistryOutput {
-        switch standing {
-        case .holds: .hold(.placed(token: token, isHeld: true, behind: 0))
-        case .waits(let count): .hold(.placed(token: token, isHeld: false, behind: count))
-        case .gone: unreachable("a place that was just found is there")
+    private func output(_ token: Int64, _ standings: [LockStanding]) -> RegistryOutput {
+        let behind = standings.map { if case .waits(let count) = $0 { count } else { 0 } }.max() ?? 0
+        return .hold(.placed(token: token, isHeld: standings.allSatisfy { $0 == .holds }, behind: behind))
+    }
+}
+
+extension LockLeave {
+    fileprivate func decide(in registry: RegistryView, mustHold: Bool) -> RegistryDecision {
+        let entries = names.flatMap { keys(in: $0, registry) }
+        guard let lease = entries.first?.lease else {
+            return .rejected(RegistryError(.staleToken, "no place of this lock has token \(token) any more"))
         }
+        func holds() -> Bool { names.allSatisfy { registry.locks.standing(of: token, in: $0) == .holds } }
+        guard !mustHold || holds() else { return .rejected(.notHolding(token)) }
+        guard !sparesHolder || !holds() else { return .done([], .hold(.released)) }
+        var changes = entries.map { MVCC.Operation.deleteRange(DeleteRangeOperation(KeyRange(key: $0.key))) }
+        if beginsDelay, !skipsDelay { changes += registry.delays(after: entries.map(\.key)).map(MVCC.Operation.put) }
+        return .done(changes, .hold(endsLease ? .releasedWithLease(lease) : .released))
     }
 
-    /// The lease's entry in this queue, found among the few keys that are attached to the lease.
-    private func ownPlace(in range: KeyRange, _ registry: RegistryView) -> FencedLockEntry? {
-        registry.leases.attached.first(of: lease, in: range).flatMap(registry.store.get).flatMap(FencedLockEntry.init)
+    private var skipsDelay: Bool {
+        #if Mutations
+            if hasMutation(.releaseSkipsDelay) { return true }
+        #endif
+        return false
     }
 
-    private func firstToken(_ store: StoreView) -> Int64 { queue.places(in: store, atMost: 1).first?.token ?? 0 }
+    /// The entry, and the key of a candidate.
+    private func keys(in name: LockName, _ registry: RegistryView) -> [KeyValue] {
+        let entry = registry[name.entryKey(token)].map { [$0] } ?? []
+        guard case .election(let queue) = name, let ticket = registry.locks.table.records[queue.name]?.keys[token]
+        else {
+            return entry
+        }
+        return entry + [registry[queue.key(of: ticket.lease)]].compactMap(\.self)
+    }
 }

@@ -9,15 +9,71 @@ public enum FencedLockCommand: Hashable, Sendable {
     case release(FencedLockQueue, token: Int64)
     /// Keeps the place of this holder taken for a time, also if it is released or its lease ends. With 0, ends its time and delay; with the token 0, those of all holders.
     case keep(FencedLockQueue, token: Int64, milliseconds: UInt64)
+    case take(LockTake)
+    case leave(LockLeave)
+    /// Ends the delay of an election.
+    case clearElection(EtcdLockQueue)
 
-    var queue: FencedLockQueue {
+    var names: [LockName] {
         switch self {
-        case .acquire(let request): request.queue
-        case .release(let queue, _), .keep(let queue, _, _): queue
+        case .acquire(let request): [.lock(request.queue)]
+        case .release(let queue, _), .keep(let queue, _, _): [.lock(queue)]
+        case .take(let take): take.names
+        case .leave(let leave): leave.names
+        case .clearElection(let queue): [.election(queue)]
         }
     }
 
-    var kind: CommandFormat.Kind { if case .keep = self { .keepLock } else { .hold } }
+    var kind: CommandFormat.Kind {
+        switch self {
+        case .acquire, .release: .hold
+        case .keep: .keepLock
+        case .take, .leave, .clearElection: .oneLock
+        }
+    }
+
+    /// The lease for which it adds entries, and their delay.
+    var entering: (lease: LeaseID, delayMilliseconds: UInt64)? {
+        switch self {
+        case .acquire(let request): (request.lease, request.delayMilliseconds)
+        case .take(let take): (take.lease, take.delayMilliseconds)
+        case .release, .keep, .leave, .clearElection: nil
+        }
+    }
+}
+
+/// Adds entries with one token to the queues of several locks, or to one election.
+///
+/// All queues are in the order of tokens, so such requests cannot deadlock with each other.
+/// The key of a candidate is put by the transaction of the same command, so that permissions, quotas and the audit log treat it like any other.
+public struct LockTake: Hashable, Sendable {
+    public var names: [LockName]
+    public var mode: FencedLockEntry.Mode
+    public var lease: LeaseID
+    /// With a TTL, the entry grants the lease unless it exists.
+    public var timeToLive: TimeToLive?
+    /// If false, the entries are added only if all hold immediately.
+    public var mayWait = true
+    public var delayMilliseconds: UInt64 = 0
+    public var label: [UInt8] = []
+
+    public init(_ names: [LockName], _ mode: FencedLockEntry.Mode = .exclusive, lease: LeaseID) {
+        (self.names, self.mode, self.lease) = (names, mode, lease)
+    }
+}
+
+/// Removes the entries of a ``LockTake``. The transaction of the same command is executed only if all of them hold.
+public struct LockLeave: Hashable, Sendable {
+    public var names: [LockName]
+    public var token: Int64
+    /// Whether the delays of holders begin, as at the end of their lease.
+    public var beginsDelay = false
+    /// Whether the lease ends too, unless something else is attached to it.
+    public var endsLease = false
+    /// Whether entries that hold stay. Another call with the same lease may have returned with the lock.
+    public var sparesHolder = false
+
+    public init(_ names: [LockName], token: Int64) { (self.names, self.token) = (names, token) }
 }
 
 /// The parameters of a new entry.
@@ -50,4 +106,6 @@ public enum FencedLockResult: Hashable, Sendable {
     case placed(token: Int64, isHeld: Bool, behind: Int)
     /// Also the result of ``FencedLockCommand/keep(_:token:milliseconds:)``.
     case released
+    /// The lease has ended too.
+    case releasedWithLease(LeaseID)
 }

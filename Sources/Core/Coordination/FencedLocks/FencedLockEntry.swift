@@ -20,6 +20,8 @@ public struct FencedLockEntry: Hashable, Sendable {
     public var delayMilliseconds: UInt64
     /// The client's description of itself, for people.
     public var label: [UInt8]
+    /// The tokens of the locks that stay held while this entry waits. See ``Deadlock``.
+    var enclosing: [Int64] = []
 
     init(token: Int64, mode: Mode, delayMilliseconds: UInt64, label: [UInt8]) {
         self.token = token
@@ -34,32 +36,35 @@ public struct FencedLockEntry: Hashable, Sendable {
         mode.encode(to: &bytes)
         bytes.appendVarint(delayMilliseconds)
         bytes.appendLengthPrefixed(label)
+        for token in enclosing { bytes.append(signed: token) }
         return bytes
     }
 
     /// Nil for a value that ``encode()`` did not write.
     init?(_ keyValue: KeyValue) {
-        let read: (mode: Mode, delay: UInt64, label: [UInt8])? = keyValue.value.withUnsafeBytes { bytes in
+        let read: Self? = keyValue.value.withUnsafeBytes { bytes in
             var reader = CommandReader(cursor: ByteCursor(bytes))
             guard let mode = try? reader.holdMode(), let delay = try? reader.varint(), let label = try? reader.bytes()
             else { return nil }
-            return (mode, delay, label)
+            var entry = Self(token: keyValue.created.number, mode: mode, delayMilliseconds: delay, label: label)
+            while !reader.cursor.isAtEnd, let token = try? reader.signed() { entry.enclosing.append(token) }
+            return entry
         }
         guard let read else { return nil }
-        self.init(token: keyValue.created.number, mode: read.mode, delayMilliseconds: read.delay, label: read.label)
-    }
-
-    /// Whether the entry can hold the lock together with all of `others`, which are ahead of it.
-    func fits(beside others: [FencedLockEntry]) -> Bool {
-        switch mode {
-        case .exclusive: others.isEmpty
-        case .shared: others.allSatisfy { $0.mode == .shared }
-        case .permit(let count): others.count < count && others.allSatisfy { $0.mode == mode }
-        }
+        self = read
     }
 }
 
 extension FencedLockEntry.Mode {
+    /// Only entries of one mode hold a lock together, and at most so many.
+    var holdersMax: Int {
+        switch self {
+        case .exclusive: 1
+        case .shared: .max
+        case .permit(let count): Int(count)
+        }
+    }
+
     func encode(to bytes: inout [UInt8]) {
         switch self {
         case .exclusive: bytes.append(1)

@@ -2,6 +2,8 @@
 public enum FencedLockLimits {
     public static let nameBytesMax = 1_024
     public static let labelBytesMax = 1_024
+    /// Locks that one request takes: as many as a write can have tokens.
+    public static let namesMax = Conditions.fencesMax
     /// Entries in the queue of one lock, including holders.
     public static let placesMax = 10_000
     /// Ten minutes.

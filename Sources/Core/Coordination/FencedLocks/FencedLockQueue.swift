@@ -9,7 +9,7 @@ public import MVCC
 /// the first entry, and those directly behind it that are compatible with it.
 ///
 /// The entries are keys below `\0holdfast/lock/`, each attached to its client's lease. Granting the lock needs no log entry.
-/// These locks are independent of those of etcd's Lock service, even with the same name, except for ``InheritedLocks``.
+/// The keys of etcd's locks with the same name are in the same queue: see ``LockView``.
 public struct FencedLockQueue: Hashable, Sendable {
     /// Contains no zero byte.
     public let name: [UInt8]
@@ -18,6 +18,9 @@ public struct FencedLockQueue: Hashable, Sendable {
         guard (1...FencedLockLimits.nameBytesMax).contains(name.count), !name.contains(0) else { return nil }
         self.name = name
     }
+
+    /// For the name of a record of delays, which may also be that of an election.
+    init(unchecked name: [UInt8]) { self.name = name }
 
     /// The prefix of the entries of all locks.
     public static let places = SystemKeyspace.prefix + Array("lock/".utf8)
@@ -60,6 +63,10 @@ public struct FencedLockQueue: Hashable, Sendable {
         return found.keyValues.compactMap(FencedLockEntry.init)
     }
 
+    func count(before token: Int64, in store: StoreView) -> Int {
+        store.count(KeyRange(key: prefix, end: key(of: token)))
+    }
+
     /// The lock to which the key of delays belongs; nil for other keys.
     public init?(delayKey key: [UInt8]) {
         guard key.starts(with: Self.delays) else { return nil }
@@ -80,10 +87,8 @@ public struct FencedLockQueue: Hashable, Sendable {
     }
 
     /// They come before all entries. Each has taken the place of a holder, so the other holders stay.
-    ///
-    /// - Parameter changed: in place of the delays in the store.
-    func formerHolders(_ changed: LockDelays? = nil, in store: StoreView, at time: UInt64) -> [FencedLockEntry] {
-        delays(changed ?? delays(in: store), in: store, at: time).map { delay in
+    func formerHolders(_ delays: LockDelays, in store: StoreView, at time: UInt64) -> [FencedLockEntry] {
+        self.delays(delays, in: store, at: time).map { delay in
             #if Mutations
                 if delay.mode != .exclusive, hasMutation(.delayBlocksOtherHolders) {
                     return FencedLockEntry(token: delay.token, mode: .exclusive, delayMilliseconds: 0, label: [])
@@ -93,63 +98,10 @@ public struct FencedLockQueue: Hashable, Sendable {
         }
     }
 
-    /// Whether an entry holds the lock.
-    public enum Standing: Hashable, Sendable {
-        case holds
-        /// The number of entries ahead of it; 0 if it waits only for a delay. All ``InheritedLocks`` count as one.
-        case waits(behind: Int)
-        /// It was released, or its lease has ended.
-        case gone
-    }
-
-    /// The standing of the entry with this token at `time`.
-    public func standing(of token: Int64, behind inherited: InheritedLocks, in store: StoreView, at time: UInt64)
-        -> Standing
-    {
-        let key = key(of: token)
-        guard let keyValue = store.get(key), let own = FencedLockEntry(keyValue) else {
-            #if Mutations
-                if store.count(KeyRange(key: prefix, end: key)) == 0, hasMutation(.grantsLockToRemovedWaiter) {
-                    return .holds
-                }
-            #endif
-            return .gone
-        }
-        if inherited.block(self, in: store) { return .waits(behind: store.count(KeyRange(key: prefix, end: key)) + 1) }
-        if case .exclusive = own.mode {
-            // Count the entries ahead without reading them: there may be thousands.
-            let count = store.count(KeyRange(key: prefix, end: key))
-            return count == 0 && delays(in: store, at: time).isEmpty ? .holds : .waits(behind: count)
-        }
-        let before = places(in: store).prefix { $0.token < token }
-        let holders = Self.holders(of: Array(before))
-        guard holders.count == before.count, own.fits(beside: holders) else { return .waits(behind: before.count) }
-        return own.fits(beside: formerHolders(in: store, at: time) + holders) ? .holds : .waits(behind: 0)
-    }
-
-    /// The tokens of the entries that hold the lock at `time`.
-    public func holders(behind inherited: InheritedLocks, in store: StoreView, at time: UInt64) -> [Int64] {
-        guard let first = places(in: store, atMost: 1).first else { return [] }
-        // There may be thousands of entries behind an exclusive holder, which need not be read.
-        return holders(
-            among: first.mode == .exclusive ? [first] : places(in: store), behind: inherited, in: store, at: time)
-    }
-
-    /// The same among the first entries.
-    public func holders(
-        among places: [FencedLockEntry], behind inherited: InheritedLocks, in store: StoreView, at time: UInt64
-    ) -> [Int64] {
-        guard !inherited.block(self, in: store) else { return [] }
-        return Self.holders(of: places, beside: formerHolders(in: store, at: time)).map(\.token)
-    }
-
-    /// No entry overtakes an earlier one.
-    static func holders(of places: [FencedLockEntry], beside former: [FencedLockEntry] = []) -> [FencedLockEntry] {
-        var holders = former
-        for place in places {
-            guard place.fits(beside: holders) else { break }
-            holders.append(place)
-        }
-        return Array(holders.dropFirst(former.count))
+    /// The change that stores these delays.
+    func storing(_ delays: LockDelays) -> MVCC.Operation {
+        delays.all.isEmpty
+            ? .deleteRange(DeleteRangeOperation(KeyRange(key: delayKey)))
+            : .put(PutOperation(key: delayKey, value: delays.encoded))
     }
 }

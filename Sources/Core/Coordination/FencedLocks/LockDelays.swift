@@ -93,6 +93,8 @@ public struct LockDelays: Hashable, Sendable {
 
     mutating func remove(of token: Int64) { all.removeAll { $0.token == token } }
 
+    mutating func remove(endedBy time: UInt64) { all.removeAll { $0.end <= time } }
+
     mutating func postpone(endsAfter time: UInt64, by nanoseconds: UInt64) {
         for index in all.indices where all[index].end > time {
             all[index].end += min(nanoseconds, .max - all[index].end)
@@ -112,16 +114,16 @@ public struct LockDelays: Hashable, Sendable {
 }
 
 extension RegistryView {
-    /// Delays for locks whose holders lost them with their leases, if the holders had requested a delay.
+    /// The delays that begin when the entries with these keys leave: those that holders and leaders have requested.
     func delays(after keys: [[UInt8]]) -> [PutOperation] {
         let isPerHolder = allows(.delayPerHolder)
         var changed: [FencedLockQueue: LockDelays] = [:]
         var queues: [FencedLockQueue] = []
         for key in keys {
-            guard let queue = FencedLockQueue.place(ofKey: key)?.queue,
-                let holder = store.get(key).flatMap(FencedLockEntry.init),
-                holder.delayMilliseconds > 0, standing(of: holder.token, in: queue) == .holds
+            guard let (name, token) = LockName.entry(ofKey: key), let holder = locks.entry(token, in: name),
+                holder.delayMilliseconds > 0, locks.place(of: token, in: name).standing == .holds
             else { continue }
+            let queue = name.delayed
             if changed[queue] == nil { queues.append(queue) }
             changed[queue, default: queue.delays(in: store)]
                 .add(of: holder, milliseconds: holder.delayMilliseconds, after: time, isPerHolder: isPerHolder)
@@ -140,10 +142,11 @@ extension RegistryView {
         }
     }
 
-    /// Deletes some keys of other locks whose delays have ended. Otherwise a lock with a new name for each period would leave a key each time.
+    /// Below ``Feature/deadlines``: deletes some keys of other locks whose delays have ended. Otherwise a lock with a new name for each period would leave a key each time.
     ///
     /// The more keys there are, the fewer entries read them all: on average each reads up to 16.
     func deletionsOfEndedDelays(besides queue: FencedLockQueue) -> [MVCC.Operation] {
+        guard !allows(Feature.deadlines) else { return [] }
         let all = KeyRange.prefix(FencedLockQueue.delays)
         var hash = StableHash()
         hash.add(UInt64(bitPattern: revision.number))

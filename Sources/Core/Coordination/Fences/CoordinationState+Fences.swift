@@ -22,13 +22,10 @@ extension CoordinationState {
     /// The token of the current holder; that of the fence if it is one of several holders. 0 if there is no holder.
     private func token(of fence: Fence, at time: UInt64) -> Int64 {
         switch fence.resource {
-        case .hold(let queue):
-            if queue.standing(of: fence.token, behind: inheritedLocks, in: view, at: time) == .holds {
-                return fence.token
-            }
-            let holder = queue.places(in: view, atMost: 1).first?.token ?? 0
-            return holder == fence.token ? 0 : holder
-        case .lease(let lease): return Int64(clamping: leases[lease]?.generation ?? 0)
+        case .hold(let queue): return token(of: fence, in: .lock(queue), at: time)
+        case .lease(let lease): return unlessBroken(lease, Int64(clamping: leases[lease]?.generation ?? 0))
+        case .queue(let name) where allows(.oneLock):
+            return token(of: fence, in: .election(EtcdLockQueue(name)), at: time)
         case .queue(let name):
             guard let oldest = holder(of: EtcdLockQueue(name)) else { return 0 }
             if oldest.created.number != fence.token,
@@ -45,16 +42,28 @@ extension CoordinationState {
                     return fence.token
                 }
             #endif
-            return view.get(mark)?.modified.number ?? 0
+            return view.get(mark).map { unlessBroken($0.lease, $0.modified.number) } ?? 0
         case .claim(let name):
             guard let claim = view.get(name.claimKey).flatMap(Claim.init), !claim.record.isOver(at: time) else {
                 return 0
             }
-            return claim.record.token.number
+            return unlessBroken(claim.record.lease, claim.record.token.number)
         case .partition(let group, let partition):
-            return PartitionGroup.epoch(of: partition, in: group, view)?.number ?? 0
+            return PartitionGroup.owner(of: partition, in: group, view).map { unlessBroken($0.lease, $0.epoch.number) }
+                ?? 0
         }
     }
+
+    private func token(of fence: Fence, in name: LockName, at time: UInt64) -> Int64 {
+        let locks = locks(at: time)
+        guard locks.standing(of: fence.token, in: name) != .holds else { return fence.token }
+        let first = locks.tickets(in: name, atMost: 1).first?.ticket.token ?? 0
+        // Below level 7 the text of the rejection names no key of etcd's clients.
+        let holder = allows(.oneLock) ? first : lockTable.records[name.bytes]?.firstEntry { _ in true }?.token ?? 0
+        return holder == fence.token ? 0 : holder
+    }
+
+    private func unlessBroken(_ lease: LeaseID, _ token: Int64) -> Int64 { leases.isBroken(lease) ? 0 : token }
 
     /// The oldest key that is named after its lease.
     private func oldestEntry(of queue: EtcdLockQueue) -> KeyValue? {

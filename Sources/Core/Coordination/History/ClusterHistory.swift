@@ -14,8 +14,10 @@ public struct ClusterHistory: Hashable, Sendable {
 
     public internal(set) var ancestors = Ancestors()
     public internal(set) var timelines = Timelines()
-    /// The revision of a move from etcd that has brought ``InheritedLocks``.
+    /// The revision of a move from etcd that has brought holders of its locks. The fenced locks of these names wait for them.
     public internal(set) var inheritsLocksThrough: Revision?
+    /// The highest TTL plus delay of a hold since the last ``Recovery``; 0 unless it is above ``Recovery/millisecondsMin``.
+    public internal(set) var longestHoldMilliseconds: UInt64 = 0
 
     /// The time of day at a cluster time since the last ``TimeOfDay``, in nanoseconds since 1970.
     public func unixNanoseconds(at time: UInt64) -> UInt64? { epoch.map { $0 &+ time } }
@@ -23,8 +25,9 @@ public struct ClusterHistory: Hashable, Sendable {
     var isPristine: Bool { self == ClusterHistory() }
 }
 
-/// The section of a snapshot: flags (1 awaits its revision, 2 has an epoch, 4 has a data ID, 16 has timelines, 32 inherits locks, 64 has ancestors)
-/// · ID · epoch · data ID (8 bytes each) · timelines · revision of the inherited locks (varint) · ancestors.
+/// The section of a snapshot: flags (1 awaits its revision, 2 has an epoch, 4 has a data ID, 16 has timelines, 32 inherits locks, 64 has ancestors,
+/// 128 has a longest hold)
+/// · ID · epoch · data ID (8 bytes each) · timelines · revision of the inherited locks (varint) · ancestors · longest hold (varint).
 extension ClusterHistory {
     func encode() -> [UInt8] {
         var bytes: [UInt8] = [(awaitsRevision ? 1 : 0) | (epoch == nil ? 0 : 2)]
@@ -44,17 +47,23 @@ extension ClusterHistory {
             bytes[0] |= 64
             ancestors.encode(to: &bytes)
         }
+        if longestHoldMilliseconds > 0 {
+            bytes[0] |= 128
+            bytes.appendVarint(longestHoldMilliseconds)
+        }
         return bytes
     }
 
     init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
-        let flags = try reader.flags(127 - 8)
+        let flags = try reader.flags(255 - 8)
         (awaitsRevision, id) = (flags & 1 != 0, try reader.bigEndian(UInt64.self))
         if flags & 2 != 0 { epoch = try reader.bigEndian(UInt64.self) }
         if flags & 4 != 0 { dataID = try reader.bigEndian(UInt64.self) }
         if flags & 16 != 0 { timelines = try Timelines(&reader) }
         if flags & 32 != 0 { inheritsLocksThrough = try reader.revision(atLeast: .initial) }
         if flags & 64 != 0 { ancestors = try Ancestors(&reader) }
+        if flags & 128 != 0 { longestHoldMilliseconds = try reader.varint() }
+        guard (flags & 128 != 0) == (longestHoldMilliseconds > 0) else { throw CommandReader.Malformed() }
         guard !isPristine, (flags & 4 != 0) == (dataID != 0), (flags & 16 != 0) == (timelines.current != 0) else {
             throw CommandReader.Malformed()
         }

@@ -16,6 +16,8 @@ struct NewHistory {
     var rules: AccessRules?
     /// The last known cluster time of that cluster, and this one's at the same moment.
     var clocks: (theirs: UInt64, ours: UInt64)?
+    /// The longest hold that was recorded, if a ``Recovery`` begins. That needs `raisedTo`.
+    var recoveryMilliseconds: UInt64?
 }
 
 extension CoordinationState {
@@ -28,31 +30,51 @@ extension CoordinationState {
         }
         if let revision = new.raisedTo {
             let leased = new.leases == nil ? keys.leasedKeys() : LeasedKeys()
-            let ended = leased.leases.flatMap(leased.keys(of:)).sorted(by: KeyRange.precedes)
-            keys = store(goingOnFrom: keys, at: revision, ending: ended, time: time).view
+            var recovery: [PutOperation] = []
+            if let recorded = new.recoveryMilliseconds {
+                let wait = max(recorded, longestHold(of: leased, in: keys))
+                recovery = [Recovery.beginning(at: time, milliseconds: wait, in: keys)]
+                history.longestHoldMilliseconds = 0
+                #if Mutations
+                    if hasMutation(.recoveryGrantsAtOnce) { recovery = [] }
+                #endif
+            }
+            keys = store(goingOnFrom: keys, at: revision, ending: leased, adding: recovery, time: time).view
         }
         history.awaitsRevision = new.raisedTo != nil
         leases = new.leases ?? LeaseTable(grants: leases.grants)
         if leases.count > 0 { leases.attach(keys.leasedKeys()) }
         if let rules = new.rules { adopt(rules) }
         replaceStore(with: keys)
+        buildIndexes()
     }
 
-    /// A store that goes on at a later revision, at which these keys are deleted as at the end of their leases.
-    private func store(goingOnFrom view: StoreView, at revision: Revision, ending keys: [[UInt8]], time: UInt64)
-        -> VersionedStore
-    {
+    /// Holds that began below ``Feature/oneLock`` are not recorded, but their leases may be known.
+    private func longestHold(of leased: LeasedKeys, in view: StoreView) -> UInt64 {
+        leased.leases.flatMap { id in
+            leased.keys(of: id).compactMap { Self.delayOfHold($0, of: id, in: view) }
+                .map { $0 + (leases[id]?.timeToLive.milliseconds ?? 0) }
+        }.max() ?? 0
+    }
+
+    /// A store that goes on at a later revision, at which the leased keys are deleted as at the end of their leases.
+    private func store(
+        goingOnFrom view: StoreView, at revision: Revision, ending leased: LeasedKeys, adding added: [PutOperation],
+        time: UInt64
+    ) -> VersionedStore {
+        let keys = leased.leases.flatMap(leased.keys(of:)).sorted(by: KeyRange.precedes)
         let before = VersionedStore(goingOnFrom: view, at: Revision(revision.number - 1), deleting: []).view
-        var puts = registryView(of: before, time: time).aftermath(of: keys.filter(SystemKeyspace.contains))
+        let table = LockTable(in: before, leased, movedAt: history.inheritsLocksThrough)
+        var puts = registryView(of: before, table, time: time).aftermath(of: keys.filter(SystemKeyspace.contains))
         #if Mutations
             if !puts.isEmpty, hasMutation(.recoverySkipsLockDelays) { puts = [] }
         #endif
-        return VersionedStore(goingOnFrom: before, at: revision, deleting: keys, putting: puts)
+        return VersionedStore(goingOnFrom: before, at: revision, deleting: keys, putting: puts + added)
     }
 
     /// The view in which lock delays, reservations, quarantines and messages have the time left that they had at `time`. It takes one revision.
     private func postponing(_ view: StoreView, endsAfter time: UInt64, by ahead: UInt64) -> StoreView {
-        let registry = registryView(of: view, time: time)
+        let registry = registryView(of: view, LockTable(), time: time)
         var (deleted, puts): ([[UInt8]], [PutOperation]) = ([], registry.delays(postponedBy: ahead))
         for operation in registry.claimEnds(postponedBy: ahead) {
             if case .put(let put) = operation { puts.append(put) }
@@ -64,9 +86,9 @@ extension CoordinationState {
         return store.view
     }
 
-    private func registryView(of view: StoreView, time: UInt64) -> RegistryView {
+    private func registryView(of view: StoreView, _ table: LockTable, time: UInt64) -> RegistryView {
         RegistryView(
-            store: view, leases: leases, inheritedLocks: inheritedLocks, time: time, user: UserName(""), operation: nil,
-            featureLevel: featureLevel)
+            locks: LockView(table: table, store: view, leases: leases, time: time, isOneLock: allows(.oneLock)),
+            user: UserName(""), operation: nil, featureLevel: featureLevel)
     }
 }

@@ -7,6 +7,8 @@ public struct Lease: Hashable, Sendable {
     public var deadline: UInt64
     /// Whether a new leader has extended the lease, which happens only once until the next renewal.
     public var isDeferred: Bool
+    /// Whether its tokens are stale, and it cannot be renewed. See ``Command/breakLease(_:)``.
+    public var isBroken = false
 
     init(generation: UInt64, timeToLive: TimeToLive, deadline: UInt64, isDeferred: Bool = false) {
         self.generation = generation

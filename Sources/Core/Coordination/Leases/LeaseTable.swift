@@ -85,9 +85,13 @@ public struct LeaseTable: Sendable {
         wheel.add(LeaseGrant(id, generation: lease.generation), at: lease.deadline)
     }
 
-    /// Renews a lease for its full TTL, counted from `stamp`. Nil if the lease does not exist.
+    /// Renews a lease for its full TTL, counted from `stamp`. Nil if the lease does not exist, or is broken.
     mutating func renew(_ id: LeaseID, at stamp: UInt64) -> TimeToLive? {
         guard var lease = self[id] else { return nil }
+        #if Mutations
+            if lease.isBroken, hasMutation(.brokenLeaseRenews) { return lease.timeToLive }
+        #endif
+        guard !lease.isBroken else { return nil }
         #if Mutations
             if lease.deadline <= stamp, hasMutation(.acceptsLateRenewal) { return lease.timeToLive }
         #endif
@@ -109,6 +113,17 @@ public struct LeaseTable: Sendable {
         lease.deadline = max(lease.deadline, deadline)
         lease.isDeferred = true
         shards[Self.shard(of: grant.lease)][grant.lease] = lease
+    }
+
+    mutating func markBroken(_ id: LeaseID) {
+        if !shards.isEmpty { shards[Self.shard(of: id)][id]?.isBroken = true }
+    }
+
+    func isBroken(_ id: LeaseID) -> Bool {
+        #if Mutations
+            if self[id]?.isBroken == true, hasMutation(.brokenTokenStaysValid) { return false }
+        #endif
+        return self[id]?.isBroken == true
     }
 
     mutating func remove(_ id: LeaseID) {

@@ -144,7 +144,8 @@ extension Command {
     /// Whether the command would change the store or the leases of a cluster whose store is about to be replaced.
     var isForbiddenDuringMigration: Bool {
         switch self {
-        case .put, .deleteRange, .transaction, .compact, .compactByItself, .grantLease, .revokeLease, .registry,
+        case .put, .deleteRange, .transaction, .compact, .compactByItself, .grantLease, .revokeLease, .breakLease,
+            .registry,
             .operation, .conditional:
             true
         case .policy(.reclaim(let reclaim)): reclaim.kind == .reclaimKeys

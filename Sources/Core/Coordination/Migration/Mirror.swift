@@ -25,6 +25,8 @@ public struct MirrorReport: Hashable, Sendable {
         public var completeUnixMilliseconds: UInt64
         /// From feature level 6 on.
         public var sourceBookmark: HistoryBookmark?
+        /// The ``ClusterHistory/longestHoldMilliseconds`` of the source. From feature level 7 on.
+        public var longestHoldMilliseconds: UInt64 = 0
 
         public init(sourceHistory: UInt64, sourceMilliseconds: UInt64, completeUnixMilliseconds: UInt64) {
             self.sourceHistory = sourceHistory
@@ -35,7 +37,9 @@ public struct MirrorReport: Hashable, Sendable {
         /// They end their command or section.
         func encode(to bytes: inout [UInt8]) {
             for field in [sourceHistory, sourceMilliseconds, completeUnixMilliseconds] { bytes.appendVarint(field) }
-            if let sourceBookmark { bytes.appendLengthPrefixed(Array(sourceBookmark.text.utf8)) }
+            guard let sourceBookmark else { return }
+            bytes.appendLengthPrefixed(Array(sourceBookmark.text.utf8))
+            if longestHoldMilliseconds > 0 { bytes.appendVarint(longestHoldMilliseconds) }
         }
 
         init?(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
@@ -46,6 +50,9 @@ public struct MirrorReport: Hashable, Sendable {
             guard !reader.cursor.isAtEnd else { return }
             sourceBookmark = HistoryBookmark(String(decoding: try reader.bytes(), as: UTF8.self))
             guard sourceBookmark != nil else { throw CommandReader.Malformed() }
+            guard !reader.cursor.isAtEnd else { return }
+            longestHoldMilliseconds = try reader.varint()
+            guard longestHoldMilliseconds > 0 else { throw CommandReader.Malformed() }
         }
     }
 
@@ -121,6 +128,7 @@ extension CoordinationState {
         if let theirs = mirror.report.details?.sourceMilliseconds, theirs > 0, theirs < mirror.reportedAt / 1_000_000 {
             new.clocks = (theirs * 1_000_000, mirror.reportedAt)
         }
+        if allows(.oneLock) { new.recoveryMilliseconds = mirror.report.details?.longestHoldMilliseconds ?? 0 }
         // Postponing may take a revision.
         let afterPostponing = new.keys.revision.number + 2
         new.raisedTo = Revision(max(complete.number + max(Self.firstRaise(of: complete), 4), afterPostponing))

@@ -12,6 +12,7 @@ extension CoordinationState {
             UInt64(raised.number + Self.restoreRaiseMin) / UInt64(Self.restoreRaiseMin) * UInt64(Self.restoreRaiseMin)
         leases = LeaseTable(grants: max(leases.grants, floor))
         operations.issued = max(operations.issued, floor)
+        buildIndexes()
     }
 
     /// Below ``OldFeature/takeoverKeepsRevisions`` a further revision undoes the one after `complete`.

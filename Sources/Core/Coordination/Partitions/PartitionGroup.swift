@@ -18,6 +18,8 @@ public struct PartitionGroup: Sendable {
     var proposal = LoadPlan()
     /// The placement depends on it.
     var featureLevel: UInt32 = 0
+    /// During a ``Recovery`` no partition gets an owner.
+    var isRecovering = false
     /// The partitions as the store has them.
     private var stored: [Partition] = []
 
@@ -63,6 +65,7 @@ public struct PartitionGroup: Sendable {
         self.settings = settings
         self.keys = keys
         stored = partitions
+        isRecovering = revision == .zero && store.get(Recovery.key) != nil
         if settings.assignor == .load, revision == .zero, let record = store.get(keys.proposal) {
             proposal = LoadPlan(record.value) ?? LoadPlan()
         }
@@ -106,11 +109,11 @@ public struct PartitionGroup: Sendable {
     /// That of each member, by its number.
     var seniorities: [Revision: Revision] { Dictionary(members.map { ($0.number, $0.seniority) }) { $1 } }
 
-    /// The epoch of the partition's current owner; nil if there is no owner.
-    static func epoch(of partition: Int, in group: [UInt8], _ store: StoreView) -> Revision? {
+    /// The epoch and the lease of the partition's current owner; nil if there is no owner.
+    static func owner(of partition: Int, in group: [UInt8], _ store: StoreView) -> (epoch: Revision, lease: LeaseID)? {
         var blocks = PartitionBlocks(of: group, in: store)
         guard let found = blocks.partition(partition) else { return nil }
-        return blocks.has(member: found.owner) ? found.epoch : nil
+        return store.get(blocks.keys.member(found.owner)).map { (found.epoch, $0.lease) }
     }
 
     /// The name of the member with this number.

@@ -33,6 +33,11 @@ struct QueueKey {
         (self.part, itemBytes) = (found, item.value.count)
     }
 
+    /// Whether the key says that a worker has an item.
+    static func marksTaken(_ key: [UInt8], in view: StoreView) -> Bool {
+        QueueKey(key, in: view, allowsShortID: true)?.part == .taken
+    }
+
     /// Whether the key has the name of one, also if its item is gone.
     static func isOfWorker(_ key: [UInt8]) -> Bool { slashBeforeID(in: key).flatMap { part(of: key[..<$0]) } != nil }
 

@@ -26,18 +26,22 @@ extension CoordinationState {
 
     /// Inlined, because a call would copy the whole state.
     @inline(__always)
-    private func registryView(at place: Place, for user: UserName) -> RegistryView {
-        RegistryView(
-            store: view, leases: leases, inheritedLocks: inheritedLocks, time: time(at: place),
-            timeOfDay: history.unixNanoseconds(at: time(at: place)),
-            user: user, operation: underWay?.id,
-            featureLevel: featureLevel)
+    private func registryView(at place: Place, for user: UserName, under fences: [Fence] = []) -> RegistryView {
+        let enclosing = fences.filter { fence in
+            switch fence.resource {
+            case .hold, .queue: allows(.oneLock)
+            case .lease, .claim, .partition, .item: false
+            }
+        }
+        return RegistryView(
+            locks: locks(at: time(at: place)), timeOfDay: history.unixNanoseconds(at: time(at: place)), user: user,
+            operation: underWay?.id, featureLevel: featureLevel, enclosingTokens: enclosing.map(\.token))
     }
 
     /// Lets a registry decide, and makes its changes together with the client's transaction: both at one revision, or neither.
     mutating func decide(
-        _ command: RegistryCommand, with transaction: Transaction?, by user: UserName, at place: Place,
-        about payload: ArraySlice<UInt8>, _ budget: inout Int
+        _ command: RegistryCommand, with transaction: Transaction?, by user: UserName, under fences: [Fence],
+        at place: Place, about payload: ArraySlice<UInt8>, _ budget: inout Int
     ) -> ApplyProgress {
         if let transaction {
             do throws(StoreError) {
@@ -46,9 +50,10 @@ extension CoordinationState {
                 return finish(.failure(error), at: place, about: payload)
             }
         }
-        if !inheritedLocks.isEmpty, case .hold(let lock) = command { inheritedLocks.prune(lock.queue, in: view) }
         // The view is released before anything is written. Otherwise the write would copy what the view refers to.
-        let decision = command.decision(in: registryView(at: place, for: user), hasTransaction: transaction != nil)
+        let decision = command.decision(
+            in: registryView(at: place, for: user, under: fences), hasTransaction: transaction != nil)
+        if case .done = decision { prepare(for: command, at: place) }
         switch decision {
         case .rejected(let rejection): return finish(.rejected(rejection), at: place, about: payload)
         case .done([], let result) where transaction == nil:
@@ -60,6 +65,38 @@ extension CoordinationState {
             whole.success.append(.transaction(Transaction(success: changes)))
             return write(.transaction(whole), by: .registry, at: place, &budget)
         }
+    }
+
+    /// What a command that is executed changes besides keys.
+    private mutating func prepare(for command: RegistryCommand, at place: Place) {
+        func noteHold(of lease: LeaseID, delay: UInt64 = 0) {
+            self.noteHold(for: (leases[lease]?.timeToLive.milliseconds ?? 0) + delay)
+        }
+        switch command {
+        case .hold(let command):
+            if case .take(let take) = command, let timeToLive = take.timeToLive {
+                _ = leases.grant(take.lease, timeToLive, at: time(at: place))
+            }
+            if let (lease, delay) = command.entering { noteHold(of: lease, delay: delay) }
+        case .partitions(let command):
+            switch command.action {
+            case .join(let member, let lease), .succeed(let member, let lease):
+                if !member.isAway { noteHold(of: lease) }
+            default: break
+            }
+        case .deadline(.due(let deadline)): deadlines.add(deadline, at: 0)
+        case .fence, .topic, .unique, .deadline: break
+        }
+    }
+
+    /// Ends the lease of a ``LockLeave`` whose changes are complete, unless it still has a key.
+    mutating func endLease(after work: inout RegistryWork, _ result: Result<WriteResult, StoreError>) {
+        guard case .hold(.releasedWithLease(let lease)) = work.result,
+            case .success(.transaction(let transaction)) = result, transaction.succeeded
+        else { return }
+        guard leases.attached.count(of: lease) == 0 else { return work.result = .hold(.released) }
+        leases.remove(lease)
+        leases.counts.revoked &+= 1
     }
 }
 
@@ -75,7 +112,7 @@ extension RegistryView {
 extension RegistryCommand {
     /// A registry's decision, including its record in the registry journal.
     fileprivate func decision(in registry: RegistryView, hasTransaction: Bool) -> RegistryDecision {
-        let decision = decide(in: registry)
+        let decision = decide(in: registry, hasTransaction: hasTransaction)
         if hasTransaction, case .done = decision, case .topic(.commit(let commit)) = self,
             let error = commit.repetitionError(in: registry)
         {
@@ -90,15 +127,16 @@ extension RegistryCommand {
     /// Locks and fences change thousands of times a second, and would displace all other records within seconds.
     private var isAudited: Bool {
         switch self {
-        case .topic(.publish), .topic(.commit), .hold, .fence, .unique(.convert): false
+        case .topic(.publish), .topic(.commit), .hold, .fence, .unique(.convert), .deadline: false
         case .topic(.configure), .topic(.update), .topic(.delete), .unique, .partitions: true
         }
     }
 
-    private func decide(in registry: RegistryView) -> RegistryDecision {
+    private func decide(in registry: RegistryView, hasTransaction: Bool) -> RegistryDecision {
         switch self {
         case .fence(let advance): advance.decide(in: registry)
-        case .hold(let command): command.decide(in: registry)
+        case .hold(let command): command.decide(in: registry, hasTransaction: hasTransaction)
+        case .deadline(let command): command.decide(in: registry)
         case .topic(let command): command.decide(in: registry)
         case .unique(let command): command.decide(in: registry)
         case .partitions(let command): command.decide(in: registry)

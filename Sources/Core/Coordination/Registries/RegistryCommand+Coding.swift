@@ -11,6 +11,7 @@ extension RegistryCommand {
         case .topic: .topic
         case .unique(let command): command.kind
         case .partitions(let command): command.kind
+        case .deadline: .deadline
         }
     }
 
@@ -23,6 +24,7 @@ extension RegistryCommand {
         case .topic(let command): command.encode(to: &bytes)
         case .unique(let command): command.encode(to: &bytes)
         case .partitions(let command): command.encode(to: &bytes)
+        case .deadline(let command): command.encode(to: &bytes)
         }
     }
 
@@ -30,7 +32,8 @@ extension RegistryCommand {
     init?(_ kind: CommandFormat.Kind, _ reader: inout CommandReader) throws(CommandReader.Malformed) {
         switch kind {
         case .fence: self = .fence(FenceAdvance(resource: try reader.bytes(), token: try reader.signed()))
-        case .hold, .keepLock: self = .hold(try FencedLockCommand(&reader))
+        case .deadline: self = .deadline(try DeadlineCommand(&reader))
+        case .hold, .keepLock, .oneLock: self = .hold(try FencedLockCommand(&reader))
         case .topic, .topicUpdate: self = .topic(try TopicCommand(&reader))
         case .unique, .unicodeNames, .nameRules, .namespaceUpdate: self = .unique(try UniqueCommand(&reader))
         case .partitions, .partitionLoad, .partitionSuccessor, .partitionUpdate:
@@ -44,7 +47,8 @@ extension RegistryCommand {
     var subject: [UInt8] {
         switch self {
         case .fence(let advance): FenceAdvance.key(of: advance.resource)
-        case .hold(let command): command.queue.prefix
+        case .hold(let command): command.names.first?.range.key ?? []
+        case .deadline: Recovery.key
         case .topic(let command): command.subject
         case .unique(let command): command.subject
         case .partitions(let command): command.subject
@@ -53,13 +57,25 @@ extension RegistryCommand {
 
     /// Commands that affect several keys need permission for each of them, and those that take a lease need permission for the lease.
     func allEffects(_ permitted: (KeyAccess) -> Bool) -> Bool {
-        let mayWrite = permitted(.writes(KeyRange(key: subject)))
+        func mayWrite() -> Bool { permitted(.writes(KeyRange(key: subject))) }
         return switch self {
         case .unique(let command): command.allEffects(permitted)
-        case .hold(.acquire(let request)): mayWrite && permitted(.attaches(request.lease))
-        case .partitions(let command): mayWrite && (command.lease.map { permitted(.attaches($0)) } ?? true)
-        case .fence, .hold(.release), .hold(.keep), .topic: mayWrite
+        case .hold(let command): command.allEffects(permitted)
+        case .partitions(let command): mayWrite() && (command.lease.map { permitted(.attaches($0)) } ?? true)
+        case .fence, .topic, .deadline: mayWrite()
         }
+    }
+}
+
+extension FencedLockCommand {
+    fileprivate func allEffects(_ permitted: (KeyAccess) -> Bool) -> Bool {
+        let mayUseAll = names.allSatisfy { name in
+            switch name {
+            case .lock(let queue): permitted(.writes(KeyRange(key: queue.prefix)))
+            case .election(let queue): permitted(.reads(queue.range)) && permitted(.writes(queue.range))
+            }
+        }
+        return mayUseAll && (entering.map { permitted(.attaches($0.lease)) } ?? true)
     }
 }
 

@@ -8,6 +8,7 @@ public enum RegistryCommand: Hashable, Sendable {
     case topic(TopicCommand)
     case unique(UniqueCommand)
     case partitions(PartitionCommand)
+    case deadline(DeadlineCommand)
 }
 
 /// The result of a registry's command that succeeded.

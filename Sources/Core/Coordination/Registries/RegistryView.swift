@@ -4,11 +4,11 @@ internal import MVCC
 ///
 /// This is a class, because it is passed on many times for each entry, and a copy of the state would retain a dozen references.
 final class RegistryView: Sendable {
-    let store: StoreView
-    let leases: LeaseTable
-    let inheritedLocks: InheritedLocks
+    let locks: LockView
+    var store: StoreView { locks.store }
+    var leases: LeaseTable { locks.leases }
     /// Cluster time at the entry, in nanoseconds.
-    let time: UInt64
+    var time: UInt64 { locks.time }
     /// The same in nanoseconds since 1970, if a leader has logged it.
     let timeOfDay: UInt64?
     /// The user who sent the command; empty if authentication is off.
@@ -17,20 +17,18 @@ final class RegistryView: Sendable {
     let operation: ClientRequestID?
     /// Decisions that older releases do not make depend on it.
     let featureLevel: UInt32
+    /// The tokens of the locks and elections among the command's fences.
+    let enclosingTokens: [Int64]
 
     init(
-        store: StoreView, leases: LeaseTable, inheritedLocks: InheritedLocks, time: UInt64, timeOfDay: UInt64? = nil,
-        user: UserName, operation: ClientRequestID?, featureLevel: UInt32
+        locks: LockView, timeOfDay: UInt64? = nil, user: UserName, operation: ClientRequestID?, featureLevel: UInt32,
+        enclosingTokens: [Int64] = []
     ) {
-        self.featureLevel = featureLevel
-        self.store = store
-        self.leases = leases
-        self.inheritedLocks = inheritedLocks
-        self.time = time
-        self.timeOfDay = timeOfDay
-        self.user = user
-        self.operation = operation
+        (self.locks, self.timeOfDay, self.user, self.operation) = (locks, timeOfDay, user, operation)
+        (self.featureLevel, self.enclosingTokens) = (featureLevel, enclosingTokens)
     }
+
+    func allows(_ feature: Feature) -> Bool { featureLevel >= feature.level }
 
     /// The revision that all changes of the entry get.
     var revision: Revision { store.revision.next }
@@ -38,10 +36,6 @@ final class RegistryView: Sendable {
     /// The registries' changes that follow when some of their keys are deleted because leases have ended. These are puts of other keys.
     func aftermath(of keys: [[UInt8]]) -> [PutOperation] {
         delays(after: keys) + quarantines(after: keys) + partitionsLeft(by: keys)
-    }
-
-    func standing(of token: Int64, in queue: FencedLockQueue) -> FencedLockQueue.Standing {
-        queue.standing(of: token, behind: inheritedLocks, in: store, at: time)
     }
 
     /// The value of a registry's key.

@@ -15,6 +15,7 @@ enum CachedResult {
         case revokeLease = 6
         case rejected = 7
         case registry = 8
+        case breakLease = 9
     }
 
     /// The most frequent result.
@@ -44,6 +45,7 @@ enum CachedResult {
             bytes.append(Kind.grantLease.rawValue)
             bytes.appendBigEndian(lease.rawValue)
             bytes.appendVarint(timeToLive.milliseconds)
+        case .success(.breakLease): bytes.append(Kind.breakLease.rawValue)
         case .success(.revokeLease): bytes.append(Kind.revokeLease.rawValue)
         case .success(.rejected(let rejection)):
             bytes.append(Kind.rejected.rawValue)
@@ -81,6 +83,7 @@ enum CachedResult {
         case .transaction: return .success(.transaction(try reader.transactionResult(depth: 0)))
         case .compact: return .success(.compact)
         case .grantLease: return .success(.grantLease(try reader.lease(), try reader.timeToLive()))
+        case .breakLease: return .success(.breakLease)
         case .revokeLease: return .success(.revokeLease)
         case .rejected: return .success(.rejected(try reader.rejection()))
         case .registry:

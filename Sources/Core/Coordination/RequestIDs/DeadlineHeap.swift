@@ -10,6 +10,8 @@ struct DeadlineHeap<Item: Comparable & Sendable>: Sendable {
 
     private var entries: [Entry] = []
 
+    var count: Int { entries.count }
+
     var firstDeadline: UInt64? { entries.first?.deadline }
 
     /// Drops the items that are gone, if they are most. `liveCount` is the number of the others.

@@ -99,7 +99,7 @@ public struct StateSnapshotDecoder: Sendable {
                 alarms: alarms ?? AlarmTable())
             decoded.migration = migration
             if let history { decoded.history = history }
-            decoded.indexInheritedLocks()
+            decoded.buildIndexes()
             quotas?.recount(in: view)
             if let quotas { decoded.quotas = quotas }
             if let audit { decoded.audit = audit }
@@ -230,9 +230,9 @@ public struct StateSnapshotDecoder: Sendable {
         var last: LeaseID?
         for _ in 0..<(try reader.varint()) {
             let (id, generation, timeToLive) = (try reader.lease(), try reader.varint(), try reader.timeToLive())
-            let lease = Lease(
-                generation: generation, timeToLive: timeToLive, deadline: try reader.bigEndian(UInt64.self),
-                isDeferred: try reader.flags(1) != 0)
+            let (deadline, flags) = (try reader.bigEndian(UInt64.self), try reader.flags(3))
+            var lease = Lease(generation: generation, timeToLive: timeToLive, deadline: deadline)
+            (lease.isDeferred, lease.isBroken) = (flags & 1 != 0, flags & 2 != 0)
             guard (last.map { $0 < id } ?? (LeaseTable.shard(of: id) > shard)), leases?[id] == nil,
                 generation >= 1, generation <= leases?.grants ?? 0
             else { throw CommandReader.Malformed() }

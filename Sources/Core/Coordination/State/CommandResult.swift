@@ -11,6 +11,8 @@ public enum CommandResult: Hashable, Sendable {
     case pledgeVote
     case grantLease(LeaseID, TimeToLive)
     case revokeLease
+    /// The lease has a hold, and stays.
+    case breakLease
     /// The TTL of each lease, in the order of the command; nil for leases that do not exist.
     case renewLeases([TimeToLive?])
     /// The leases that have ended.

@@ -47,17 +47,6 @@ extension CoordinationState {
         return conclude(.done(outcome), at: place)
     }
 
-    /// Updates leases, quotas and the audit log.
-    @inline(__always)
-    private mutating func record(_ change: ChangeSummary, of key: [UInt8], at place: Place) {
-        leases.note(change, of: key)
-        if !quotas.isEmpty { quotas.note(change, of: key) }
-        guard audit.isRecording else { return }
-        audit.note(change, of: key, deletion: .delete, at: time(at: place), sparesRecords: allows(.reclaim)) { [view] in
-            view.lastChange(of: key)
-        }
-    }
-
     @inline(__always)
     private mutating func extendHash(at place: Place, ofChanges hash: UInt64) {
         var changes = StableHash()

@@ -1,7 +1,3 @@
-#if Mutations
-    internal import Mutations
-#endif
-
 internal import Bytes
 public import MVCC
 
@@ -45,7 +41,8 @@ public struct CoordinationState: Sendable {
     /// Whether the cluster is the target of an unfinished migration, and serves no clients.
     public private(set) var isMigrating = false
     public internal(set) var history = ClusterHistory()
-    public internal(set) var inheritedLocks = InheritedLocks()
+    public internal(set) var lockTable = LockTable()
+    var deadlines = DeadlineIndex()
     public internal(set) var audit = AuditLog()
     public internal(set) var quotas = QuotaTable()
     /// How often an operator has removed tokens since this value was created. It is not part of the state.
@@ -145,11 +142,17 @@ public struct CoordinationState: Sendable {
         if let error = payload.withUnsafeBytes({ envelope.decode($0, reusing: &reusedFields) }) {
             return .unknownCommand(error)
         }
-        if !isLast, beforeBatch == nil { beforeBatch = (runningHash, revision) }
-        defer { reusedFields.takeLists(of: &envelope.command) }
-        return admit(
-            &envelope, at: Place(index: index, term: term, stamp: stamp, isLast: isLast), about: payload, &budget)
+        if !isLast { beginPartOfEntry() }
+        let place = Place(index: index, term: term, stamp: stamp, isLast: isLast)
+        defer {
+            reusedFields.takeLists(of: &envelope.command)
+            if !lockTable.unsettled.isEmpty, unfinished == nil { settleStandIns(at: place) }
+        }
+        return admit(&envelope, at: place, about: payload, &budget)
     }
+
+    /// Call this before changes after which the entry is not complete.
+    mutating func beginPartOfEntry() { if beforeBatch == nil { beforeBatch = (runningHash, revision) } }
 
     /// Checks permissions, conditions, alarms and quotas, then executes the command. The envelope is `inout` only to prevent copies.
     @inline(__always)
@@ -170,9 +173,13 @@ public struct CoordinationState: Sendable {
         if !alarms.raised.isEmpty || !quotas.isEmpty, let rejection = rejectionByLimits(of: envelope.command) {
             return forget(finish(rejection, at: place, about: payload))
         }
+        if leases.count > 0, allows(.oneLock), let rejection = admitHolds(of: envelope.command, at: place) {
+            return forget(finish(.rejected(rejection), at: place, about: payload))
+        }
         if case .put(let put) = envelope.command { return execute(put, at: place) }
         if case .policy = envelope.command { audit.attribute(to: envelope) }
-        let progress = execute(envelope.command, by: user, at: place, about: payload, &budget)
+        let progress = execute(
+            envelope.command, by: user, under: envelope.conditions.fences, at: place, about: payload, &budget)
         return underWay == nil ? progress : remember(progress)
     }
 
@@ -189,7 +196,8 @@ public struct CoordinationState: Sendable {
     }
 
     private mutating func execute(
-        _ command: Command, by user: UserName, at place: Place, about payload: ArraySlice<UInt8>, _ budget: inout Int
+        _ command: Command, by user: UserName, under fences: [Fence], at place: Place, about payload: ArraySlice<UInt8>,
+        _ budget: inout Int
     ) -> ApplyProgress {
         switch command {
         case .put(let put): return execute(put, at: place)
@@ -198,7 +206,7 @@ public struct CoordinationState: Sendable {
         case .compact(let compaction): return write(.compact(compaction), at: place, &budget)
         case .compactByItself(let compaction): return write(.compact(compaction), at: place, &budget)
         case .registry(let command, let transaction):
-            return decide(command, with: transaction, by: user, at: place, about: payload, &budget)
+            return decide(command, with: transaction, by: user, under: fences, at: place, about: payload, &budget)
         case .operation(let command): return apply(command, by: user, at: place, about: payload)
         case .publish(let attributes):
             members.publish(attributes)
@@ -213,6 +221,7 @@ public struct CoordinationState: Sendable {
         case .grantLease(let lease, let timeToLive):
             return grant(lease, timeToLive, at: place, about: payload)
         case .revokeLease(let lease): return revoke(lease, at: place, about: payload, &budget)
+        case .breakLease(let lease): return breakLease(lease, at: place, about: payload, &budget)
         case .renewLeases(let leases): return renew(leases, at: place, about: payload, &budget)
         case .expireLeases(let expiry): return expire(expiry, at: place, about: payload, &budget)
         case .deferLeases(let deferral): return `defer`(deferral, at: place, about: payload)
@@ -248,6 +257,7 @@ public struct CoordinationState: Sendable {
         unfinished = nil
         let progress = store.continueApply(
             leaseExists: { [shards = leases.shards] in LeaseTable.exists($0, in: shards) }, budget: &budget)
+        defer { if !lockTable.unsettled.isEmpty, unfinished == nil { settleStandIns(at: place) } }
         return remember(conclude(progress, at: place))
     }
 
@@ -309,7 +319,8 @@ public struct CoordinationState: Sendable {
         let ancestors = !isMigrating && allows(.predecessors) ? .after(history, at: backupRevision) : Ancestors()
         history = ClusterHistory(
             dataID: history.dataID, awaitsRevision: history.awaitsRevision, ancestors: ancestors,
-            inheritsLocksThrough: history.inheritsLocksThrough)
+            inheritsLocksThrough: history.inheritsLocksThrough, longestHoldMilliseconds: history.longestHoldMilliseconds
+        )
         if history.awaitsRevision { featureLevel = max(featureLevel, Command.featureLevel) }
     }
 
@@ -356,7 +367,9 @@ public struct CoordinationState: Sendable {
         var result = outcome.result.map(CommandResult.init)
         if outcome.rest == .none {
             record(outcome.changes, at: place)
-        } else if outcome.rest == .withLeases || place.purpose != nil || audit.isRecording || !quotas.isEmpty {
+        } else if outcome.rest == .withLeases || place.purpose != nil || audit.isRecording || !quotas.isEmpty
+            || lockTable.standInCount > 0
+        {
             var all = RevisionChanges(view)
             while let part = all.next() { record(part, at: place) }
         }
@@ -368,40 +381,13 @@ public struct CoordinationState: Sendable {
                 changes.add(UInt64(bitPattern: lease.rawValue))
             }
             result = .success(endResult)
-        case .registry(let registry): result = outcome.result.map(registry.commandResult)
+        case .registry(var registry):
+            endLease(after: &registry, outcome.result)
+            result = outcome.result.map(registry.commandResult)
         }
         if place.purpose != nil { forgetRegistryHistory(at: outcome.revision, &changes) }
         extendHash(at: place, changes: changes)
         return .done(Outcome(result: result, revision: outcome.revision, changes: outcome.changes))
-    }
-
-    /// Updates leases, quotas, the audit log and the size of the registries' history.
-    @inline(__always)
-    private mutating func record(_ changes: [Change], at place: Place) {
-        if place.purpose != nil { registryHistory.count(changes) }
-        var deletion = WriteRecord.Action.delete
-        if case .ending(_, let result) = place.purpose { deletion = result == .revokeLease ? .revoke : .expire }
-        let isRecorded = audit.isRecording && isAudited(place)
-        guard leases.count > 0 || isRecorded || !quotas.isEmpty else { return }
-        for change in changes {
-            let (key, summary) = (change.current.key, change.summary)
-            // A lease that ends is removed with its keys. A put beside that makes a successor in a partition group a member.
-            if deletion == .delete || change.current.lease != .none { leases.note(summary, of: key) }
-            if !quotas.isEmpty { quotas.note(summary, of: key) }
-            guard isRecorded else { continue }
-            audit.note(summary, of: key, deletion: deletion, at: time(at: place), sparesRecords: allows(.reclaim)) {
-                change
-            }
-        }
-    }
-
-    /// Every write is. Only a mutation omits some.
-    @inline(__always)
-    private func isAudited(_ place: Place) -> Bool {
-        #if Mutations
-            if case .registry = place.purpose, hasMutation(.attachedTransactionIsNotAudited) { return false }
-        #endif
-        return true
     }
 
     /// Compacts the registries' keys automatically, in the entry that completes a part of their history. No client can request this.

@@ -25,7 +25,7 @@ extension CoordinationState {
     public var memory: StateMemory {
         var memory = StateMemory()
         memory.store = storedView.memory
-        memory.leases = leases.memoryBytes
+        memory.leases = leases.memoryBytes + lockTable.memoryBytes
         (memory.clientIDs, memory.requestIDs) = (operations.clientMemoryBytes, operations.nameMemoryBytes)
         memory.audit = audit.bytes
         memory.auth = 2 * auth.recordBytes + 256 * auth.tokens.count

@@ -9,16 +9,22 @@ extension RegistryCommand {
     func isOfConsumer(in view: StoreView) -> Bool {
         switch self {
         case .topic(.commit): return true
-        case .hold(.acquire(let request)):
-            let name = request.queue.name.dropFirst(Self.lockPrefix.utf8.count)
-            guard request.queue.name.starts(with: Self.lockPrefix.utf8), request.label.count <= Self.metadataBytesMax,
-                let slash = name.lastIndex(of: UInt8(ascii: "/")), let topic = Topic(Array(name[..<slash]))
-            else { return false }
-            return view.get(topic.recordKey) != nil
+        case .hold(.acquire(let request)): return Self.isOfConsumer(request.queue, request.label, in: view)
+        case .hold(.take(let take)):
+            guard take.names.count == 1, case .lock(let queue) = take.names[0] else { return false }
+            return Self.isOfConsumer(queue, take.label, in: view)
         case .partitions(let command):
             guard case .join(let member, _) = command.action else { return false }
             return member.name.starts(with: Self.memberPrefix.utf8) && member.metadata.count <= Self.metadataBytesMax
         default: return false
         }
+    }
+
+    private static func isOfConsumer(_ queue: FencedLockQueue, _ label: [UInt8], in view: StoreView) -> Bool {
+        let name = queue.name.dropFirst(lockPrefix.utf8.count)
+        guard queue.name.starts(with: lockPrefix.utf8), label.count <= metadataBytesMax,
+            let slash = name.lastIndex(of: UInt8(ascii: "/")), let topic = Topic(Array(name[..<slash]))
+        else { return false }
+        return view.get(topic.recordKey) != nil
     }
 }

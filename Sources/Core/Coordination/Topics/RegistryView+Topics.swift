@@ -26,8 +26,16 @@ extension RegistryView {
         return first
     }
 
+    /// Adds a change that deletes the messages that exceed the topic's retention, or a new one, without a publish.
+    func trimNow(_ topic: Topic, _ retention: TopicRetention?, _ changes: inout [MVCC.Operation]) {
+        guard let tail = TopicTail(of: topic, in: store) else { return }
+        var end = tail.end
+        if allows(Feature.deadlines) { end.milliseconds = TopicClock.milliseconds(at: time, in: store) }
+        trim(topic, to: retention ?? tail.record.retention, end, added: 0, &changes)
+    }
+
     /// Adds a change that deletes the oldest messages that exceed the retention.
-    func trim(
+    private func trim(
         _ topic: Topic, to retention: TopicRetention, _ end: TopicEnd, added: Int, _ changes: inout [MVCC.Operation]
     ) {
         let messages = topic.messages
@@ -58,5 +66,26 @@ extension RegistryView {
             return true
         }
         return last
+    }
+}
+
+extension Topic {
+    /// When messages have to be deleted for their age, or the topic has to be looked at again; nil without an age limit.
+    func nextTrim(in store: StoreView, at time: UInt64) -> UInt64? {
+        guard let age = store.get(recordKey).map({ TopicRecord($0.value).retention.milliseconds }), age > 0 else {
+            return nil
+        }
+        // Messages wait this long, so that one entry deletes many.
+        let patience = min(max(age / 16, 1_000), 60_000)
+        var left = patience
+        if store.count(messages) > 1 {
+            let now = TopicClock.milliseconds(at: time, in: store)
+            store.scan(messages) { _, value in
+                let limit = min(age, TimeToLive.millisecondsMax) + patience
+                left = limit - min(limit, now - min(now, TopicMessageHead(value).milliseconds))
+                return false
+            }
+        }
+        return Lease.deadline(TimeToLive(milliseconds: left), from: time)
     }
 }

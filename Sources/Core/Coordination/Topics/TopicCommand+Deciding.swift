@@ -39,11 +39,7 @@ extension TopicCommand {
                 TopicEnd.ofDeleted(in: registry.store), TopicEnd.floor(at: registry.revision, in: registry.store))
         }
         var changes: [MVCC.Operation] = [.put(PutOperation(key: topic.recordKey, value: record.value))]
-        if registry.allows(.promptRetention), topic != .audit,
-            let tail = TopicTail(of: topic, in: registry.store)
-        {
-            registry.trim(topic, to: retention, tail.end, added: 0, &changes)
-        }
+        if registry.allows(.promptRetention), topic != .audit { registry.trimNow(topic, retention, &changes) }
         return .done(changes, .topic(result(isNew)))
     }
 

@@ -132,19 +132,25 @@ extension ClaimName {
         return KeyRange(key: start, end: end)
     }
 
-    /// Whether a claim or a block ends after the first of these cluster times, and by the second. It searches the first 1,024 namespaces.
-    public static func anyEnds(after earlier: UInt64, by later: UInt64, in view: StoreView) -> Bool {
-        let prefix = namespaceKey([])
-        var (isFound, left) = (false, 1_024)
-        view.scan(.prefix(prefix)) { key, _ in
-            let namespace = Array(key.dropFirst(prefix.count))
-            isFound = Ending.allCases.contains {
-                view.count(due($0, in: namespace, by: later)) > view.count(due($0, in: namespace, by: earlier))
+    /// The first end of a claim or a block in a namespace that is after `time`.
+    static func nextEnd(in namespace: [UInt8], after time: UInt64, _ view: StoreView) -> UInt64? {
+        Ending.allCases.compactMap { ending in
+            let start = due(ending, in: namespace)
+            let later = KeyRange(key: due(ending, in: namespace, by: time).end, end: KeyRange.prefix(start).end)
+            var end: UInt64?
+            view.scan(later) { key, _ in
+                end = key.dropFirst(start.count).prefix(8).reduce(0) { $0 << 8 | UInt64($1) }
+                return false
             }
-            left -= 1
-            return !isFound && left > 0
-        }
-        return isFound
+            return end
+        }.min()
+    }
+
+    private static let dueKeys = root + Array("d/".utf8)
+
+    /// Nil if the key is not the index key of an end.
+    static func namespace(ofDueKey key: [UInt8]) -> [UInt8]? {
+        key.starts(with: dueKeys) ? Array(key.dropFirst(dueKeys.count).prefix { $0 != UInt8(ascii: "/") }) : nil
     }
 
     /// The value of the claim or block in a key of ``due(_:in:by:)``.

@@ -6,105 +6,96 @@ internal import Raft
     internal import Mutations
 #endif
 
-/// This member's estimate of cluster time: exact on the leader, a lower bound on other members.
+/// Cluster time as one member knows it. Only a leader advances it; the others keep the last stamp that they have received.
 ///
-/// A follower stores the leader's last stamp with its own clock at receipt. It advances the estimate from there at the slowest rate that the drift
-/// limit allows. Later stamps of the same or a higher term replace the estimate, even if they are lower: a leader whose machine was suspended for a
-/// moment continues where it was, and the leases that it renews afterwards must not expire by the time that its followers counted meanwhile.
-/// A member with such a renewal in its log has received a message from that leader since. A new leader starts from its last log stamp or its
-/// estimate, whichever is later. So cluster time neither restarts nor runs ahead of the previous leader.
-///
-/// An election takes less than `silenceMax`. A longer time without a leader is an outage, and does not count at all, as for a member that was
-/// restarted. Otherwise the member that has stayed up would end all leases before their holders can renew them.
-///
-/// Clocks have a limited resolution, so the real time between two readings can be shorter than their difference by almost one step.
-/// Therefore one step is subtracted from each interval. Otherwise leases would expire earlier with each change of leader.
+/// It never runs faster than the leader's monotonic clock, and time that is lost is never made up. While anything has a deadline, it gets at most
+/// ``leadMax`` ahead of the last applied entry. So no outage counts for more than that, whether the leader is gone, frozen or without a quorum.
 struct ClusterClock: Sendable {
-    /// The maximum relative drift between members' clocks while an estimate is used: one part in this many.
-    static let driftDivisor: UInt64 = 100
+    /// In nanoseconds: twice the interval of the leader's ticks.
+    static let leadMax: UInt64 = 1_000_000_000
 
-    private var term: Term = .zero
-    private var value: ClusterTime = .zero
-    private var received: Instant
-    private var leads = false
-    /// Whether this member leads, and has stopped cluster time.
-    private(set) var isPaused = false
+    private var term: Term
+    private var value: ClusterTime
+    /// When a leader's clock had `value`; nil on other members.
+    private var since: Instant?
+    /// A leader's time stands still here.
+    private var limit = UInt64.max
+    /// The last reading at which nothing had a deadline. Until then the time needed no entries to advance.
+    private var idleUntil: UInt64 = 0
     /// The clock's resolution in nanoseconds.
     private let step: UInt64
-    private let silenceMax: UInt64
 
-    /// Starts from the last entry of the member's log. `step` is the resolution of the member's clock in nanoseconds.
-    init(
-        startingAt now: Instant, from lastStamp: ClusterTime, of lastTerm: Term, step: UInt64, silenceMax: UInt64 = .max
-    ) {
-        (self.step, self.silenceMax) = (step, silenceMax)
-        received = now
-        value = lastStamp
-        term = lastTerm
+    /// Starts from the last entry of the member's log.
+    init(from lastStamp: ClusterTime, of lastTerm: Term, step: UInt64) {
+        (value, term, self.step) = (lastStamp, lastTerm, step)
     }
 
-    func isLeading(in term: Term) -> Bool { leads && term == self.term }
+    func isLeading(in term: Term) -> Bool { since != nil && term == self.term }
 
-    /// The estimate at `now`.
     func reading(at now: Instant) -> ClusterTime {
-        let read = now.nanosecondsSince(received)
-        let elapsed = read - min(read, step)
-        let counted = isPaused ? 0 : leads ? elapsed : isOutage(elapsed) ? 0 : elapsed - elapsed / Self.driftDivisor
-        let (sum, overflow) = value.nanoseconds.addingReportingOverflow(counted)
-        return ClusterTime(nanoseconds: overflow ? .max : sum)
+        ClusterTime(nanoseconds: max(value.nanoseconds, min(unlimited(at: now), limit)))
     }
 
-    private func isOutage(_ silence: UInt64) -> Bool {
-        #if Mutations
-            if silence > silenceMax, hasMutation(.outageCountsForLeases) { return false }
-        #endif
-        return silence > silenceMax
+    /// Whether this member leads, and its time waits for the log.
+    func isStanding(at now: Instant) -> Bool { since != nil && unlimited(at: now) > limit }
+
+    private func unlimited(at now: Instant) -> UInt64 {
+        guard let since, now > since else { return value.nanoseconds }
+        return value.nanoseconds + min(now.nanosecondsSince(since), .max - value.nanoseconds)
+    }
+
+    /// Call this on a leader whenever its log or state may have changed.
+    ///
+    /// - Parameter isIdle: whether nothing has a deadline, and no entry that may set one is on its way.
+    mutating func bound(applied: UInt64, isIdle: Bool, at now: Instant) {
+        guard since != nil else { return }
+        let present = reading(at: now)
+        if limit == .max { idleUntil = present.nanoseconds }
+        if isStanding(at: now) {
+            #if Mutations
+                if hasMutation(.stalledCommitsCountForLeases) { return limit = .max }
+            #endif
+            restart(from: present, at: now)
+        }
+        let base = max(applied, idleUntil)
+        limit = isIdle ? .max : base + min(Self.leadMax, .max - 1 - min(base, .max - 1))
+    }
+
+    /// Two readings of a clock can differ by almost one step more than the real time between them, so that step does not count.
+    private mutating func restart(from value: ClusterTime, at now: Instant) {
+        (self.value, since) = (value, Instant(nanoseconds: now.nanoseconds + step))
     }
 
     /// Stores the stamp of a leader of `term`. Ignores stamps that arrive late or twice.
-    mutating func observe(_ stamp: ClusterTime, in term: Term, at now: Instant) {
-        guard term >= self.term, !isLeading(in: term) else { return }
+    ///
+    /// The stamp of a later leader counts even if it is lower: the leases that it renews must not expire by the time of an earlier one.
+    mutating func observe(_ stamp: ClusterTime, in term: Term) {
+        guard term > self.term || (term == self.term && since == nil && stamp > value) else { return }
         #if Mutations
-            if term == self.term, stamp <= reading(at: now), hasMutation(.clusterTimeNeverCorrects) {
-                (value, received) = (reading(at: now), now)
-                return
-            }
+            if stamp < value, hasMutation(.clusterTimeNeverCorrects) { return (self.term, since) = (term, nil) }
         #endif
-        if term == self.term, stamp <= value { return }
-        self.term = term
-        value = stamp
-        received = now
-        (leads, isPaused) = (false, false)
+        (self.term, value, since) = (term, stamp, nil)
     }
 
-    /// Only on a leader. Its followers stop too, because they get no later stamp.
-    mutating func setPaused(_ isPaused: Bool, at now: Instant) {
-        invariant(leads, "only the leader stops cluster time")
-        (value, received, self.isPaused) = (reading(at: now), now, isPaused)
-    }
-
-    /// Advances the estimate by the given duration.
-    mutating func skip(_ duration: Duration) {
-        value.nanoseconds = (Instant(nanoseconds: value.nanoseconds) + duration).nanoseconds
+    /// Advances the time at once, beyond its limit.
+    mutating func skip(_ duration: Duration, at now: Instant) {
+        let later = ClusterTime(
+            nanoseconds: (Instant(nanoseconds: reading(at: now).nanoseconds) + duration).nanoseconds)
+        if since == nil { value = later } else { restart(from: later, at: now) }
+        idleUntil = later.nanoseconds
     }
 
     /// Starts producing cluster time: this member is the leader of `term`, and its log ends with `lastStamp`.
-    ///
-    /// Every log entry arrived with a message of its term or a later one, so the stored stamp is never older than the end of the log.
     mutating func lead(_ term: Term, lastStamp: ClusterTime, at now: Instant) {
         guard !isLeading(in: term) else { return }
         invariant(term >= self.term, "a new leader has no stamp of a later term")
-        value = max(lastStamp, reading(at: now))
-        received = now
-        (leads, isPaused) = (true, false)
-        self.term = term
+        restart(from: max(lastStamp, reading(at: now)), at: now)
+        #if Mutations
+            if hasMutation(.outageCountsForLeases) { value = max(value, ClusterTime(nanoseconds: now.nanoseconds)) }
+        #endif
+        (self.term, limit, idleUntil) = (term, value.nanoseconds, 0)
     }
 
-    /// Stops producing cluster time and keeps the last value as an estimate.
-    mutating func follow(at now: Instant) {
-        guard leads else { return }
-        value = reading(at: now)
-        received = now
-        (leads, isPaused) = (false, false)
-    }
+    /// Stops producing cluster time.
+    mutating func follow(at now: Instant) { (value, since) = (reading(at: now), nil) }
 }

@@ -16,6 +16,8 @@ struct Leadership: Sendable {
     var lease = LeaderLease(after: 0)
     /// The time of day at cluster time 0 that was last logged.
     var loggedEpoch: UInt64?
+    /// Whether its entries are no longer committed.
+    var isStalled = false
     /// The last request of each member that was appended or rejected.
     private var forwarded: [MemberID: ForwardedSequence] = [:]
     /// The leadership transfers that other members have forwarded, while they are in progress.

@@ -113,6 +113,7 @@ extension ReplicaNode {
             keepTimeOfDay(&effects)
             keepPledge(&effects)
             keepLeases(&effects)
+            keepDeadlines(&effects)
             if !state.alarms.raised.isEmpty || !raft.mayLead { applyAlarms(&effects) }
             keepChecking(&effects)
         }
@@ -177,7 +178,7 @@ extension ReplicaNode {
     /// Stores the cluster time of a message from the current leader. Ignores other members' messages.
     private mutating func observe(_ message: Message, from sender: MemberID) {
         guard let stamp = message.leaderStamp, message.term == raft.term, sender == raft.facts.leader else { return }
-        clock.observe(stamp, in: message.term, at: now)
+        clock.observe(stamp, in: message.term)
     }
 
     /// Whether the log can store the appended entries. A peer with other limits must not stop this member.

@@ -9,9 +9,6 @@ internal import Storage
 
 /// Expires due leases: the leader proposes an entry, and each member checks the leases again when it applies the entry.
 extension ReplicaNode {
-    /// Maximum interval between two stamps in the log while leases exist, in nanoseconds.
-    static let stampInterval: UInt64 = 1_000_000_000
-
     mutating func keepLeases(_ effects: inout Effects) {
         let time = clusterTime(at: now)
         // The start and the end of a lease are both read from a clock with a limited resolution.
@@ -23,11 +20,7 @@ extension ReplicaNode {
         #if Mutations
             if !due.isEmpty, MutationChoice.mutation == .expiresLeasesOfEarlierLeader { endLeftOver(due, &effects) }
         #endif
-        guard raft.facts.isLeader, raft.mayServeReads, raft.transferTarget == nil, mode != .closing, !isDiskFull,
-            !isCommitStalled
-        else {
-            return
-        }
+        guard mayEndByTime else { return }
         // That alarm stops the writes before a move. An expiry after the backup would take a revision that the new cluster uses again.
         if !due.isEmpty, !leaseWatch.isUnderway, !state.alarms.isCorrupt(Alarm.everyone) {
             // The state does not know these renewals yet. An expiry behind one would be judged by its own stamp, which is later than `evaluated`.
@@ -39,7 +32,6 @@ extension ReplicaNode {
             }
             end(safe, by: evaluated, &effects)
         }
-        if raft.lastStamp.nanoseconds + Self.stampInterval <= time { _ = proposeOwn(.stamp, &effects) }
     }
 
     /// The leases that entries in the log will renew, each with the stamp of its last renewal.

@@ -1,18 +1,14 @@
 internal import Raft
 
-#if Mutations
-    internal import Mutations
-#endif
-
 /// A leader can have a quorum for its heartbeats and none for its entries, because disks are full or hang.
 ///
-/// That is an outage like one without a leader: no lease can be renewed, so cluster time stops, and writes are held.
+/// That is an outage like one without a leader: writes are held.
 extension ReplicaNode {
     /// In election timeouts: as long as a leader without a quorum takes to step down.
     private static let stallTimeouts: UInt64 = 2
 
     @inline(__always)
-    var isCommitStalled: Bool { clock.isPaused }
+    var isCommitStalled: Bool { leadership?.isStalled == true }
 
     mutating func followCommits(_ effects: inout Effects) {
         let isWaiting = raft.commitIndex < raft.lastIndex || isDiskFull
@@ -21,10 +17,7 @@ extension ReplicaNode {
         }
         let isStalled = waited >= Self.stallTimeouts * UInt64(options.electionTicks)
         guard isStalled != isCommitStalled else { return }
-        #if Mutations
-            if hasMutation(.stalledCommitsCountForLeases) { return }
-        #endif
-        clock.setPaused(isStalled, at: now)
+        leadership?.isStalled = isStalled
         effects.events.append(isStalled ? .commitsStalled : .commitsResumed)
         keepTimeOfDay(&effects)
     }

@@ -3,7 +3,41 @@ public import Determinism
 internal import Raft
 
 extension ReplicaNode {
-    /// This member's estimate of cluster time, in nanoseconds. Never earlier than the last applied entry,
-    /// and at most as late as the leader's last message shows.
+    /// Maximum interval between two stamps in the log while anything has a deadline, in nanoseconds.
+    static let stampInterval = ClusterClock.leadMax / 2
+
+    /// Cluster time in nanoseconds: that of the leader, as far as this member has heard from it. Never earlier than the last applied entry.
+    ///
+    /// It is for ages and remaining times. Whether something has ended goes by the time of the last applied entry.
     public func clusterTime(at now: Instant) -> UInt64 { max(state.time, clock.reading(at: now).nanoseconds) }
+
+    /// Call this at the end of each step.
+    @inline(__always)
+    mutating func boundClock() {
+        clock.bound(applied: state.time, isIdle: !state.hasDeadlines && appliedIndex == raft.lastIndex, at: now)
+    }
+
+    /// Whether this member leads, and can log what the time has ended.
+    var mayEndByTime: Bool {
+        raft.facts.isLeader && raft.mayServeReads && raft.transferTarget == nil && mode != .closing && !isDiskFull
+            && !isCommitStalled
+    }
+
+    /// Proposes the end of delays, old messages and a recovery, and logs a tick if nothing else has been logged for a while.
+    mutating func keepDeadlines(_ effects: inout Effects) {
+        guard state.hasDeadlines else { return }
+        let time = clusterTime(at: now)
+        // All members do this, so the next leader has already checked what is due.
+        let due = state.deadlinesDue(by: time)
+        guard mayEndByTime else { return }
+        // That alarm stops the writes before a move.
+        if state.allows(.deadlines), !state.alarms.isCorrupt(Alarm.everyone) {
+            for deadline in due where deadline.kind != .names {
+                _ = proposeOwn(.registry(.deadline(.due(deadline)), nil), &effects)
+            }
+        }
+        if state.hasDeadlines, raft.lastStamp.nanoseconds + Self.stampInterval <= time {
+            _ = proposeOwn(.stamp, &effects)
+        }
+    }
 }

@@ -19,7 +19,9 @@ extension ReplicaNode {
         let epoch = now.nanoseconds &+ wall.offset &- clock.reading(at: now).nanoseconds
         if let logged = leadership?.loggedEpoch {
             let difference = Int64(bitPattern: epoch &- logged).magnitude
-            guard difference > Self.timeOfDayToleranceNanoseconds, !isDiskFull, !isCommitStalled else { return }
+            guard difference > Self.timeOfDayToleranceNanoseconds, !isDiskFull, !isCommitStalled,
+                !clock.isStanding(at: now)
+            else { return }
         }
         let command = Command.timeOfDay(TimeOfDay(epoch: epoch, random: wall.random))
         if appendOwn(command.encode(), &effects) != nil { leadership?.loggedEpoch = epoch }

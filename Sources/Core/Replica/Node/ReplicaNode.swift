@@ -81,9 +81,7 @@ public struct ReplicaNode: Sendable {
         self.now = now
         raft = RaftNode(id: member, options: options.raft, recovered: base, seed: seed)
         configurationReported = raft.configuration
-        clock = ClusterClock(
-            startingAt: now, from: raft.lastStamp, of: raft.lastTerm, step: options.clockStepNanoseconds,
-            silenceMax: 2 * UInt64(options.electionTicks) * options.tickNanoseconds)
+        clock = ClusterClock(from: raft.lastStamp, of: raft.lastTerm, step: options.clockStepNanoseconds)
         leaseWatch = LeaseWatch(since: raft.lastStamp.nanoseconds)
         pledges = VotePledges(settled: LogIndex(state.appliedIndex))
         retained = RetainedLog(entriesMax: options.retainedEntriesMax, bytesMax: options.retainedBytesMax)
@@ -108,6 +106,7 @@ public struct ReplicaNode: Sendable {
         }
         if mode != .closing { advanceRepair(&effects) }
         apply(&effects)
+        boundClock()
         checkInvariants()
         if mode == .failed { effects.withdraw() }
         return effects
@@ -135,7 +134,7 @@ public struct ReplicaNode: Sendable {
             consensus(.leaderConnectionRefused(member), &effects)
         case .proceed: break
         case .stoodStill(let duration):
-            clock.skip(duration)
+            clock.skip(duration, at: now)
             keepTimeOfDay(&effects)
         case .timeOfDay(let offset, let random):
             wallClock = WallClock(offset: offset, random: random)

@@ -165,13 +165,11 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     var certifiedName: String? { transport.certifiedName }
 
     /// Sends a response. If it is the stored result of an earlier attempt, a trailer says so.
-    func respond(_ call: CallID, _ message: [UInt8], again replay: Outcome.Replay) {
+    func respond(_ call: CallID, _ message: [UInt8], again replay: Outcome.Replay, fence: String?) {
         if isOfJSONClient { jsonLink?.expect(responseOf: message.count) }
-        var trailing: Metadata?
-        if replay != .none {
-            trailing = Metadata()
-            trailing?.append("holdfast-replay", replay == .whole ? "whole" : "shortened")
-        }
+        var trailing = replay == .none && fence == nil ? nil : Metadata()
+        if replay != .none { trailing?.append("holdfast-replay", replay == .whole ? "whole" : "shortened") }
+        if let fence { trailing?.append("holdfast-fence", fence) }
         recordEnd(of: call, .ok, withMessage: true)
         transport.respond(call, message, trailing: trailing)
         countBacklog()

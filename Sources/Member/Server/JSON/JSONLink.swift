@@ -297,7 +297,7 @@ final class JSONLink {
         switch event {
         case .message(let call, let message): received(message, call)
         case .finished(let call, let status, _):
-            finished(status, call, trailers: status.code == .ok ? Metadata() : client.received)
+            finished(status, call, trailers: client.received)
         case .closed:
             session?.jsonClientIsGone()
             session = nil
@@ -363,7 +363,9 @@ final class JSONLink {
         if hasBegun {
             owner?.endStream(status.code == .ok ? nil : rejection)
         } else if status.code == .ok {
-            owner?.respond(HTTP1Response(status: 200, fields: [.json], body: exchange.result ?? Array("{}".utf8)))
+            let fence = trailer("holdfast-fence").map { [HTTP1Field("Holdfast-Fence", $0)] } ?? []
+            owner?.respond(
+                HTTP1Response(status: 200, fields: [.json] + fence, body: exchange.result ?? Array("{}".utf8)))
         } else {
             owner?.respond(rejection)
         }

@@ -24,7 +24,7 @@ extension EmbeddedMember {
         post(otherwise: done) { member in
             before()
             member.step(.stoodStill(for: duration))
-            member.wait(until: { !$0.hasOverdueLease }, then: done)
+            member.wait(until: { !$0.hasOverdueLease && $0.hasLoggedTime }, then: done)
         }
     }
 
@@ -57,6 +57,12 @@ extension MemberServer {
         let node = host.node
         guard let next = node.state.leases.byDeadline.first else { return false }
         return next.lease.deadline <= node.clusterTime(at: loop.now)
+    }
+
+    /// Whether all that ends by the time of an entry has seen the jump.
+    fileprivate var hasLoggedTime: Bool {
+        let node = host.node
+        return !node.state.hasDeadlines || node.clusterTime(at: loop.now) < node.state.time + 500_000_000
     }
 
     fileprivate func wait(until isDone: @escaping (MemberServer) -> Bool, then done: @escaping @Sendable () -> Void) {

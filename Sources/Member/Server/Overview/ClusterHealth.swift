@@ -20,11 +20,13 @@ struct ClusterHealth {
     var alarms: [Alarm] = []
     var injectedFaults: [String] = []
     var isWriteOutage = false
+    var deadlocks: [String] = []
 
     /// Sets the members, the findings and the summary.
     func describe(in overview: inout ClusterOverview) {
         let injected = injectedFaults.map { Finding(.warning, "\($0). To end this injected fault, run: cluster heal") }
         var all = injected + leadership + alarms.map(finding) + links + members.flatMap(findings) + versions
+        all += deadlocks.map { Finding(.warning, $0) }
         if let usage = Advice.usage(among: members.map(\.overview)) { all.append(Finding(.warning, usage)) }
         overview.findings = all.filter { $0.severity == .critical } + all.filter { $0.severity != .critical }
         overview.severity = overview.findings.first?.severity ?? .ok

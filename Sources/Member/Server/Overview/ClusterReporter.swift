@@ -121,7 +121,9 @@ final class ClusterReporter: MemberPart {
         ClusterHealth(
             observer: settings.name, members: members.sorted { $0.overview.name < $1.overview.name },
             leader: node.raft.leader.map(shownName), alarms: node.state.alarms.raised.map(\.alarm),
-            injectedFaults: injectedFaults, isWriteOutage: node.isWriteOutage
+            injectedFaults: injectedFaults, isWriteOutage: node.isWriteOutage,
+            // Every user may see the overview.
+            deadlocks: host.deadlocks.prefix(5).map { $0.text(node.state.locks) { _ in !node.state.auth.isEnabled } }
         ).describe(in: &overview)
         return overview
     }

@@ -66,7 +66,8 @@ public enum AllowedOrigins: Hashable, Sendable {
         // The wildcard covers every header but `authorization`.
         return [
             vary, methods, HTTP1Field("Access-Control-Allow-Headers", headers + ", *"),
-            HTTP1Field("Access-Control-Expose-Headers", "holdfast-outcome, holdfast-class, holdfast-attempt"),
+            HTTP1Field(
+                "Access-Control-Expose-Headers", "holdfast-outcome, holdfast-class, holdfast-attempt, holdfast-fence"),
         ] + (allowed.map { [HTTP1Field("Access-Control-Allow-Origin", $0)] } ?? [])
     }
 }

@@ -163,7 +163,7 @@ final class BatchConnection: CallConnection {
 
     // MARK: Responses
 
-    func respond(_ call: CallID, _ message: [UInt8], again replay: Outcome.Replay) {
+    func respond(_ call: CallID, _ message: [UInt8], again replay: Outcome.Replay, fence: String?) {
         end(call, .ok) { place, results in
             guard replay != .none else { return BatchResult.encodeElement(call: place, message: message, to: &results) }
             var result = BatchResult()

@@ -79,10 +79,14 @@ public struct Call: Hashable {
     // MARK: One response
 
     /// Sends the only response, and ends the call.
-    func respond(_ message: [UInt8]) { connection.respond(id, message, again: .none) }
+    func respond(_ message: [UInt8]) { connection.respond(id, message, again: .none, fence: nil) }
 
     /// The same. If the response is the stored result of an earlier attempt, a trailer says so.
-    func respond(_ message: [UInt8], again replay: Outcome.Replay) { connection.respond(id, message, again: replay) }
+    ///
+    /// - Parameter fence: the token of a grant whose message, being etcd's, has no field for it.
+    func respond(_ message: [UInt8], again replay: Outcome.Replay, fence: String? = nil) {
+        connection.respond(id, message, again: replay, fence: fence)
+    }
 
     /// Ends the call with an error. With a request ID its outcome is unknown, because another attempt may be applied.
     ///

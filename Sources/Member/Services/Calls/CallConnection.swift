@@ -30,7 +30,7 @@ public protocol CallConnection: AnyObject {
 
     // MARK: Responses
 
-    func respond(_ call: CallID, _ message: [UInt8], again replay: Outcome.Replay)
+    func respond(_ call: CallID, _ message: [UInt8], again replay: Outcome.Replay, fence: String?)
     func reject(_ call: CallID, _ error: RequestError)
     func beginResponse(_ call: CallID)
     func send(_ call: CallID, _ message: [UInt8]) -> SendOutcome

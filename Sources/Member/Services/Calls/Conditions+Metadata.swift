@@ -120,6 +120,22 @@ public enum ConditionsText {
         }
     }
 
+    /// The reverse of ``fence(_:)``.
+    static func text(_ kind: String, _ name: [UInt8], token: Int64) -> String {
+        // With both, a name could look like a list of tokens.
+        let special = Array((name.contains(UInt8(ascii: "=")) ? "%," : "%").utf8)
+        var text = Array(kind.utf8) + [UInt8(ascii: "/")]
+        for byte in name {
+            let isPlain = (0x21..<0x7F).contains(byte) && !special.contains(byte)
+            if isPlain { text.append(byte) } else { text += "%\(byte < 16 ? "0" : "")\(String(byte, radix: 16))".utf8 }
+        }
+        return "\(String(decoding: text, as: UTF8.self))=\(token)"
+    }
+
+    static func text(of name: LockName, token: Int64) -> String {
+        if case .lock = name { text("held", name.bytes, token: token) } else { text("lock", name.bytes, token: token) }
+    }
+
     private static func unescaped(_ text: ArraySlice<UInt8>) -> [UInt8]? {
         var bytes: [UInt8] = []
         var rest = text

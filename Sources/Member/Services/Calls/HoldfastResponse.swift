@@ -81,9 +81,9 @@ enum HoldfastResponse {
             response.held = isHeld
             response.behind = UInt64(behind)
             return response.encoded()
-        case .released:
+        case .released, .releasedWithLease:
             var response = PlaceResponse()
-            response.header = header
+            (response.header, response.leaseRevoked) = (header, result != .released)
             return response.encoded()
         }
     }
@@ -138,6 +138,7 @@ enum HoldfastResponse {
         case .grantLease(let lease, let timeToLive):
             ("etcdserverpb.LeaseGrantResponse", EtcdResponse.grantLease(lease, timeToLive, header).encoded())
         case .revokeLease: ("etcdserverpb.LeaseRevokeResponse", LeaseRevokeResponse(header: header).encoded())
+        case .breakLease: (BreakResponse.name, headerAlone(header))
         case .registry(let result): registryMessage(result, header)
         // No other result is stored.
         default: ("", [])
@@ -149,7 +150,7 @@ enum HoldfastResponse {
             switch result.result {
             case .fence: FenceResponse.name
             case .hold(.placed): AcquireResponse.name
-            case .hold(.released): PlaceResponse.name
+            case .hold(.released), .hold(.releasedWithLease): PlaceResponse.name
             case .topic(.configured): ConfigureTopicResponse.name
             case .topic(.updated): UpdateTopicResponse.name
             case .topic(.published): PublishResponse.name

@@ -44,7 +44,7 @@ enum WriteResponse {
         case .operation(let result): HoldfastResponse.operation(result, header)
         case .registry(let result): HoldfastResponse.registry(result, header)
         case .put, .deleteRange, .transaction, .auth(.authenticated), .auth(.checkAgain), .migration, .rejected,
-            .denied, .publish, .raiseFeatureLevel,
+            .denied, .breakLease, .publish, .raiseFeatureLevel,
             .renewLeases, .expireLeases, .deferLeases, .stamp, .checkpoint, .compareStates, .pledgeVote:
             nil
         }

@@ -38,7 +38,7 @@ extension EtcdLocksService {
 
     /// The user's token may expire before the call ends. The release is therefore checked against the user's present permissions.
     private func command(of release: EtcdLockWaiters.Release) -> Command {
-        let command = Command.transaction(release.transaction)
+        let command = release.command(in: member.node.state)
         let auth = member.node.state.auth
         guard auth.isEnabled else { return command }
         return .authorised(Principal(release.user ?? UserName(""), at: auth.revision), command)
@@ -91,8 +91,7 @@ extension EtcdLocksService {
         waiting.command = []
         waiting.place = standing.place
         waiting.entered = outcome.revision
-        if standing.isHolder { return succeed(waiting, at: outcome.revision) }
-        beginWaiting(waiting)
+        beginWaiting(waiting, at: standing.place)
     }
 
     private func rejected(_ backgroundRequest: EtcdLockWaiters.BackgroundRequest, _ rejection: RequestFailureReason) {

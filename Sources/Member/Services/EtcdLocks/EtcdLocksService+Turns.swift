@@ -8,151 +8,86 @@ internal import Protobuf
 internal import Reactor
 internal import Replica
 
-/// Advances the queues of locks and elections once in each turn, after everything that the turn has applied.
-///
-/// A call follows only the key before its own, as etcd's clients do, so that a release wakes one call and not all.
+/// Follows the queues of locks and elections once in each turn, after everything that the turn has applied.
 extension EtcdLocksService {
-    /// How many keys of queues are read in one turn, and in one slice of one queue.
-    private static let keysPerTurn = 4_096
-    private static let keysPerSlice = 1_024
-    /// How many calls receive the result of their search in one turn.
-    private static let responsesPerTurn = 256
-
     func endTurn() {
-        guard !waiters.isEmpty else { return }
-        let view = member.node.state.view
-        let writer = waiters.writer
-        let turn = waiters.watchStreams?.advance(on: view, to: writer)
-        if turn?.wantsAnother == true { member.loop.requestTurn() }
-        for stream in writer.takeStirred() {
-            if let waiting = waiters.call(stream) { stirred(waiting, view) }
-        }
-        advanceSearches(view)
-        member.updateWatchedRevision()
-    }
-
-    // MARK: Searches
-
-    func beginWaiting(_ waiting: QueueCall) {
-        guard let place = waiting.place else { return }
-        let view = member.node.state.view
-        waiters.follow(ownEnd(place), from: waiting.entered.next, for: waiting, on: view)
-        beginSearch(waiting)
-    }
-
-    private func ownEnd(_ place: EtcdLockEntry) -> WatchFilter {
-        WatchFilter(KeyRange(key: place.key), wantsPuts: false)
-    }
-
-    private func beginSearch(_ waiting: QueueCall) {
-        waiting.phase = .searching
-        waiters.searches.ask(waiting.query, created: waiting.place?.created ?? .zero, by: waiting)
-        member.loop.requestTurn()
-    }
-
-    private func advanceSearches(_ view: StoreView) {
-        guard !waiters.searches.isEmpty else { return }
-        let responses = waiters.searches.advance(
-            on: view, keysMax: member.slice(Self.keysPerTurn), sliceMax: member.slice(Self.keysPerSlice),
-            responsesMax: member.slice(Self.responsesPerTurn))
-        for response in responses {
-            guard case .searching = response.requester.phase else { continue }
-            switch response.found {
-            case .success(let keyValue): found(keyValue, at: response.revision, response.requester)
-            case .failure(let error): end(response.requester, RequestError(error))
-            }
-        }
-        if !waiters.searches.isEmpty { member.loop.requestTurn() }
-    }
-
-    /// A search has ended. `keyValue` is the key that it found, as it was at `revision`.
-    private func found(_ keyValue: MVCC.KeyValue?, at revision: Revision, _ waiting: QueueCall) {
-        switch waiting.task {
-        case .acquire:
-            guard let keyValue else {
+        guard !waiters.queues.isEmpty else { return }
+        for decision in waiters.queues.advance(member.node.state) {
+            guard let waiting = waiters.call(decision.id) else { continue }
+            if waiting.place == nil {
+                writeLeader(waiting)
+            } else if decision.isHeld {
                 waiting.phase = .confirming
-                return send(.read(waiting))
+                send(.read(waiting))
+            } else {
+                end(waiting, expiry(of: waiting))
             }
-            follow(WatchFilter(KeyRange(key: keyValue.key), wantsPuts: false), after: revision, waiting)
-        case .leader(let queue):
-            do throws(RequestError) {
-                // Only clients with permission to read the queue may learn that there is no leader.
-                try checkReadable(queue.range, waiting)
-                guard let keyValue else { throw RequestError(EtcdError.electionNoLeader) }
-                var read = ReadSize()
-                read.add(keyValue)
-                if member.isSmall(read, for: waiting.call) { return finish(waiting, leaderResponse(keyValue)) }
-                forget(waiting)
-                member.largeResponses.add(ResponseParts(leader: keyValue, member.header()), for: waiting.call)
-            } catch {
-                end(waiting, error)
-            }
-        case .observe(let queue):
-            waiting.leader = keyValue.map { EtcdLockEntry(key: $0.key, created: $0.created) }
-            let interest =
-                keyValue.map { WatchFilter(KeyRange(key: $0.key)) }
-                ?? WatchFilter(queue.range, wantsDeletes: false)
-            follow(interest, after: revision, waiting)
-            if let keyValue { write(keyValue, waiting) }
         }
     }
 
-    private func follow(_ interest: WatchFilter, after revision: Revision, _ waiting: QueueCall) {
-        let view = member.node.state.view
+    /// For a call whose entry has just been applied, or confirmed by a linearizable read.
+    func beginWaiting(_ waiting: QueueCall, at place: EtcdLockEntry) {
+        let state = member.node.state
+        switch state.locks.standing(of: place.created.number, in: .election(waiting.queue)) {
+        case .holds: succeed(waiting, at: state.revision)
+        case .gone: end(waiting, expiry(of: waiting))
+        case .waits: follow(place.created.number, waiting)
+        }
+    }
+
+    private func follow(_ token: Int64, _ waiting: QueueCall) {
         waiting.phase = .following
-        waiters.follow(interest, from: revision.next, for: waiting, on: view)
-        // Changes during the search are handled in the next turn.
-        if revision < view.revision { member.loop.requestTurn() }
-    }
-
-    /// Something that the call follows has changed.
-    private func stirred(_ waiting: QueueCall, _ view: StoreView) {
-        if let place = waiting.place {
-            guard place.exists(in: view) else { return end(waiting, expiry(of: waiting)) }
-            waiters.watchOwn(ownEnd(place), for: waiting, on: view)
-        }
-        guard case .following = waiting.phase else { return }
-        if let leader = waiting.leader, let keyValue = view.get(leader.key), keyValue.created == leader.created {
-            write(keyValue, waiting)
-        } else {
-            beginSearch(waiting)
-        }
+        waiters.queues.enter(waiting.id, for: token, in: .election(waiting.queue), member.node.state)
     }
 
     // MARK: Responses
 
-    /// A linearizable read has succeeded. The call starts its search from this state, or its key must still exist in it.
+    /// A linearizable read has succeeded.
     func readable(_ waiting: QueueCall) {
         guard !waiting.hasEnded else { return }
-        let view = member.node.state.view
-        guard let place = waiting.place else {
-            do throws(RequestError) {
-                try checkReadable(waiting.queue.range, waiting)
-                return beginSearch(waiting)
-            } catch {
-                return end(waiting, error)
-            }
+        if let place = waiting.place { return beginWaiting(waiting, at: place) }
+        do throws(RequestError) {
+            // Only clients with permission to read the queue may learn that there is no leader.
+            try checkReadable(waiting.queue.range, waiting)
+            guard case .observe = waiting.task else { return try respondWithLeader(waiting) }
+            follow(QueueWaiters.observer, waiting)
+            writeLeader(waiting)
+        } catch {
+            end(waiting, error)
         }
-        guard place.exists(in: view) else { return end(waiting, expiry(of: waiting)) }
-        succeed(waiting, at: view.revision)
     }
 
-    /// Completes a call whose key is the oldest.
-    func succeed(_ waiting: QueueCall, at revision: Revision) {
+    private func respondWithLeader(_ waiting: QueueCall) throws(RequestError) {
+        guard let leader = member.node.state.locks.leader(of: waiting.queue) else {
+            throw RequestError(EtcdError.electionNoLeader)
+        }
+        var read = ReadSize()
+        read.add(leader)
+        if member.isSmall(read, for: waiting.call) { return finish(waiting, leaderResponse(leader)) }
+        forget(waiting)
+        member.largeResponses.add(ResponseParts(leader: leader, member.header()), for: waiting.call)
+    }
+
+    /// Completes a call whose key holds.
+    private func succeed(_ waiting: QueueCall, at revision: Revision) {
         guard case .acquire(let acquisition) = waiting.task, let place = waiting.place else { return }
         do throws(RequestError) {
             try checkReadable(acquisition.queue.range, waiting)
         } catch {
             return end(waiting, error)
         }
+        // A trailer has little room.
+        let fence =
+            acquisition.queue.name.count > FencedLockLimits.nameBytesMax
+            ? nil : ConditionsText.text(of: .election(acquisition.queue), token: place.created.number)
         switch acquisition.aim {
-        case .lock: finish(waiting, LockResponse(header: member.header(revision), key: place.key).encoded())
+        case .lock: finish(waiting, LockResponse(header: member.header(revision), key: place.key).encoded(), fence)
         case .leadership:
             let leader = LeaderKey(
                 name: acquisition.queue.name, key: place.key, revision: place.created.number,
                 lease: acquisition.lease.rawValue)
             // As in etcd, the header has the revision of the entry, not the present one.
-            finish(waiting, CampaignResponse(header: member.header(waiting.entered), leader: leader).encoded())
+            finish(waiting, CampaignResponse(header: member.header(waiting.entered), leader: leader).encoded(), fence)
         }
     }
 
@@ -175,7 +110,8 @@ extension EtcdLocksService {
     }
 
     /// Sends the leader to an observer, unless it was sent already. An observer whose client does not read gets the then present leader later.
-    private func write(_ keyValue: MVCC.KeyValue, _ waiting: QueueCall) {
+    private func writeLeader(_ waiting: QueueCall) {
+        guard let keyValue = member.node.state.locks.leader(of: waiting.queue) else { return }
         let reported = QueueCall.Reported(key: keyValue.key, modified: keyValue.modified)
         guard reported != waiting.reported else { return }
         if !waiting.isFull { waiting.isFull = mustWait(toSend: keyValue, on: waiting.call) }
@@ -214,7 +150,6 @@ extension EtcdLocksService {
         guard let waiting = waiters.call(call.requestID), waiting.isFull else { return }
         waiting.isFull = false
         guard waiting.isBehind, case .following = waiting.phase else { return }
-        let view = member.node.state.view
-        stirred(waiting, view)
+        writeLeader(waiting)
     }
 }

@@ -151,9 +151,9 @@ final class EtcdLocksService: Service {
     // MARK: End of a call
 
     /// Completes a call. Its queue entry stays.
-    func finish(_ waiting: QueueCall, _ response: [UInt8]) {
+    func finish(_ waiting: QueueCall, _ response: [UInt8], _ fence: String? = nil) {
         forget(waiting)
-        waiting.call.respond(response)
+        waiting.call.respond(response, again: .none, fence: fence)
     }
 
     /// Ends a call with an error and releases its queue entry.
@@ -181,7 +181,6 @@ final class EtcdLocksService: Service {
     func forget(_ waiting: QueueCall) {
         if let deadline = waiting.deadline { member.loop.cancel(deadline) }
         waiters.remove(waiting)
-        member.updateWatchedRevision()
     }
 
     func endWaitingCalls(of user: UserName?, _ error: RequestError) {
@@ -195,7 +194,7 @@ final class EtcdLocksService: Service {
 
     /// Other calls are checked when their entry is applied, or their read has succeeded.
     func endCallsWithoutPermission(in auth: AuthStore) {
-        for waiting in waiters.ordered where waiting.place != nil || waiting.stream != nil {
+        for waiting in waiters.ordered where waiting.place != nil || waiting.phase == .following {
             if let error = auth.openCallError(waiting.queue.range, of: waiting.user) { end(waiting, error) }
         }
     }

@@ -6,15 +6,15 @@ internal import Replica
 
 /// A call that uses an ``Coordination/EtcdLockQueue`` and takes longer than one log entry.
 ///
-///     acquire:  granting ─► entering ─┬────────────────────────────────────────────► completed
-///                                     └► searching ⇄ following  ─► confirming ──────►
-///     observe:  reading ─► searching ⇄ following
-///     leader:   reading ─► searching ─► completed
+///     acquire:  granting ─► entering ─┬───────────────────────────► completed
+///                                     └► following ─► confirming ─►
+///     observe:  reading ─► following
+///     leader:   reading ─► completed
 ///
 /// A request of an ended call may still be in progress. Its result then only shows what must be cleaned up.
 final class QueueCall {
     enum Task {
-        /// Lock and Campaign: completed once the call's key is the oldest.
+        /// Lock and Campaign: completed once the call's key holds.
         case acquire(EtcdLockAcquisition)
         /// Leader: returns the present leader.
         case leader(EtcdLockQueue)
@@ -28,11 +28,9 @@ final class QueueCall {
         case entering
         /// The call waits for a linearizable read.
         case reading
-        /// The queue is being read.
-        case searching
-        /// The call waits for changes of the key that was found, or of the queue if there was none.
+        /// The call waits for changes of the queue.
         case following
-        /// No key is before the call's own. A linearizable read must confirm that this key still exists.
+        /// The call's key holds. A linearizable read must confirm that it still does.
         case confirming
         case ended
     }
@@ -52,10 +50,6 @@ final class QueueCall {
     /// The command in progress, which is proposed again if the leader is lost.
     var command: [UInt8] = []
     var deadline: TimerID?
-    /// The stream of the call's watchers, once there are any.
-    var stream: WatchStreamID?
-    /// How many watchers the call has had. Each gets its own number.
-    var watchers: Int64 = 0
     /// The memory of a long name or value.
     var bytes = 0
 
@@ -64,8 +58,6 @@ final class QueueCall {
     /// The revision at which the call entered the queue.
     var entered = Revision.zero
 
-    /// The leader that an observer follows.
-    var leader: EtcdLockEntry?
     /// What was last sent to an observer.
     var reported: Reported?
     /// An observer's client has not read what was sent.
@@ -96,9 +88,4 @@ final class QueueCall {
     var hasEnded: Bool { if case .ended = phase { true } else { false } }
 
     var isConfirming: Bool { if case .confirming = phase { true } else { false } }
-
-    /// What the call searches for: the key before its own, or the oldest one.
-    var query: QueueSearch<QueueCall>.Query {
-        if case .acquire = task, place != nil { .before(queue) } else { .oldest(queue) }
-    }
 }

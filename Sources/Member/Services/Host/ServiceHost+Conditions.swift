@@ -56,8 +56,7 @@ extension ServiceHost {
     /// - Parameter user: whose permissions count; nil for the caller's.
     func check(_ fences: [Fence], of call: Call, as user: UserName? = nil) throws(RequestError) {
         guard !fences.isEmpty else { return }
-        let state = node.state
-        let time = node.clusterTime(at: loop.now)
+        let (state, time) = (node.state, node.state.time)
         if isAuthEnabled {
             let caller = if let user { Principal(user, at: state.auth.revision) } else { try principal(of: call) }
             if let denial = state.auth.readError(fences, caller) { throw RequestError(denial) }

@@ -69,7 +69,9 @@ extension ServiceHost {
     private func needsOrigin(_ command: Command) -> Bool {
         switch command {
         case .policy(.audit), .policy(.reclaim(.clear(.audit, _))): true
-        case .put, .deleteRange, .transaction, .revokeLease, .registry(_, .some): flags.isAudited
+        case .put, .deleteRange, .transaction, .revokeLease, .breakLease, .registry(_, .some),
+            .registry(.hold(.leave), _):
+            flags.isAudited
         default: false
         }
     }

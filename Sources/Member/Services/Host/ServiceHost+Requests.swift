@@ -204,15 +204,18 @@ extension ServiceHost {
     }
 
     /// Responds with the result of a write.
-    func respond(_ outcome: Outcome, _ call: Call) throws(RequestError) {
+    ///
+    /// - Parameter fields: encoded fields of the response that its result does not have.
+    func respond(_ outcome: Outcome, _ call: Call, adding fields: [UInt8] = []) throws(RequestError) {
         let (result, header) = (try outcome.success(), header(outcome.revision))
-        if !isSmall(result.readSize, for: call), let parts = ResponseParts(result, header) {
+        if !isSmall(result.readSize, for: call), let parts = ResponseParts(result, header, adding: fields) {
             return largeResponses.add(parts, for: call, appliedAt: outcome.revision, again: outcome.replay)
         }
         var response = buffers.response.takeForReuse()
         guard WriteResponse.encode(result, header, to: &response) else {
             throw unexpected("a write has a result without a response")
         }
+        if !fields.isEmpty { response += fields }
         call.respond(response, again: outcome.replay)
         // A response with a trailer may wait in its own array.
         if outcome.replay == .none { buffers.response = response.keptForReuse }

@@ -4,12 +4,7 @@ internal import Replica
 /// Watchers, as far as they concern more than ``WatchService``.
 extension ServiceHost {
     /// Reports the first revision that watchers have not received, so that the store keeps it.
-    func updateWatchedRevision() {
-        let (mine, theirs) = (
-            services.etcdLocks.waiters.watchStreams?.watchedFrom, services.watch.watchers.watchedFrom
-        )
-        node.watchedFrom = mine.map { min($0, theirs ?? $0) } ?? theirs
-    }
+    func updateWatchedRevision() { node.watchedFrom = services.watch.watchers.watchedFrom }
 
     public var watchers: WatchStreams { services.watch.watchers }
 

@@ -87,7 +87,9 @@ final class InspectService: Service {
             #endif
             try member.requireReadable(EtcdLockQueue(request.name).range, call)
         }
-        return listings.locks(request)
+        var listing = listings.locks(request)
+        listing.deadlocks = listings.texts(of: member.deadlocks, request)
+        return listing
     }
 
     private func messages(_ listings: Listings, _ request: InspectRequest, _ call: Call) throws(RequestError)

@@ -7,17 +7,14 @@ extension Listings {
     /// The entries that are shown for each lock of a list, and for a single lock.
     private static let entriesInList = 5
     private static let entriesMax = 1_000
-    /// The keys of etcd's locks are not in queue order, so all of them must be read. Longer queues are only counted.
-    private static let sortedInList = 200
-    private static let sortedMax = 10_000
     private static let labelBytes = 256
 
     func locks(_ request: InspectRequest) -> LockListing {
         var listing = LockListing()
         listing.header = header
-        listing.incomplete = !request.exact && state.leases.attached.leases.count > Self.examinedMax
+        listing.recoveryMilliseconds = state.locks.recoveryMilliseconds
         let fenced = fencedNames(request)
-        let etcd = (request.exact ? [request.name] : etcdLockNames()).filter { name in
+        let etcd = (request.exact ? [request.name] : etcdLockNames(request)).filter { name in
             name.starts(with: request.name) && !KeyRange.precedes(name + [0], request.from)
                 && (fenced.next.isEmpty || KeyRange.precedes(name + [0], fenced.next))
                 && !SystemKeyspace.contains(EtcdLockQueue(name).range.key) && mayRead(EtcdLockQueue(name).range)
@@ -35,95 +32,114 @@ extension Listings {
         return listing
     }
 
+    /// The deadlocks with a lock that the request names, and that the user may read.
+    func texts(of deadlocks: [Deadlock], _ request: InspectRequest) -> [String] {
+        func isWanted(_ name: LockName) -> Bool {
+            (request.exact ? name.bytes == request.name : name.bytes.starts(with: request.name)) && mayRead(name.range)
+        }
+        let wanted = request.from.isEmpty ? deadlocks.filter { $0.holders.map(\.name).contains(where: isWanted) } : []
+        return wanted.prefix(Self.rowsMax).map { $0.text(state.locks, mayRead: mayRead) }
+    }
+
     /// The locks that have entries or delays.
     private func fencedNames(_ request: InspectRequest) -> (names: [[UInt8]], next: [UInt8]) {
         var (found, next) = names(below: FencedLockQueue.places, endingWith: 0, request)
-        let first = FencedLockQueue.delays + request.name
-        // A position is a name and a zero byte.
-        let start = FencedLockQueue.delays + request.from.prefix { $0 != 0 }
-        let wanted = (request.exact ? KeyRange(key: first, end: first + [0]) : .prefix(first)).overlap(.from(start))
-        let records = wanted.flatMap { try? view.range(RangeQuery($0, limit: Int64(Self.examinedMax) + 1)) }?.keyValues
-        for (index, queue) in (records ?? []).compactMap({ FencedLockQueue(delayKey: $0.key) }).enumerated() {
+        for (index, name) in delayed(below: FencedLockQueue.delays, request).enumerated() {
+            guard case .lock(let queue) = name else { continue }
             guard next.isEmpty || KeyRange.precedes(queue.name + [0], next) else { break }
             guard index < Self.examinedMax else {
                 next = queue.name + [0]
                 found.removeAll { !KeyRange.precedes($0, queue.name) }
                 break
             }
-            if queue.delayedMilliseconds(in: state, at: now) > 0, mayRead(queue.range) { found.append(queue.name) }
+            if name.delayedMilliseconds(in: state, at: now) > 0, mayRead(queue.range) { found.append(queue.name) }
         }
         return (found, next)
     }
 
-    /// These locks are ordinary keys. Clients name them `NAME/LEASE`, and attach them to that lease.
-    private func etcdLockNames() -> [[UInt8]] {
-        let attached = state.leases.attached
-        var names: Set<[UInt8]> = []
-        for lease in attached.leases.prefix(Self.examinedMax) where attached.count(of: lease) <= Self.leaseKeysMax {
-            let ending = EtcdLockQueue([]).key(of: lease)
-            for key in attached.keys(of: lease)
-            where key.count <= FencedLockLimits.nameBytesMax + ending.count && key.suffix(ending.count) == ending[...] {
-                names.insert(key.dropLast(ending.count))
-            }
-        }
-        return Array(names)
+    private func delayed(below prefix: [UInt8], _ request: InspectRequest) -> [LockName] {
+        let first = prefix + request.name
+        // A position is a name and a zero byte.
+        let start = prefix + request.from.prefix { $0 != 0 }
+        let wanted = (request.exact ? KeyRange(key: first, end: first + [0]) : .prefix(first)).overlap(.from(start))
+        let records = wanted.flatMap { try? view.range(RangeQuery($0, limit: Int64(Self.examinedMax) + 1)) }?.keyValues
+        return (records ?? []).compactMap { LockName(delayKey: $0.key) }
+    }
+
+    /// The names that have keys of etcd's form, or the delay of an election.
+    private func etcdLockNames(_ request: InspectRequest) -> [[UInt8]] {
+        state.locks.namesWithKeys.filter { $0.count <= FencedLockLimits.nameBytesMax }
+            + delayed(below: FencedLockQueue.delays + LockName.electionDelays, request).map(\.bytes)
+    }
+
+    private func lock(_ name: LockName, length: Int) -> ListedLock {
+        var lock = ListedLock()
+        (lock.name, lock.length) = (name.bytes, UInt64(length))
+        lock.delayedMilliseconds = name.delayedMilliseconds(in: state, at: now)
+        return lock
+    }
+
+    private func entry(_ token: Int64, in name: LockName, label: [UInt8]) -> ListedLockEntry {
+        var entry = ListedLockEntry()
+        let lease = state.locks.lease(of: token, in: name)
+        (entry.token, entry.lease, entry.label) = (token, lease.rawValue, Array(label.prefix(Self.labelBytes)))
+        (entry.held, entry.broken) = (
+            state.locks.standing(of: token, in: name) == .holds, state.leases[lease]?.isBroken == true
+        )
+        (entry.mode, entry.sinceUnixSeconds) = ("exclusive", times[Revision(token)])
+        return entry
     }
 
     private func lock(_ queue: FencedLockQueue, isAlone: Bool) -> ListedLock {
-        var lock = ListedLock()
-        (lock.name, lock.length) = (queue.name, UInt64(view.count(queue.range)))
-        lock.delayedMilliseconds = queue.delayedMilliseconds(in: state, at: now)
-        let places = queue.places(in: view, atMost: isAlone ? Self.entriesMax : Self.entriesInList)
-        let holders = queue.holders(among: places, behind: state.inheritedLocks, in: view, at: state.time).count
-        lock.entries = places.enumerated().map { position, place in
-            var entry = ListedLockEntry()
-            let key = queue.key(of: place.token)
-            (entry.token, entry.held) = (place.token, position < holders)
-            (entry.label, entry.lease) = (
-                Array(place.label.prefix(Self.labelBytes)), view.get(key)?.lease.rawValue ?? 0
-            )
-            entry.mode =
-                switch place.mode {
-                case .exclusive: "exclusive"
-                case .shared: "shared"
-                case .permit(let count): "\(count) permits"
-                }
-            var since = Revision(place.token)
+        var lock = lock(.lock(queue), length: view.count(queue.range))
+        lock.entries = queue.places(in: view, atMost: isAlone ? Self.entriesMax : Self.entriesInList).map { place in
+            var entry = entry(place.token, in: .lock(queue), label: place.label)
+            switch place.mode {
+            case .shared: entry.mode = "shared"
+            case .permit(let count): entry.mode = "\(count) permits"
             // An exclusive holder got the lock when the last entry ahead of it left. For the others the time of their request is shown.
-            if entry.held, place.mode == .exclusive {
-                let ahead = KeyRange(key: queue.range.key, end: key)
-                since = max(since, view.lastDeletion(in: ahead, createdBefore: since, recordsMax: 64).revision)
+            case .exclusive where entry.held:
+                let (ahead, asked) = (
+                    KeyRange(key: queue.range.key, end: queue.key(of: place.token)), Revision(place.token)
+                )
+                entry.sinceUnixSeconds =
+                    times[max(asked, view.lastDeletion(in: ahead, createdBefore: asked, recordsMax: 64).revision)]
+            case .exclusive: break
             }
-            entry.sinceUnixSeconds = times[since]
             return entry
         }
         return lock
     }
 
     private func lock(_ queue: EtcdLockQueue, isAlone: Bool) -> ListedLock {
-        var lock = ListedLock()
-        (lock.name, lock.etcd, lock.length) = (queue.name, true, UInt64(view.count(queue.range)))
-        var query = queue.oldest
-        query.limit = Int64(isAlone ? Self.entriesMax : Self.entriesInList)
-        guard lock.length <= (isAlone ? Self.sortedMax : Self.sortedInList), let found = try? view.range(query) else {
-            return lock
-        }
-        // As for fencing tokens, other keys below the name hold nothing.
-        func isEntry(_ key: MVCC.KeyValue) -> Bool { key.lease != .none && key.key == queue.key(of: key.lease) }
-        let holder = found.keyValues.firstIndex(where: isEntry)
-        lock.entries = found.keyValues.enumerated().map { position, key in
-            var entry = ListedLockEntry()
-            (entry.token, entry.held, entry.mode) = (
-                key.created.number, position == holder, isEntry(key) ? "exclusive" : ListedLockEntry.otherKey
-            )
-            (entry.label, entry.lease) = (Array(key.value.prefix(Self.labelBytes)), key.lease.rawValue)
-            entry.sinceUnixSeconds = times[key.created]
-            entry.inherited = isEntry(key) && state.inheritedLocks.include(key)
+        let name = LockName.election(queue)
+        var lock = lock(name, length: state.locks.keyCount(of: queue))
+        lock.etcd = true
+        lock.entries = state.locks.tickets(in: name, atMost: isAlone ? Self.entriesMax : Self.entriesInList).map {
+            _, ticket in
+            var entry = entry(ticket.token, in: name, label: view.get(queue.key(of: ticket.lease))?.value ?? [])
+            entry.inherited = state.locks.isInLock(ticket.token, of: queue)
             guard entry.held else { return entry }
-            let left = view.lastDeletion(in: queue.range, createdBefore: key.created, recordsMax: 256)
-            entry.sinceUnixSeconds = left.isComplete ? times[max(key.created, left.revision)] : 0
+            let left = view.lastDeletion(in: queue.range, createdBefore: Revision(ticket.token), recordsMax: 256)
+            entry.sinceUnixSeconds = left.isComplete ? times[max(Revision(ticket.token), left.revision)] : 0
             return entry
         }
+        guard isAlone, view.count(queue.range) > Int(lock.length) else { return lock }
+        let others = otherKeys(below: queue)
+        lock.length += UInt64(others.count)
+        lock.entries = (lock.entries + others).sorted { $0.token < $1.token }
         return lock
+    }
+
+    /// They are in no queue, but etcd's clients wait for them.
+    private func otherKeys(below queue: EtcdLockQueue) -> [ListedLockEntry] {
+        let keys = (try? view.range(RangeQuery(queue.range, limit: Int64(Self.entriesMax))))?.keyValues ?? []
+        return keys.filter { EtcdLockQueue(key: $0.key, of: $0.lease) != queue && StandIn(key: $0.key) == nil }.map {
+            key in
+            var entry = ListedLockEntry()
+            (entry.token, entry.mode, entry.lease) = (key.created.number, ListedLockEntry.otherKey, key.lease.rawValue)
+            (entry.label, entry.sinceUnixSeconds) = (Array(key.value.prefix(Self.labelBytes)), times[key.created])
+            return entry
+        }
     }
 }

@@ -48,20 +48,39 @@ final class LeaseService: Service {
             throw RequestError(
                 .invalidArgument, "holdfast: holdfast-lease-ttl-milliseconds must be one number, in decimal digits")
         }
-        let timeToLive = max(requested ?? TimeToLive(seconds: seconds), timeToLiveMin)
         let lease = request.id == 0 ? unusedID() : LeaseID(request.id)
-        let grant = Command.grantLease(lease, timeToLive)
+        let grant = Command.grantLease(lease, max(requested ?? TimeToLive(seconds: seconds), timeToLiveMin))
         try member.checkRoom(
             for: StoreQuota.leaseBytes, of: call,
             usesReserve: member.freesSpace(grant, hasID: call.requestIDField != .absent)
         )
+        try noteGrant(of: lease, call)
+        try member.write(grant, requested: request, call) { [unowned member] outcome throws(RequestError) in
+            guard case .grantLease(let id, let timeToLive) = try outcome.success() else {
+                throw member.unexpected("a grant has the result of another command")
+            }
+            let fence = member.node.state.leases[id].map {
+                ConditionsText.text("lease", Array(String(id.rawValue, radix: 16).utf8), token: Int64($0.generation))
+            }
+            let response = EtcdResponse.grantLease(id, timeToLive, member.header(outcome.revision))
+            call.respond(response.encoded(), again: outcome.replay, fence: fence)
+        }
+    }
+
+    /// Prepares the grant of a lease by another command. Returns its TTL.
+    func admit(_ lease: LeaseID, milliseconds: UInt64, _ call: Call) throws(RequestError) -> TimeToLive {
+        guard milliseconds <= TimeToLive.millisecondsMax else { throw RequestError(EtcdError.leaseTTLTooLarge) }
+        try noteGrant(of: lease, call)
+        return max(TimeToLive(milliseconds: milliseconds), timeToLiveMin)
+    }
+
+    private func noteGrant(of lease: LeaseID, _ call: Call) throws(RequestError) {
         try checkShare(for: lease, call)
         if member.isAuthEnabled, member.node.state.leases[lease] == nil, let principal = try member.principal(of: call),
             principal.revision == member.node.state.auth.revision
         {
             renewers.note(lease, of: principal.user, with: call.token, among: member.node.state.leases)
         }
-        try member.write(grant, requested: request, call)
     }
 
     private func revoke(_ request: LeaseRevokeRequest, _ call: Call) throws(RequestError) {

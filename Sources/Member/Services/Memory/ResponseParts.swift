@@ -45,14 +45,14 @@ struct ResponseParts {
     }
 
     /// Nil for results without keys.
-    init?(_ result: CommandResult, _ header: ResponseHeader) {
+    init?(_ result: CommandResult, _ header: ResponseHeader, adding fields: [UInt8] = []) {
         switch result {
         case .put(let put): add(put, header)
         case .deleteRange(let delete): add(delete, header)
         case .transaction(let transaction): add(transaction, header)
         case .registry(let registry):
             guard let transaction = registry.transaction else { return nil }
-            parts = [.bytes(HoldfastResponse.registry(RegistryResult(registry.result), header))]
+            parts = [.bytes(HoldfastResponse.registry(RegistryResult(registry.result), header) + fields)]
             nest(HoldfastResponse.transactionField) { $0.add(transaction, header) }
         default: return nil
         }

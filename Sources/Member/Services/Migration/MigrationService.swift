@@ -139,6 +139,9 @@ final class MigrationService: Service {
             completeUnixMilliseconds: request.completeUnixMilliseconds == 0
                 ? own : min(own, request.completeUnixMilliseconds))
         report.details?.sourceBookmark = HistoryBookmark(request.sourceBookmark)
+        if member.node.state.allows(.oneLock) {
+            report.details?.longestHoldMilliseconds = request.longestHoldMilliseconds
+        }
         return .step(attempt: attempt, number: number, .report(report))
     }
 

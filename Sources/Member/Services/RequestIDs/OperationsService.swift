@@ -52,6 +52,7 @@ final class OperationsService: Service {
         response.milliseconds = member.node.clusterTime(at: member.loop.now) / 1_000_000
         response.history = member.node.state.history.id
         response.bookmarkTerm = member.node.state.history.timelines.currentTerm
+        response.longestHoldMilliseconds = member.node.state.history.longestHoldMilliseconds
         response.dataID = member.node.state.history.dataID
         response.unrelated = bookmark.map(member.node.state.isUnrelated) ?? false
         if let previous = member.node.state.history.ancestors.moved(since: bookmark) {

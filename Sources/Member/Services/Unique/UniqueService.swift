@@ -62,17 +62,7 @@ final class UniqueService: Service {
         endStandstills { $0 == call }
     }
 
-    /// Reads go by the time of the last entry, which stands still in a quiet cluster.
-    private func logEnds() {
-        let (logged, now) = (member.node.state.time, member.node.clusterTime(at: member.loop.now))
-        guard member.node.raft.isLeader, now > logged + 500_000_000,
-            ClaimName.anyEnds(after: logged, by: now, in: member.node.state.view)
-        else { return }
-        member.propose(.stamp)
-    }
-
     func everySecond() {
-        logEnds()
         conversions.everySecond()
         endStandstills { call in
             !policyChanges.contains { $0.call == call } && member.pending[call.requestID.number] == nil

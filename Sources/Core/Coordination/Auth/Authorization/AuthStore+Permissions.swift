@@ -75,7 +75,7 @@ extension AuthStore {
     public func renewalError(_ lease: LeaseID, _ attached: LeasedKeys, _ principal: Principal?) -> AuthError? {
         guard adminError(principal) != nil else { return nil }
         if let rejection = anyUserError(principal) { return rejection }
-        let keys = attached.keys(of: lease).filter { !ClaimName.isFollower($0) }
+        let keys = attached.keys(of: lease).filter { !ClaimName.isFollower($0) && !LockName.isCandidate($0) }
         guard !keys.isEmpty else { return nil }
         // The holders of locks need no new login after each change of a user.
         let current =

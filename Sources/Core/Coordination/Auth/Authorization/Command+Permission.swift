@@ -6,7 +6,7 @@ extension Command {
     var requirement: RequiredPermission {
         switch self {
         // A lease without keys affects no other user, so every user may grant one.
-        case .put, .deleteRange, .transaction, .grantLease, .revokeLease: .effects
+        case .put, .deleteRange, .transaction, .grantLease, .revokeLease, .breakLease: .effects
         case .policy(.reclaim(.registryHistory)), .policy(.reclaim(.clientIDs)), .policy(.reclaim(.expiredRequestIDs)):
             .membership
         case .compact, .migration, .policy: .administration
@@ -17,6 +17,8 @@ extension Command {
         case .publish, .raiseFeatureLevel: .membership
         case .registry(.partitions(let command), nil) where command.isOfLeader: .membership
         case .registry(.unique(.convert), nil), .registry(.unique(.resume), nil): .membership
+        case .registry(.deadline(.due), nil): .membership
+        case .registry(.deadline, _): .administration
         case .registry: .effects
         case .conditional(_, let command): command.requirement
         // These commands affect only the user's own requests.
@@ -39,7 +41,7 @@ extension Command {
             conditions.fences.allSatisfy { $0.allEffects(permitted) } && command.allEffects(permitted)
         case .registry(let command, let transaction):
             command.allEffects(permitted) && (transaction?.allEffects(permitted) ?? true)
-        case .revokeLease(let lease): permitted(.attaches(lease))
+        case .revokeLease(let lease), .breakLease(let lease): permitted(.attaches(lease))
         case .pledgeVote: true
         case .compact, .publish, .raiseFeatureLevel, .auth, .grantLease, .renewLeases, .expireLeases, .deferLeases,
             .stamp, .timeOfDay,
@@ -51,7 +53,7 @@ extension Command {
     /// Whether a client may add conditions to the command. Its effect must depend only on the command and on the log.
     public var mayHaveConditions: Bool {
         switch self {
-        case .put, .deleteRange, .transaction, .compact, .grantLease, .revokeLease, .registry: true
+        case .put, .deleteRange, .transaction, .compact, .grantLease, .revokeLease, .breakLease, .registry: true
         case .renewLeases, .expireLeases, .deferLeases, .stamp, .timeOfDay, .alarm, .compactByItself, .checkpoint,
             .compareStates,
             .publish, .raiseFeatureLevel, .pledgeVote, .operation, .conditional, .auth, .authorised, .migration,

@@ -45,7 +45,7 @@ extension CoordinationState {
         let command = envelope.conditions.fences.isEmpty ? envelope.command : envelope.nested
         let user = envelope.principal?.user
         return auth.rejection(of: command, by: envelope.principal) { lease in
-            let keys = leases.attached.keys(of: lease).filter { !ClaimName.isFollower($0) }
+            let keys = leases.attached.keys(of: lease).filter { !ClaimName.isFollower($0) && !LockName.isCandidate($0) }
             return allows(.leasesOfOwners) ? keys + keys.compactMap { rulesKey(protecting: $0, from: user) } : keys
         }
     }

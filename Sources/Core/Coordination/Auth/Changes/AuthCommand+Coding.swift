@@ -128,7 +128,7 @@ extension CommandReader {
             .unique:
             return nil
         case .partitions, .unicodeNames, .partitionLoad, .keepLock, .partitionSuccessor, .nameRules, .reclaimKeys,
-            .topicUpdate, .partitionUpdate, .quotaUpdate, .namespaceUpdate:
+            .topicUpdate, .partitionUpdate, .quotaUpdate, .namespaceUpdate, .breakLease, .oneLock, .deadline:
             return nil
         }
     }

@@ -17,7 +17,7 @@ extension PartitionGroup {
         reshape()
         plan(isApproved: isApproved)
         if !away.isEmpty, !settings.isPaused { takeBack(from: away, at: revision) }
-        grant(at: revision)
+        if !isRecovering { grant(at: revision) }
         recall(notFor: away)
         standBy(isApproved: isApproved)
     }

@@ -46,6 +46,17 @@ struct PartitionKeys {
 
     private static let slash = UInt8(ascii: "/")
 
+    /// The names of all groups.
+    static func groups(in store: StoreView) -> [[UInt8]] {
+        var (names, rest) = ([[UInt8]](), KeyRange.prefix(all))
+        while let key = (try? store.range(RangeQuery(rest, limit: 1, keysOnly: true)))?.keyValues.first?.key {
+            let name = Array(key.dropFirst(all.count).prefix { $0 != slash })
+            names.append(name)
+            rest = KeyRange(key: all + name + [slash + 1], end: rest.end)
+        }
+        return names
+    }
+
     /// The group and the member's number in the key of a member; nil for other keys.
     static func member(in key: [UInt8]) -> (group: [UInt8], number: Revision)? { number(in: key) { $0.members } }
 

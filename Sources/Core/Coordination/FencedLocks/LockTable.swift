@@ -1,0 +1,191 @@
+internal import Bytes
+internal import MVCC
+
+/// The ``LockRecord`` of each name. The entry that changes a queue moves its record, whichever client has sent it.
+///
+/// It follows from the keys, so it is in no snapshot, and is the same whenever a member has built it. ``LockView`` reads it.
+public struct LockTable: Sendable {
+    private(set) var records: [[UInt8]: LockRecord] = [:]
+    /// For each entry that was requested under other locks: their tokens.
+    private(set) var enclosing: [NamedToken: [Int64]] = [:]
+    /// When the ``Recovery`` ends; nil if there is none.
+    private(set) var recoveryEnd: UInt64?
+    /// See ``ClusterHistory/inheritsLocksThrough``.
+    private var moved = Revision.zero
+    private(set) var standInCount = 0
+    private(set) var keyCount = 0
+
+    /// The names whose stand-ins may have ended, and the stand-ins that a client has deleted. The same entry deals with both.
+    private(set) var unsettled: Set<[UInt8]> = []
+    private var deletedStandIns: [StandIn] = []
+
+    /// For the calls that wait.
+    public private(set) var changes = LockChanges()
+
+    struct NamedToken: Hashable, Sendable {
+        var name: LockName
+        var token: Int64
+    }
+
+    init() {}
+
+    /// Reads all keys with a lease, and the records of stand-ins.
+    init(in store: StoreView, _ leased: LeasedKeys, movedAt moved: Revision?) {
+        self.moved = moved ?? .zero
+        var found: [KeyValue] = []
+        for lease in leased.leases {
+            for key in leased.keys(of: lease)
+            where EtcdLockQueue.isEntry(key, of: lease) || LockName.entry(ofKey: key) != nil {
+                if let keyValue = store.get(key) { found.append(keyValue) }
+            }
+        }
+        found.sort { ($0.created, $0.lease) < ($1.created, $1.lease) }
+        let standIns = (try? store.range(RangeQuery(.prefix(StandIn.records))))?.keyValues ?? []
+        for keyValue in found + standIns + [store.get(Recovery.key)].compactMap(\.self) { set(keyValue, true, store) }
+        deletedStandIns = standIns.compactMap { StandIn(recordKey: $0.key) }.filter { store.get($0.key) == nil }
+        changes = LockChanges()
+    }
+
+    var memoryBytes: Int { 320 * records.count + 96 * keyCount }
+
+    var hasInheritedKeys: Bool { records.values.contains { !$0.inheritedKeys.isEmpty } }
+
+    /// Whether a change of a user's key may concern a queue. It is fast for all others.
+    @inline(__always)
+    func concerns(_ change: ChangeSummary, of key: [UInt8]) -> Bool {
+        if let lease = change.current?.lease, EtcdLockQueue.isEntry(key, of: lease) { return true }
+        if let lease = change.previous?.lease, EtcdLockQueue.isEntry(key, of: lease) { return true }
+        return standInCount > 0 && change.current == nil
+    }
+
+    /// - Parameter store: has the change, and all others of its revision.
+    mutating func note(_ change: Change, in store: StoreView) {
+        let isReplaced = change.kind == .put && change.previous?.lease == change.current.lease
+        if let previous = change.previous, !isReplaced { set(previous, false, store) }
+        if change.kind == .put { return set(change.current, true, store) }
+        guard standInCount > 0, let standIn = StandIn(key: change.current.key), store.get(standIn.recordKey) != nil
+        else { return }
+        deletedStandIns.append(standIn)
+        unsettled.insert(standIn.name)
+    }
+
+    /// The entries of a lease that is broken no longer hold or wait.
+    mutating func noteBreak(of keys: [[UInt8]], _ lease: LeaseID, in store: StoreView) {
+        for key in keys {
+            if let (name, token) = LockName.entry(ofKey: key) { changes.add(name.bytes, token) }
+            if let queue = EtcdLockQueue(key: key, of: lease), let created = store.get(key)?.created {
+                changes.add(queue.name, created.number)
+            }
+        }
+    }
+
+    mutating func takeUnsettled() -> (names: [[UInt8]], deleted: [StandIn]) {
+        defer { (unsettled, deletedStandIns) = ([], []) }
+        return (unsettled.sorted(by: KeyRange.precedes), deletedStandIns)
+    }
+
+    private mutating func set(_ keyValue: KeyValue, _ isPresent: Bool, _ store: StoreView) {
+        let key = keyValue.key
+        guard SystemKeyspace.contains(key) else { return setKey(keyValue, isPresent, store) }
+        if let (name, token) = LockName.entry(ofKey: key), let entry = FencedLockEntry(keyValue) {
+            let ticket = Ticket(token: token, lease: keyValue.lease)
+            if !entry.enclosing.isEmpty {
+                enclosing[NamedToken(name: name, token: token)] = isPresent ? entry.enclosing : nil
+            }
+            change(name.bytes, token) { record in
+                switch name {
+                case .lock: record.set(ticket, entry.mode, isPresent)
+                case .election: record.delayedCandidates.set(ticket, isPresent && entry.delayMilliseconds > 0)
+                }
+            }
+        } else if let name = LockName(delayKey: key) {
+            for name in [name.bytes, name.delayed.name] { change(name, 0) { _ in } }
+        } else if let standIn = StandIn(recordKey: key) {
+            standInCount += isPresent ? 1 : -1
+            change(standIn.name, 0) { $0.standIns.set(Ticket(token: standIn.token, lease: .none), isPresent) }
+        } else if key == Recovery.key {
+            recoveryEnd = isPresent ? Recovery.end(in: keyValue.value) : nil
+            unsettled.formUnion(records.lazy.filter { !$0.value.standIns.isEmpty }.map(\.key))
+            changes = LockChanges()
+        }
+    }
+
+    private mutating func setKey(_ keyValue: KeyValue, _ isPresent: Bool, _ store: StoreView) {
+        guard let queue = EtcdLockQueue(key: keyValue.key, of: keyValue.lease) else { return }
+        let ticket = Ticket(token: keyValue.created.number, lease: keyValue.lease)
+        let isForeign = isPresent && store.get(LockName.election(queue).entryKey(ticket.token))?.lease != ticket.lease
+        let isInherited = isForeign && keyValue.value.isEmpty && keyValue.modified <= moved
+        var added = 0
+        change(queue.name, ticket.token) { record in
+            added = -record.keys.count
+            record.keys.set(ticket, isPresent)
+            added += record.keys.count
+            record.foreignKeys.set(ticket, isForeign)
+            record.lockKeys.set(ticket, isInherited || (isForeign && keyValue.value.isEmpty && keyValue.version == 1))
+            record.inheritedKeys.set(ticket, isInherited)
+        }
+        keyCount += added
+    }
+
+    private mutating func change(_ name: [UInt8], _ token: Int64, _ body: (inout LockRecord) -> Void) {
+        var record = records.removeValue(forKey: name) ?? LockRecord()
+        body(&record)
+        if !record.standIns.isEmpty { unsettled.insert(name) }
+        if !record.isEmpty { records[name] = record }
+        changes.add(name, token)
+    }
+}
+
+/// The latest changes of queues. They are not part of the state: each member keeps those that it has applied itself.
+public struct LockChanges: Sendable {
+    /// How far a reader has come.
+    public struct Position: Sendable {
+        fileprivate var origin: Origin?
+        fileprivate var count = 0
+
+        public init() {}
+    }
+
+    fileprivate final class Origin: Sendable {}
+
+    private static let keptMax = 8_192
+
+    private let origin = Origin()
+    private var kept: [(name: [UInt8], token: Int64)] = []
+    private var dropped = 0
+
+    fileprivate mutating func add(_ name: [UInt8], _ token: Int64) {
+        if kept.count == Self.keptMax {
+            kept.removeFirst(Self.keptMax / 2)
+            dropped += Self.keptMax / 2
+        }
+        kept.append((name, token))
+    }
+
+    public var end: Position {
+        var end = Position()
+        (end.origin, end.count) = (origin, dropped + kept.count)
+        return end
+    }
+
+    /// Each with the token of the entry that has changed, or 0. Nil if any queue may have changed.
+    public func since(_ position: Position) -> [(name: [UInt8], token: Int64)]? {
+        guard position.origin === origin, (dropped...dropped + kept.count).contains(position.count) else { return nil }
+        return Array(kept[(position.count - dropped)...])
+    }
+}
+
+extension CoordinationState {
+    /// Builds what follows from the keys and leases, after these have been replaced.
+    mutating func buildIndexes() {
+        lockTable = LockTable(in: view, leases.attached, movedAt: history.inheritsLocksThrough)
+        deadlines = DeadlineIndex(in: view)
+    }
+
+    /// Call this when the keys and leases have come from etcd. There our clients take etcd's locks in place of fenced ones.
+    mutating func inheritLocks() {
+        history.inheritsLocksThrough = revision
+        buildIndexes()
+        if !lockTable.hasInheritedKeys { history.inheritsLocksThrough = nil }
+    }
+}

@@ -1,0 +1,133 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import Bytes
+internal import MVCC
+
+/// A key below a name that stands for what etcd's clients cannot see: earlier entries of the lock, delays, and a ``Recovery``.
+///
+/// These clients wait for all keys below the name with a lower create revision. So a stand-in gets a revision of its own, just before
+/// one of their keys is created. It exists only while it stands for something, and one of their keys is behind it.
+public struct StandIn: Hashable, Sendable {
+    public var name: [UInt8]
+    /// Its create revision.
+    public var token: Int64
+
+    /// Keys of the registries record the stand-ins, because these have no lease by which they could be found.
+    public static let records = SystemKeyspace.prefix + Array("stand-in/".utf8)
+    /// With the second slash, clients of 0.3.0 take it for no candidate.
+    private static let middle = Array("/holdfast/".utf8)
+    private static let digitCount = 16
+
+    public var key: [UInt8] {
+        let digits = Array(String(token, radix: 16).utf8)
+        return name + Self.middle + repeatElement(UInt8(ascii: "0"), count: Self.digitCount - digits.count) + digits
+    }
+
+    var recordKey: [UInt8] { Self.records + key }
+
+    init(_ name: [UInt8], token: Int64) { (self.name, self.token) = (name, token) }
+
+    /// Nil unless the key has the form of one.
+    public init?(key: [UInt8]) {
+        let start = key.dropLast(Self.digitCount)
+        guard start.suffix(Self.middle.count).elementsEqual(Self.middle),
+            let token = Int64(String(decoding: key.suffix(Self.digitCount), as: UTF8.self), radix: 16), token > 0
+        else { return nil }
+        self.init(Array(start.dropLast(Self.middle.count)), token: token)
+    }
+
+    init?(recordKey key: [UInt8]) {
+        guard key.starts(with: Self.records) else { return nil }
+        self.init(key: Array(key.dropFirst(Self.records.count)))
+    }
+}
+
+extension LockView {
+    /// Whether a key that is about to be created below the name needs a new stand-in before it.
+    ///
+    /// - Parameters:
+    ///   - isOfLock: whether it has no value.
+    ///   - isOfRecipe: whether it is in a transaction, as in etcd's recipes. Services register under such keys too, with a put.
+    func needsStandIn(below queue: EtcdLockQueue, isOfLock: Bool, isOfRecipe: Bool) -> Bool {
+        let record = table.records[queue.name] ?? LockRecord()
+        let last = record.standIns.last?.token ?? 0
+        let lock = FencedLockQueue(queue.name).flatMap { isOfLock ? LockName.lock($0) : nil }
+        if record.delayedCandidates.hasAny(after: last) { return true }
+        if lock != nil, record.entries.contains(where: { $0.line.hasAny(after: last) }) { return true }
+        guard record.standIns.isEmpty else { return false }
+        return (isOfRecipe && table.recoveryEnd != nil) || !delays(of: .election(queue)).isEmpty
+            || lock.map { !delays(of: $0).isEmpty } == true
+    }
+
+    /// The first and the last stand-ins of a name that are not needed. Those in between keep no key waiting that would not wait anyway.
+    fileprivate func endedStandIns(of name: [UInt8]) -> [StandIn] {
+        guard let record = table.records[name] else { return [] }
+        // The time does not count here: a `Deadline` deletes the record of a delay that has ended.
+        func hasDelay(_ name: LockName) -> Bool {
+            #if Mutations
+                if store.get(name.delayed.delayKey) != nil, hasMutation(.standInEndsBeforeDelay) { return false }
+            #endif
+            return store.get(name.delayed.delayKey) != nil
+        }
+        let isLockDelayed = hasDelay(.lock(FencedLockQueue(unchecked: name)))
+        let isElectionDelayed = table.recoveryEnd != nil || hasDelay(.election(EtcdLockQueue(name)))
+        func isNeeded(_ token: Int64) -> Bool {
+            let isBehindLock = isLockDelayed || record.entries.contains { $0.line.hasAny(before: token) }
+            let isBehindLeader = isElectionDelayed || record.delayedCandidates.hasAny(before: token)
+            return (isBehindLock && record.lockKeys.hasAny(after: token))
+                || (isBehindLeader && record.foreignKeys.hasAny(after: token))
+        }
+        let first = Array(record.standIns.tickets().prefix { !isNeeded($0.token) })
+        let lastKey = record.foreignKeys.last?.token ?? 0
+        return Set(first + record.standIns.tickets(from: lastKey)).sorted().map { StandIn(name, token: $0.token) }
+    }
+
+    /// The leases of the entries between a stand-in and the one before it.
+    fileprivate func leases(representedBy standIn: StandIn) -> [LeaseID] {
+        guard let record = table.records[standIn.name] else { return [] }
+        let before = record.standIns.tickets().prefix { $0.token < standIn.token }.map(\.token).max() ?? 0
+        let lines = [record.delayedCandidates] + record.entries.map(\.line)
+        return lines.flatMap { $0.tickets(from: before).prefix { $0.token < standIn.token }.map(\.lease) }
+    }
+}
+
+extension CoordinationState {
+    /// Creates stand-ins at a revision before that of the command.
+    mutating func addStandIns(below names: [[UInt8]], at place: Place) {
+        #if Mutations
+            if hasMutation(.etcdKeyOvertakesHolder) { return }
+        #endif
+        var place = place
+        place.isLast = false
+        beginPartOfEntry()
+        let standIns = names.map { StandIn($0, token: revision.next.number) }
+        changeStandIns(
+            standIns.flatMap { [$0.key, $0.recordKey] }.map { .put(PutOperation(key: $0, value: [])) }, at: place)
+    }
+
+    /// Deletes the stand-ins that a command has ended, at a revision after its own. If it has deleted one, what that stood for is broken.
+    @inline(never)
+    mutating func settleStandIns(at place: Place) {
+        let (names, deleted) = lockTable.takeUnsettled()
+        for lease in deleted.flatMap({ locks.leases(representedBy: $0) }) {
+            #if Mutations
+                if hasMutation(.deletedStandInBreaksNothing) { continue }
+            #endif
+            markBroken(lease)
+        }
+        let ended = Set(deleted + names.flatMap { locks.endedStandIns(of: $0) })
+        guard !ended.isEmpty else { return }
+        let keys = ended.flatMap { [$0.key, $0.recordKey] }.sorted(by: KeyRange.precedes)
+        changeStandIns(keys.map { .deleteRange(DeleteRangeOperation(KeyRange(key: $0))) }, at: place)
+        // With one deleted in the middle, the next may be the first now.
+        settleStandIns(at: place)
+    }
+
+    private mutating func changeStandIns(_ changes: [MVCC.Operation], at place: Place) {
+        var (place, unlimited) = (place, Int.max)
+        place.purpose = .registry(RegistryWork(result: .hold(.released), hasTransaction: false))
+        _ = change(changes, at: place, &unlimited)
+    }
+}

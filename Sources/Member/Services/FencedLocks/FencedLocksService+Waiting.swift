@@ -1,0 +1,153 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+public import Coordination
+internal import Determinism
+internal import EtcdAPI
+internal import GRPC
+internal import HoldfastAPI
+internal import MVCC
+internal import Protobuf
+internal import Reactor
+internal import Replica
+
+/// A call of Wait or Take that waits until its entries hold.
+struct LockWait {
+    let call: Call
+    /// It waits for one after the other.
+    let names: [LockName]
+    let token: Int64
+    var user: UserName?
+    /// The response of Take. Its entry is applied, so whatever ends the wait, it succeeds.
+    var taken: (response: TakeResponse, replay: Outcome.Replay)?
+    var timer: TimerID?
+
+    init(_ call: Call, _ names: [LockName], token: Int64) { (self.call, self.names, self.token) = (call, names, token) }
+}
+
+/// The calls that wait at this member.
+struct LockWaits {
+    /// Further calls are rejected.
+    static let countMax = 100_000
+
+    fileprivate var calls: [RequestID: LockWait] = [:]
+    fileprivate var queues = QueueWaiters()
+    fileprivate var share = FairShare(limit: countMax)
+    /// The deadlocks after the changes up to a position.
+    fileprivate var found: (position: LockChanges.Position, deadlocks: [Deadlock]) = (LockChanges.Position(), [])
+}
+
+extension FencedLocksService {
+    var share: FairShare { waits.share }
+
+    /// Responds once all entries hold, or one is gone.
+    func wait(_ wait: LockWait) throws(RequestError) {
+        let state = member.node.state
+        for name in wait.names {
+            switch state.locks.standing(of: wait.token, in: name) {
+            case .holds: continue
+            case .gone: return finish(wait, isHeld: false)
+            case .waits:
+                if waits.calls[wait.call.requestID] == nil { try add(wait) }
+                return waits.queues.enter(wait.call.requestID, for: wait.token, in: name, state)
+            }
+        }
+        finish(wait, isHeld: true)
+    }
+
+    /// The same for at most this time.
+    func wait(_ wait: LockWait, milliseconds: UInt64) {
+        let (id, limit) = (wait.call.requestID, member.loop.now + .milliseconds(min(milliseconds, 1 << 32)))
+        var wait = wait
+        wait.timer = member.loop.schedule(at: min(limit, wait.call.deadline ?? limit)) { [unowned self] in
+            waits.calls[id]?.timer = nil
+            if let wait = waits.calls[id] { finish(wait, isHeld: false) }
+        }
+        do throws(RequestError) { try self.wait(wait) } catch { end(wait, error) }
+    }
+
+    private func add(_ wait: LockWait) throws(RequestError) {
+        var wait = wait
+        wait.user = try member.user(of: wait.call)
+        guard waits.share.admits(of: wait.user) else {
+            throw RequestError(
+                .resourceExhausted,
+                "holdfast: this member has its maximum of \(LockWaits.countMax) calls that wait for locks, or this user its share of them; use another member"
+            )
+        }
+        waits.calls[wait.call.requestID] = wait
+        waits.share.add(1, of: wait.user)
+    }
+
+    private func forget(_ wait: LockWait) {
+        if let timer = wait.timer { member.loop.cancel(timer) }
+        guard let known = waits.calls.removeValue(forKey: wait.call.requestID) else { return }
+        waits.queues.remove(wait.call.requestID)
+        waits.share.add(-1, of: known.user)
+        #if Mutations
+            if hasMutation(.endedWaitStaysCounted) { waits.share.add(1, of: known.user) }
+        #endif
+    }
+
+    func finish(_ wait: LockWait, isHeld: Bool) {
+        guard isHeld else {
+            let reason = "the lock request with token \(wait.token) was released, or its lease expired"
+            return end(wait, RequestError(RegistryError(.staleToken, reason)))
+        }
+        forget(wait)
+        guard var taken = wait.taken else { return wait.call.respond(HoldfastResponse.headerAlone(member.header())) }
+        (taken.response.held, taken.response.header) = (true, member.header())
+        wait.call.respond(taken.response.encoded(), again: taken.replay)
+    }
+
+    private func end(_ wait: LockWait, _ error: RequestError) {
+        forget(wait)
+        guard let (response, replay) = wait.taken else { return wait.call.fail(error) }
+        wait.call.respond(response.encoded(), again: replay)
+    }
+
+    func cancelled(_ call: Call) {
+        if !waits.calls.isEmpty, let wait = waits.calls[call.requestID] { forget(wait) }
+    }
+
+    /// Sorted, so that the order is the same in every run.
+    private var ordered: [LockWait] { waits.calls.keys.sorted().compactMap { waits.calls[$0] } }
+
+    func endWaitingCalls(of user: UserName?, _ error: RequestError) {
+        for wait in ordered where user == nil || wait.user == user { end(wait, error) }
+    }
+
+    func endCallsWithoutPermission(in auth: AuthStore) {
+        for wait in ordered {
+            let errors = wait.names.compactMap { auth.openCallError($0.range, of: wait.user) }
+            if let error = errors.first { end(wait, error) }
+        }
+    }
+
+    /// Ends the calls that no longer wait, after everything that the turn has applied.
+    func endTurn() {
+        guard !waits.queues.isEmpty else { return }
+        for decision in waits.queues.advance(member.node.state) {
+            guard let wait = waits.calls[decision.id] else { continue }
+            do throws(RequestError) { try self.wait(wait) } catch { end(wait, error) }
+        }
+    }
+}
+
+extension ServiceHost {
+    /// Many waiters ask for them, so they are searched only after a change.
+    public var deadlocks: [Deadlock] {
+        let (service, changes) = (services.fencedLocks, node.state.lockTable.changes)
+        if changes.since(service.waits.found.position)?.isEmpty != true {
+            service.waits.found = (changes.end, node.state.locks.deadlocks)
+        }
+        return service.waits.found.deadlocks
+    }
+
+    /// For the simulation: nil at the end of each turn, unless a call that waits for a lock was overlooked.
+    package var overlookedLockToken: Int64? {
+        [services.fencedLocks.waits.queues, services.etcdLocks.waiters.queues]
+            .compactMap { $0.isEmpty ? nil : $0.overlookedToken(in: node.state) }.min()
+    }
+}
