@@ -36,8 +36,11 @@ extension CallCheck {
         }
         let code = error.code
         let isInLog = window.applied.contains { $0.outcome.rejection?.code.name == code }
+        let isBusyInLog = window.applied.contains { $0.outcome.rejection?.code == .busy }
         switch code {
-        case "unavailable", "timed out": return isOutageJustified(code)
+        case "unavailable", "timed out":
+            return isOutageJustified(code)
+                || window.revisions.contains { history.keys[Recovery.key, at: $0] != nil } && isBusyInLog
         case "exhausted", "LIMIT": return isInLog || isLimitJustified(error, history)
         case "denied": return (try? isDenialJustified(history)) == true
         case "STALE_TOKEN", "NOT_FOUND", "OFFSET_GONE":
@@ -68,9 +71,10 @@ extension CallCheck {
     private func isEtcdLockErrorJustified(_ error: EtcdError?, _ history: CommittedHistory) throws -> Bool {
         func isDeleted(_ name: [UInt8], _ lease: Int64) -> Bool {
             let key = EtcdLockQueue(name).key(of: LeaseID(lease))
-            return window.revisions.dropFirst().contains {
-                history.keys[key, at: $0 - 1] != nil && history.keys[key, at: $0] == nil
-            }
+            return window.hasBroken(LeaseID(lease))
+                || window.revisions.dropFirst().contains {
+                    history.keys[key, at: $0 - 1] != nil && history.keys[key, at: $0] == nil
+                }
         }
         switch (call.method, error) {
         case (.lock, .sessionExpired):
@@ -84,7 +88,14 @@ extension CallCheck {
             return window.revisions.contains { history.keys[leader.key, at: $0]?.created.number != leader.revision }
         case (.electionLeader, .electionNoLeader):
             let queue = EtcdLockQueue(try (decode(call.message) as LeaderRequest).name)
-            return window.revisions.contains { history.keys.list(queue.range, at: $0).isEmpty }
+            let waits = [Recovery.key, FencedLockQueue.delays + LockName.electionDelays + queue.name]
+            return window.revisions.contains { revision in
+                let first = history.keys.list(queue.range, at: revision).filter { $0.key == queue.key(of: $0.lease) }
+                    .min { $0.created < $1.created }
+                return first.map { window.hasBroken($0.lease) } != false
+                    || history.mayBeBehindOthers(queue.name, at: revision)
+                    || waits.contains { history.keys[$0, at: revision] != nil }
+            }
         default: return false
         }
     }
@@ -150,7 +161,15 @@ extension CallCheck {
         switch call.method {
         case .locksWait:
             let request: PlaceRequest = try decode(call.message)
-            return FencedLockQueue(Array(request.name.utf8)).map { window.lacks($0.key(of: request.token)) } ?? true
+            return window.revisions.contains { revision in
+                Self.names([request.name] + request.names, request.election).contains { name in
+                    let range = request.election.isEmpty ? FencedLockQueue(name)?.range : EtcdLockQueue(name).range
+                    let entry = range.flatMap {
+                        history.keys.list($0, at: revision).first { $0.created.number == request.token }
+                    }
+                    return entry.map { window.hasBroken($0.lease) } ?? true
+                }
+            }
         case .topicsDescribe:
             return Topic(Array(try (decode(call.message) as DescribeTopicsRequest).topic.utf8)).map {
                 window.lacks($0.recordKey)

@@ -20,6 +20,10 @@ extension CallCheck {
             case .success(.registry(let whole)) = history.moments[moment].outcome?.result
         else { return }
         let (isRight, transaction) = try agrees(message, command, whole.result)
+        if call.method == .locksTake, case let taken = try decode(message) as TakeResponse, taken.held {
+            try require(
+                history.hasReachedFront(taken.token), .l6, "holds with token \(taken.token), which has never held")
+        }
         try require(
             isRight, .k8,
             "with \(call.message.text) and \(message.text) has the entry \(brief(command)), with \(brief(whole))")
@@ -29,7 +33,14 @@ extension CallCheck {
             RequestOp(request: .txn(try decode(request))), ResponseOp(response: .txn(try decode(response)))
         )
         let expected = store.execute(operation).response
-        let changes = history.moments[moment].outcome?.changes.filter { !KeyVersions.isOfRegistry($0.current.key) }
+        let changes = history.moments[moment].outcome?.changes.filter { change in
+            // A leader's release deletes its key.
+            let isOfRelease =
+                if case .hold(.leave(let leave)) = command {
+                    change.previous?.created.number == leave.token && change.kind == .delete
+                } else { false }
+            return !KeyVersions.isOfRegistry(change.current.key) && !isOfRelease
+        }
         try require(
             expected == found.withoutHeaders && changes == store.changes, .k8,
             "with \(brief(operation)) returns \(brief(found))")
@@ -55,6 +66,28 @@ extension CallCheck {
             let placed = FencedLockResult.placed(
                 token: response.token, isHeld: response.held, behind: Int(response.behind))
             return (entry == asked && says(.hold(placed)), (request.transaction, response.transaction))
+        case .hold(.take(let take)):
+            let (request, response): (TakeRequest, TakeResponse) = (try decode(call.message), try decode(message))
+            let isAsked =
+                take.names.map(\.bytes) == Self.names(request.names, request.election)
+                && [0, take.lease.rawValue].contains(request.lease) && take.mayWait != request.tryOnly
+                && take.delayMilliseconds == request.delayMilliseconds
+                && take.timeToLive?.milliseconds ?? 0 >= request.ttlMilliseconds
+            guard case .hold(.placed(let token, let isHeld, _)) = output else { return (false, nil) }
+            let isNamed =
+                response.fences.count == take.names.count && response.fences.allSatisfy { $0.hasSuffix("=\(token)") }
+            return (isAsked && isNamed && response.token == token && (response.held || !isHeld), nil)
+        case .hold(.leave(let leave)):
+            let (request, response): (PlaceRequest, PlaceResponse) = (try decode(call.message), try decode(message))
+            let isAsked =
+                leave.names.map(\.bytes) == Self.names([request.name] + request.names, request.election)
+                && (leave.token, leave.beginsDelay, leave.endsLease) == (
+                    request.token, request.beginDelay, request.revokeLease
+                )
+            return (
+                isAsked && (output == nil || response.leaseRevoked == (output != .hold(.released))),
+                (request.transaction, response.transaction)
+            )
         case .hold(.release(let queue, let token)):
             let (request, response): (PlaceRequest, PlaceResponse) = (try decode(call.message), try decode(message))
             return (
@@ -134,6 +167,10 @@ extension CallCheck {
         }
     }
 
+    static func names(_ locks: [String], _ election: [UInt8]) -> [[UInt8]] {
+        (locks.map { Array($0.utf8) } + [election]).filter { !$0.isEmpty }
+    }
+
     // MARK: Reads
 
     func checkRegistryRead(_ message: [UInt8], at revision: Int64, _ history: CommittedHistory) throws {
@@ -144,9 +181,20 @@ extension CallCheck {
             let (request, response): (DescribeLockRequest, DescribeLockResponse) = (
                 try decode(call.message), try decode(message)
             )
-            guard let queue = FencedLockQueue(Array(request.name.utf8)) else { return }
-            let isListed = response.places.map(\.token) == keys.list(queue.range, at: revision).map(\.created.number)
-            let isHeld = response.places.first?.held != false || response.delayedMilliseconds > 0
+            let name = request.election.isEmpty ? Array(request.name.utf8) : request.election
+            let named = keys.list(EtcdLockQueue(name).range, at: revision).filter {
+                $0.key == EtcdLockQueue(name).key(of: $0.lease)
+            }
+            let own = FencedLockQueue(Array(request.name.utf8)).map { keys.list($0.range, at: revision) } ?? named
+            let (tokens, countMax) = (response.places.map(\.token), request.limit == 0 ? .max : Int(request.limit))
+            // The model of the log says which keys of etcd's clients are in a lock's queue.
+            let expected = (own + named.filter { tokens.contains($0.created.number) && !own.contains($0) }).map(
+                \.created.number)
+            let isListed = tokens == Array(expected.sorted().prefix(countMax))
+            let isHeld =
+                response.places.first.map { $0.held || window.hasBroken(LeaseID($0.lease)) } != false
+                || response.delayedMilliseconds + response.recoveryMilliseconds > 0
+                || history.mayBeBehindOthers(name, at: revision)
             try require(
                 isListed && isHeld && response.places.allSatisfy { !$0.held || history.hasReachedFront($0.token) }, .k8,
                 "returns \(brief(response))")
@@ -285,5 +333,14 @@ extension ClaimStep {
         return isSame && name.namespace == Array(change.namespace.utf8)
             && (!isOwned || owner == Array(change.owner.utf8))
             && (!isOwned || change.action == .claim || token == change.token)
+    }
+}
+
+extension CommittedHistory {
+    /// Whether something other than a key of etcd's form may be first in the queue of these keys, or such a key in that of the lock.
+    func mayBeBehindOthers(_ name: [UInt8], at revision: Int64) -> Bool {
+        let candidates = keys.list(.prefix(SystemKeyspace.prefix + "candidate/".utf8 + name), at: revision)
+        return keys.list(EtcdLockQueue(name).range, at: revision).contains { $0.value.isEmpty }
+            || candidates.contains { keys[EtcdLockQueue(name).key(of: $0.lease), at: revision]?.created != $0.created }
     }
 }

@@ -123,8 +123,10 @@ final class CallCheck: CallObservation {
         guard let execution = history.requests[requestID, of: call.user ?? ""] else {
             return try require(window.isOpenEnded, .k4, "has succeeded, and the log does not have request \(requestID)")
         }
+        // A request that has waited has the revision at which it held.
         try require(
-            execution.outcome.revision.number == revision, .k6,
+            execution.outcome.revision.number == revision
+                || (call.method == .locksTake && execution.outcome.revision.number < revision), .k6,
             "has revision \(revision), and its entry \(execution.outcome.revision.number)")
         guard execution.moment > history.firstMoment else { return }
         // The first write with a named ID may be from another call.
@@ -169,7 +171,8 @@ final class CallCheck: CallObservation {
     private func checkKeepAlive(_ response: LeaseKeepAliveResponse, _ history: CommittedHistory) throws {
         let lease = LeaseID(try (decode(call.message) as LeaseKeepAliveRequest).id)
         guard response.ttl > 0 else {
-            return try require(window.lacks(lease), .k9, "does not find lease \(lease.rawValue)")
+            return try require(
+                window.lacks(lease) || window.hasBroken(lease), .k9, "does not find lease \(lease.rawValue)")
         }
         let isRenewed = window.moments.dropFirst().contains { moment in
             guard case .renewLeases(let renewed) = history.moments[moment].command else { return false }

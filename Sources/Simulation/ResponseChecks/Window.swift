@@ -46,6 +46,10 @@ package struct Window: @unchecked Sendable {
 
     package func lacks(_ lease: LeaseID) -> Bool { moments.contains { history?.lease(lease, at: $0) == nil } }
 
+    package func hasBroken(_ lease: LeaseID) -> Bool {
+        moments.contains { history?.moments[$0].brokenLeases.contains(lease) == true }
+    }
+
     /// What an operation on keys may have returned: at each moment, if its changes are those that followed. Responses have no headers.
     ///
     /// - Parameters:
@@ -76,7 +80,7 @@ package struct Window: @unchecked Sendable {
 extension Command {
     fileprivate var isAboutLeases: Bool {
         switch self {
-        case .grantLease, .revokeLease, .expireLeases: true
+        case .grantLease, .revokeLease, .breakLease, .expireLeases, .registry(.hold, _): true
         default: false
         }
     }

@@ -3,7 +3,7 @@
 
     extension Mutation {
         var row: Row {
-            guard let row = coreRow ?? wholeRow ?? clientRow else { preconditionFailure("\(id) has no row") }
+            guard let row = coreRow ?? wholeRow ?? clientRow ?? lockRow else { preconditionFailure("\(id) has no row") }
             return row
         }
 
@@ -161,10 +161,6 @@
                 Row(
                     "a write with the token of a queue item is applied after another worker has taken the item",
                     whole: "queue", seeds: 40)
-            case .electionReadsNestedElections:
-                Row(
-                    "an election counts the candidates of elections whose names continue its name", whole: "removal",
-                    seeds: 40)
             case .searchEndsAtTakenItems:
                 Row("a worker finds no item behind a page of taken ones", whole: "queue", seeds: 40)
             case .largeItemCannotFail:
@@ -359,8 +355,6 @@
                     whole: "registry-calls", seeds: 100)
             case .keepsNoMinimumTime:
                 Row("a lock is free before its minimum time has passed", whole: "registry-calls", seeds: 100)
-            case .leaderIgnoresLockDelay:
-                Row("a leader does not wait for the lock delay of the one before", whole: "program", seeds: 100)
             case .successorInheritsNothing:
                 Row("the successor of a member does not get its partitions", whole: "program", seeds: 100)
             case .rejectedWatchEndsMember:

@@ -22,9 +22,7 @@ import Testing
 
     /// Whether no other entry of the queue comes before this one.
     private func holds(_ place: EtcdLockEntry, _ log: Log, of queue: EtcdLockQueue? = nil) throws -> Bool {
-        let queue = queue ?? self.queue
-        return try place.exists(in: log.state.view)
-            && log.state.range(queue.oldest).keyValues.first?.created == place.created
+        log.state.locks.standing(of: place.created.number, in: .election(queue ?? self.queue)) == .holds
     }
 
     @Test("keys are where etcd's clients look for them")
@@ -42,7 +40,7 @@ import Testing
         for lease in 1...4 as ClosedRange<Int64> {
             _ = try log.grant(lease)
             let standing = try enter(&log, lease)
-            #expect(standing.isNew && standing.isHolder == (lease == 1))
+            #expect(try standing.isNew && holds(standing.place, log) == (lease == 1))
             places.append(standing.place)
         }
         var token = Revision.zero
@@ -68,7 +66,7 @@ import Testing
         let revision = log.state.revision
         let repeated = [try enter(&log, 1), try enter(&log, 2)]
         #expect(repeated.map(\.place) == [first.place, second.place] && repeated.map(\.isNew) == [false, false])
-        #expect(repeated.map(\.isHolder) == [true, false])
+        #expect(try repeated.map { try holds($0.place, log) } == [true, false])
         #expect(log.state.revision == revision)
     }
 
@@ -86,24 +84,20 @@ import Testing
         // The same lease joins again: at the end of the queue, with a higher token.
         _ = try log.grant(1)
         let back = try enter(&log, 1)
-        #expect(back.isNew && !back.isHolder && back.place.created > second.place.created)
+        #expect(try back.isNew && !holds(back.place, log) && back.place.created > second.place.created)
     }
 
-    @Test("a plain key under the prefix counts like any other, however it is written or deleted")
+    @Test("a plain key under the prefix is in no queue")
     func plainKeys() throws {
         var log = Log()
         try log.add(.put(PutOperation(key: Array("a/by hand".utf8), value: [])))
         _ = try log.grant(1)
         let standing = try enter(&log, 1)
-        #expect(!standing.isHolder)
-        // Writing the key again does not change its position; deleting it does.
-        try log.add(.put(PutOperation(key: Array("a/by hand".utf8), value: [1])))
-        #expect(try !holds(standing.place, log))
-        try log.add(.deleteRange(DeleteRangeOperation(KeyRange(key: Array("a/by hand".utf8)))))
         #expect(try holds(standing.place, log))
         // Locks with similar names are independent.
         let other = EtcdLockQueue(Array("a!".utf8))
-        #expect(try enter(&log, 1, of: other).isHolder)
+        let place = try enter(&log, 1, of: other).place
+        #expect(try holds(place, log, of: other))
     }
 
     @Test("leaving the queue does not delete a key that another client has written since")
@@ -136,7 +130,7 @@ import Testing
         _ = try log.grant(1)
         let standing = try enter(&log, 1, .leadership(value: [1]))
         func value() -> [UInt8]? { log.state.view.get(standing.place.key)?.value }
-        #expect(standing.isHolder && value() == [1])
+        #expect(try holds(standing.place, log) && value() == [1])
         let revision = log.state.revision
         #expect(try enter(&log, 1, .leadership(value: [1])).place == standing.place && log.state.revision == revision)
         #expect(try enter(&log, 1, .leadership(value: [2])).place == standing.place)

@@ -33,7 +33,7 @@ import Testing
     private func holders(_ log: Log) -> [Int64] {
         let time = log.seconds * 1_000_000_000
         return queue.places(in: log.state.view).map(\.token).filter {
-            queue.standing(of: $0, behind: log.state.inheritedLocks, in: log.state.view, at: time) == .holds
+            log.state.locks(at: time).standing(of: $0, in: .lock(queue)) == .holds
         }
     }
 

@@ -32,7 +32,7 @@ import Testing
         }
 
         func holders(at second: UInt64) -> [Int64] {
-            queue.holders(behind: log.state.inheritedLocks, in: log.state.view, at: second * 1_000_000_000)
+            log.state.locks(at: second * 1_000_000_000).holders(of: .lock(queue))
         }
     }
 

@@ -10,51 +10,56 @@ import Testing
     private func moment(_ nanoseconds: UInt64) -> Instant { Instant(nanoseconds: nanoseconds) }
     private func stamp(_ nanoseconds: UInt64) -> ClusterTime { ClusterTime(nanoseconds: nanoseconds) }
 
-    @Test("a follower's estimate runs slower than the leader's clock may")
+    private let second: UInt64 = 1_000_000_000
+
+    private func leader(from value: UInt64 = 0, isIdle: Bool = false) -> ClusterClock {
+        var clock = ClusterClock(from: stamp(0), of: Term(1), step: 0)
+        clock.lead(Term(2), lastStamp: stamp(value), at: moment(0))
+        clock.bound(applied: value, isIdle: isIdle, at: moment(0))
+        return clock
+    }
+
+    @Test("only the stamps of a leader advance the time of a follower")
     func following() {
-        var clock = ClusterClock(startingAt: moment(1_000), from: stamp(50), of: Term(1), step: 0)
-        #expect(clock.reading(at: moment(1_000)) == stamp(50))
-        #expect(clock.reading(at: moment(3_000)) == stamp(50 + 1_980))
-        clock.observe(stamp(9_000), in: Term(1), at: moment(4_000))
-        #expect(clock.reading(at: moment(5_000)) == stamp(9_990))
-    }
-
-    @Test("a follower goes back to the time of a leader that was suspended, but not to its older messages")
-    func suspendedLeader() {
-        var clock = ClusterClock(startingAt: moment(0), from: stamp(0), of: Term(1), step: 0)
-        clock.observe(stamp(9_000), in: Term(1), at: moment(4_000))
-        clock.observe(stamp(9_100), in: Term(1), at: moment(5_000))
-        #expect(clock.reading(at: moment(5_000)) == stamp(9_100))
-        clock.observe(stamp(9_050), in: Term(1), at: moment(6_000))
-        #expect(clock.reading(at: moment(6_000)) == stamp(9_100 + 990))
-    }
-
-    @Test("the time of an election counts, and that of an outage does not")
-    func outage() {
-        var clock = ClusterClock(startingAt: moment(0), from: stamp(50), of: Term(1), step: 0, silenceMax: 2_000)
-        #expect(clock.reading(at: moment(2_000)) == stamp(50 + 1_980))
-        clock.lead(Term(2), lastStamp: stamp(40), at: moment(9_000))
-        #expect(clock.reading(at: moment(19_000)) == stamp(10_050))
+        var clock = ClusterClock(from: stamp(50), of: Term(1), step: 0)
+        #expect(clock.reading(at: moment(3_000)) == stamp(50))
+        clock.observe(stamp(9_100), in: Term(1))
+        clock.observe(stamp(9_050), in: Term(1))
+        #expect(clock.reading(at: moment(6_000)) == stamp(9_100))
     }
 
     @Test("a higher term overwrites, even downwards; a lower one is ignored")
     func terms() {
-        var clock = ClusterClock(startingAt: moment(0), from: stamp(9_000), of: Term(2), step: 0)
-        clock.observe(stamp(100), in: Term(3), at: moment(0))
-        #expect(clock.reading(at: moment(0)) == stamp(100))
-        clock.observe(stamp(50_000), in: Term(2), at: moment(0))
+        var clock = ClusterClock(from: stamp(9_000), of: Term(2), step: 0)
+        clock.observe(stamp(100), in: Term(3))
+        clock.observe(stamp(50_000), in: Term(2))
         #expect(clock.reading(at: moment(0)) == stamp(100))
     }
 
-    @Test("a new leader begins at the larger of its log's last stamp and its estimate, and then counts in full")
+    @Test("a new leader goes on from the last stamp that it knows, however long ago that was")
     func leading() {
-        var clock = ClusterClock(startingAt: moment(0), from: stamp(100), of: Term(1), step: 0)
-        clock.lead(Term(2), lastStamp: stamp(700), at: moment(0))
-        #expect(clock.reading(at: moment(1_000)) == stamp(1_700))
-        clock.observe(stamp(90_000), in: Term(2), at: moment(1_000))
-        #expect(clock.reading(at: moment(1_000)) == stamp(1_700))
-        clock.follow(at: moment(1_000))
-        #expect(clock.reading(at: moment(2_000)) == stamp(1_700 + 990))
+        var clock = ClusterClock(from: stamp(100), of: Term(1), step: 0)
+        clock.lead(Term(2), lastStamp: stamp(700), at: moment(60 * second))
+        clock.bound(applied: 700, isIdle: false, at: moment(60 * second))
+        clock.observe(stamp(90_000), in: Term(2))
+        clock.follow(at: moment(60 * second + 1_000))
+        #expect(clock.reading(at: moment(61 * second)) == stamp(1_700))
+    }
+
+    @Test("a leader's time stays within a second of the log, and what it loses is not made up")
+    func frozen() {
+        var clock = leader()
+        #expect(clock.reading(at: moment(19 * second)) == stamp(second))
+        clock.bound(applied: second, isIdle: false, at: moment(19 * second))
+        #expect(clock.reading(at: moment(19 * second + 7)) == stamp(second + 7))
+    }
+
+    @Test("time runs without entries while nothing has a deadline")
+    func idle() {
+        var clock = leader(isIdle: true)
+        clock.bound(applied: 0, isIdle: false, at: moment(60 * second))
+        #expect(
+            [60, 61, 90].map { clock.reading(at: moment($0 * second)) } == [60, 61, 61].map { stamp($0 * second) })
     }
 
     @Test(
@@ -65,22 +70,22 @@ import Testing
         let offsets = (0..<3).map { _ in UInt64.random(in: 0...1 << 40, using: &random) }
         var passed: UInt64 = 0
         func reading(of member: Int) -> Instant { moment((offsets[member] + passed) / step * step) }
-        var clocks = (0..<3).map {
-            ClusterClock(startingAt: reading(of: $0), from: stamp(0), of: Term(0), step: step)
-        }
-        var last = stamp(0)
+        var clocks = (0..<3).map { _ in ClusterClock(from: stamp(0), of: Term(0), step: step) }
+        var (last, led) = (stamp(0), UInt64(0))
         for term in 1...1_000 as ClosedRange<UInt64> {
             let leader = Int.random(in: 0..<3, using: &random)
             clocks[leader].lead(Term(term), lastStamp: last, at: reading(of: leader))
-            passed += UInt64.random(in: 0...20_000_000, using: &random)
+            clocks[leader].bound(applied: last.nanoseconds, isIdle: false, at: reading(of: leader))
+            let time = UInt64.random(in: 0...20_000_000, using: &random)
+            (passed, led) = (passed + time, led + time)
             last = clocks[leader].reading(at: reading(of: leader))
-            #expect(last.nanoseconds <= passed)
+            #expect(last.nanoseconds <= led)
             for other in 0..<3 where other != leader {
-                clocks[other].observe(last, in: Term(term), at: reading(of: other))
+                clocks[other].observe(last, in: Term(term))
             }
             passed += UInt64.random(in: 0...20_000_000, using: &random)
         }
-        #expect(last.nanoseconds + 1_000 * 2 * step + passed / 100 >= passed)
+        #expect(last.nanoseconds + 1_000 * 2 * step >= led)
     }
 
     @Test("only the leader of the term sets a member's cluster time")

@@ -124,7 +124,8 @@ struct JSONServingTests {
             let rejected = try web.respond()
             #expect(rejected.status == 413 && rejected.fields["access-control-allow-origin"] == "http://example.test")
             #expect(
-                rejected.fields["access-control-expose-headers"] == "holdfast-outcome, holdfast-class, holdfast-attempt"
+                rejected.fields["access-control-expose-headers"]
+                    == "holdfast-outcome, holdfast-class, holdfast-attempt, holdfast-fence"
             )
         }
     }

@@ -89,6 +89,11 @@ enum CommandSeeds {
         } ?? .stamp,
         FencedLockQueue(text("jobs")).map { .registry(.hold(.keep($0, token: 3, milliseconds: 500)), nil) } ?? .stamp,
         FencedLockQueue(text("jobs")).map { .registry(.hold(.release($0, token: 3)), nil) } ?? .stamp,
+        FencedLockQueue(text("jobs")).map { .registry(.hold(.take(LockTake([.lock($0)], lease: lease))), nil) }
+            ?? .stamp,
+        .put(PutOperation(key: EtcdLockQueue(text("jobs")).key(of: lease), value: [], lease: lease)),
+        .registry(.hold(.leave(LockLeave([.election(EtcdLockQueue(text("jobs")))], token: 5))), nil),
+        .breakLease(lease), .registry(.deadline(.finishRecovery), nil),
         .conditional(
             Conditions(fences: [Fence(.lease(lease), token: 1)]), .put(PutOperation(key: key, value: text("fenced")))),
     ]

@@ -33,7 +33,7 @@ extension Outcome {
     /// Whether anything was changed that a client can see.
     package var hasEffect: Bool {
         switch result {
-        case .success(.grantLease), .success(.revokeLease), .success(.compact): replay == .none
+        case .success(.grantLease), .success(.revokeLease), .success(.breakLease), .success(.compact): replay == .none
         case .success, .failure: !changes.isEmpty
         }
     }

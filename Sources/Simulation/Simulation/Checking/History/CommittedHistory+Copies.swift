@@ -28,6 +28,18 @@ extension CommittedHistory {
             difference(ofRules: $0, from: moments(at: revision).lowerBound)
         }
             ?? difference(ofQuotas: other.quotas.versions[0]) ?? repeatedAuthRevision(in: other)
+            ?? (keepsLeases ? nil : missingRecovery(in: other, after: revision))
+    }
+
+    /// L13: a history in which leases have ended waits for their holders.
+    private func missingRecovery(in other: CommittedHistory, after revision: Int64) -> String? {
+        let start = other.moments[other.firstMoment]
+        guard start.featureLevel >= Feature.oneLock.level,
+            keys.everything(at: revision).contains(where: { $0.lease != .none })
+        else { return nil }
+        let end = other.keys[Recovery.key, at: other.keys.first].map { Recovery.end(in: $0.value) } ?? 0
+        // The first leader may have needed a moment.
+        return end > start.time + 8_000_000_000 ? nil : "does not wait for former holders"
     }
 
     /// A JSON web token says only the revision of users at its login.
@@ -55,14 +67,17 @@ extension CommittedHistory {
     }
 
     /// Keys that a new history changes: what follows from the end of leases, and what counts in cluster time.
-    private static let rewritten = ["lock-delay/", "unique/b/", "unique/d/", "partition", "topic-floor", "topic-clock"]
-        .map { SystemKeyspace.prefix + $0.utf8 }
+    private static let rewritten = [
+        "lock-delay/", "unique/b/", "unique/d/", "partition", "topic-floor", "topic-clock", "recovery", "stand-in/",
+    ]
+    .map { SystemKeyspace.prefix + $0.utf8 }
 
     /// The part of a key that every recovery keeps.
     private static func lasting(_ keyValue: KeyValue) -> KeyValue? {
         if let claim = Claim(keyValue), claim.record.expires != 0 {
             return KeyValue(key: keyValue.key, value: claim.record.owner, created: claim.record.token)
         }
+        guard StandIn(key: keyValue.key) == nil else { return nil }
         let isSettings =
             keyValue.key.starts(with: PartitionGroup.prefix) && keyValue.key.suffix(9).elementsEqual("/settings".utf8)
         return isSettings || !rewritten.contains { keyValue.key.starts(with: $0) } ? keyValue : nil

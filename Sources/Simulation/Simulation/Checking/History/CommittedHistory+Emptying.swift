@@ -23,6 +23,7 @@ extension CommittedHistory {
             ((try? state.range(RangeQuery(.prefix(prefix), keysOnly: true)))?.keyValues ?? []).map(\.key)
         }
         for lease in state.leases.byDeadline.map(\.0) { run(.revokeLease(lease)) }
+        run(.registry(.deadline(.finishRecovery), nil))
         run(.deleteRange(DeleteRangeOperation(.all)))
         for topic in Topic.all(after: [], atMost: .max, in: state.view) { run(.registry(.topic(.delete(topic)), nil)) }
         let (namespaces, groups) = (ClaimName.namespaceKey([]), SystemKeyspace.prefix + "partition/".utf8)

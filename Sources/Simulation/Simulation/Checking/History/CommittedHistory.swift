@@ -1,5 +1,5 @@
 package import Coordination
-internal import MVCC
+package import MVCC
 package import Raft
 
 /// The model of one cluster in a whole run: what each committed entry has done, checked as soon as any member commits it.
@@ -7,7 +7,7 @@ package import Raft
 /// The product's state machine gives the result of an entry, and plain models say whether it is right. A *moment* is the state after a command.
 package final class CommittedHistory {
     package struct Moment {
-        package let revision: Int64
+        package fileprivate(set) var revision: Int64
         /// Reads below these fail: of users' keys, and of those of registries.
         package let compacted: (users: Int64, registries: Int64)
         /// Cluster time in nanoseconds.
@@ -19,6 +19,7 @@ package final class CommittedHistory {
         /// Its request ID and fencing tokens.
         package let conditions: Conditions
         package let outcome: Outcome?
+        package let brokenLeases: Set<LeaseID>
     }
 
     /// A grant of a lease.
@@ -45,6 +46,7 @@ package final class CommittedHistory {
     private var leases: LeaseModel
     /// For a lease that was due at an entry: its term, its time, and the number of entries since.
     private var overdue: [LeaseID: (term: UInt64, since: UInt64, entries: Int)] = [:]
+    private var lateDeadline: (term: UInt64, end: UInt64, since: UInt64, entries: Int)?
     private let electionNanoseconds: UInt64
     let violate: (Invariant, String) -> Void
 
@@ -101,7 +103,7 @@ package final class CommittedHistory {
                 compacted: (view.compacted.number, view.changesFloor(ofKeysLike: SystemKeyspace.prefix).number),
                 time: state.time, featureLevel: state.featureLevel,
                 hasNoSpace: state.alarms.isRaised(.noSpace), command: parts?.command,
-                conditions: parts?.conditions ?? Conditions(), outcome: outcome))
+                conditions: parts?.conditions ?? Conditions(), outcome: outcome, brokenLeases: registries.locks.broken))
     }
 
     // MARK: Entries
@@ -118,15 +120,14 @@ package final class CommittedHistory {
             report(.e3, "is a client's write at feature level \(state.featureLevel)")
         }
         if replacesKeys(parts.command, state) { return load(state) }
-        defer { addMoment(state, after: parts, outcome) }
-        guard !state.isMigrating else { return }
+        guard !state.isMigrating else { return addMoment(state, after: parts, outcome) }
+        let before = now
+        recordStandIns(through: outcome.revision.number - (outcome.changes.isEmpty ? 0 : 1), entry, state)
+        leases.broken = registries.locks.broken
         report(.r1, checkPermission(nested, outcome, entry.index, state))
         report(.k6, requests.record(parts, outcome, at: moments.count))
         registries.record(nested, index: entry.index, outcome, state.view) { [keys] in keys.list($0, at: keys.last) }
         if !outcome.changes.isEmpty { report(.k2, keys.record(outcome.changes)) }
-        if state.revision.number != keys.last {
-            report(.k2, "makes revision \(state.revision.number) the next after \(keys.last)")
-        }
         if outcome.result == .failure(.noSpace), !moments[now].hasNoSpace {
             report(.k9, "has no space without an alarm")
         }
@@ -136,10 +137,48 @@ package final class CommittedHistory {
         }
         report(.k7, checkCompaction(parts.command, outcome, state))
         report(.l2, checkOverdue(at: state.time, in: entry.term))
+        report(.l9, checkDeadlines(state, in: entry.term))
+        addMoment(state, after: parts, outcome)
+        moments[now].revision = keys.last
+        recordStandIns(through: state.revision.number, entry, state)
+        if state.revision.number != moments[before].revision || state.time != moments[before].time || outcome.hasEffect
+        {
+            registries.finish(state, index: entry.index)
+        }
         report(.s20, checkIndexes(after: outcome.changes, state))
         for finding in [leases.finding, registries.finding] {
             if let finding { violate(finding.invariant, finding.text) }
         }
+    }
+
+    /// K2: only stand-ins have revisions beside that of a command. Each is a moment of its own.
+    private func recordStandIns(through revision: Int64, _ entry: CommittedEntry, _ state: CoordinationState) {
+        while keys.last < revision, registries.finding == nil {
+            var unlimited = Int.max
+            let changes = [KeyRange.all, .prefix(SystemKeyspace.prefix)].flatMap {
+                state.view.changes(at: Revision(keys.last + 1), in: $0, withPrevious: true, budget: &unlimited)
+            }
+            registries.record(beside: changes, index: entry.index)
+            if let finding = keys.record(changes) { violate(.k2, "entry \(entry.index) \(finding)") }
+            addMoment(state)
+            moments[now].revision = keys.last
+        }
+    }
+
+    /// L9: the leader ends a delay and a recovery soon after their time. It may have been slow, so there must be many entries since.
+    private func checkDeadlines(_ state: CoordinationState, in term: UInt64) -> String? {
+        let delays = state.view.list(.prefix(FencedLockQueue.delays)).compactMap { FencedLockQueue(delayKey: $0.key) }
+        let first =
+            (delays.map { $0.delays(in: state.view).end } + [registries.locks.recoveryEnd ?? .max]).min() ?? .max
+        guard first <= state.time, state.allows(.deadlines), !state.alarms.isCorrupt(Alarm.everyone),
+            let known = lateDeadline, known.term == term, known.end == first
+        else {
+            lateDeadline = (term, first, state.time, 0)
+            return nil
+        }
+        lateDeadline?.entries += 1
+        return known.entries > 20 && state.time - known.since > 4_000_000_000
+            ? "comes long after the end of a delay" : nil
     }
 
     private func replacesKeys(_ command: Command, _ state: CoordinationState) -> Bool {
@@ -206,7 +245,10 @@ package final class CommittedHistory {
         var extended: [LeaseID] = []
         switch (command, outcome.result) {
         case (.grantLease(let id, _), .success): begin(id)
-        case (.revokeLease(let id), .success): end(id)
+        case (.revokeLease(let id), .success), (.breakLease(let id), .success(.revokeLease)): end(id)
+        case (.registry(.hold(.take(let take)), _), _) where lease(take.lease, at: now) == nil: begin(take.lease)
+        case (.registry(.hold(.leave), _), _):
+            if case .hold(.releasedWithLease(let id)) = outcome.registryOutput { end(id) }
         case (_, .success(.expireLeases(let ended))): ended.forEach(end)
         case (.renewLeases(let ids), _): extended = ids
         case (.deferLeases(let deferral), _): extended = deferral.leases.map(\.grant.lease)

@@ -24,6 +24,10 @@ struct PartitionChecker {
         guard let group else {
             return last.members.allSatisfy(\.isAway) ? nil : (.a3, "deletes a group that has members")
         }
+        guard view.get(Recovery.key) == nil else {
+            return group.partitions.allSatisfy { $0.owner == .zero }
+                ? nil : (.l13, "assigns a partition during a recovery")
+        }
         return checkOwners(last, group, action) ?? checkRecalls(last, group) ?? checkSuccessors(last, group)
             ?? checkAway(last, group, action) ?? checkPlacement(last, group) ?? checkReplacement(last, group)
     }
@@ -36,10 +40,13 @@ struct PartitionChecker {
         return nil
     }
 
-    /// Whether the partition has an owner in this epoch.
-    func isOwned(_ partition: Int, of group: [UInt8], in epoch: Int64) -> Bool {
-        guard let place = groups[group]?.partitions.dropFirst(partition).first else { return false }
-        return place.owner != .zero && place.epoch.number == epoch
+    /// Nil unless the partition has an owner in this epoch.
+    func keyOfOwner(_ partition: Int, of group: [UInt8], in epoch: Int64) -> [UInt8]? {
+        guard let place = groups[group]?.partitions.dropFirst(partition).first, place.owner != .zero,
+            place.epoch.number == epoch
+        else { return nil }
+        return PartitionGroup.prefix + group + "/member/".utf8
+            + withUnsafeBytes(of: place.owner.number.bigEndian, Array.init)
     }
 
     /// A5: a group that is paused recalls nothing more, and none recalls more than its limit at once.

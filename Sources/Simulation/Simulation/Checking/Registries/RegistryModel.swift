@@ -21,11 +21,11 @@ struct RegistryModel {
     /// Replaces all registries by those of a state.
     mutating func load(_ state: CoordinationState) {
         (locks, claims, partitions, topics) = (
-            LockModel(state.view, movedFromEtcdAt: state.history.inheritsLocksThrough), ClaimModel(state),
+            LockModel(state), ClaimModel(state),
             PartitionChecker(state.view), TopicModel(state.view)
         )
         leases = Dictionary(uniqueKeysWithValues: state.leases.byDeadline.map { ($0.id, $0.lease.generation) })
-        (grants, time, locks.epoch) = (state.leases.grants, state.time, state.history.epoch)
+        (grants, time) = (state.leases.grants, state.time)
     }
 
     /// Records the stamp of any entry, including those without a command.
@@ -38,15 +38,47 @@ struct RegistryModel {
         _ command: Command, index: UInt64, _ outcome: Outcome, _ view: StoreView,
         before: (KeyRange) -> [KeyValue] = { _ in [] }
     ) {
-        defer { locks.dropInherited(changedBy: outcome) }
-        guard finding == nil, let found = check(CommandParts(command), outcome, view, before) else { return }
+        let parts = CommandParts(command)
+        if finding == nil, let found = check(parts, outcome, view, before) ?? checkRecovery(outcome) {
+            finding = (found.invariant, "entry \(index) \(found.text)")
+        }
+        if case .raiseFeatureLevel(let level) = parts.command, level >= Feature.oneLock.level { locks.isOneLock = true }
+        if case .put = parts.command {
+            locks.follow(outcome.changes, ofTransaction: false)
+        } else {
+            locks.follow(outcome.changes, ofTransaction: true)
+        }
+    }
+
+    /// Follows a revision that an entry has made beside that of its command.
+    mutating func record(beside changes: [Change], index: UInt64) {
+        guard !locks.follow(standIns: changes), finding == nil else { return }
+        finding = (.k2, "entry \(index) makes a second revision, with \(changes.map(\.current.text))")
+    }
+
+    /// Call this when all revisions of a command are recorded.
+    mutating func finish(_ state: CoordinationState, index: UInt64) {
+        locks.noteFronts()
+        guard finding == nil, let found = locks.compare(state) else { return }
         finding = (found.invariant, "entry \(index) \(found.text)")
     }
+
+    /// L13: a worker takes no item while former ones may be working.
+    private func checkRecovery(_ outcome: Outcome) -> Finding? {
+        guard locks.recoveryEnd != nil else { return nil }
+        let isTaken = outcome.changes.contains {
+            $0.kind == .put && $0.previous == nil && $0.current.lease != .none && Self.isMarkOfItem($0.current.key)
+        }
+        return isTaken ? (.l13, "gives an item to a worker during a recovery") : nil
+    }
+
+    private static func isMarkOfItem(_ key: [UInt8]) -> Bool { key.firstRange(of: ".taken/".utf8) != nil }
 
     private mutating func check(
         _ parts: CommandParts, _ outcome: Outcome, _ view: StoreView, _ before: (KeyRange) -> [KeyValue]
     ) -> Finding? {
         guard outcome.isFinal, !outcome.isDecidedByID else { return nil }
+        if outcome.rejection?.code == .busy, locks.recoveryEnd != nil { return nil }
         // L5: a write with fencing tokens is applied if and only if they are valid. A registry has tokens of its own.
         let (fences, isRejected) = (parts.conditions.fences, outcome.rejection?.code == .staleToken)
         if let stale = fences.first(where: { !isGranted($0, before) }) {
@@ -75,7 +107,19 @@ struct RegistryModel {
             if outcome.rejection?.code != .exists {
                 return (.b5, "does not reject a repeated commit with a transaction")
             }
+        case (.registry(.hold(let command), let transaction), _):
+            return check(command, outcome, hasTransaction: transaction != nil, in: context)
         case (.registry(let command, _), _): return check(command, outcome, in: context)
+        case (.breakLease(let lease), .success(.breakLease)): locks.broken.insert(lease)
+        case (.breakLease(let lease), .success(.revokeLease)):
+            let hasWork = outcome.changes.contains {
+                $0.kind == .delete && $0.current.key.firstRange(of: "/member/".utf8) != nil
+                    && KeyVersions.isOfRegistry($0.current.key)
+            }
+            guard !hasWork, !locks.hasEntries(of: lease) else {
+                return (.l12, "ends a lease whose holder may be working")
+            }
+            return end([lease], context)
         case (.timeOfDay(let timeOfDay), _): locks.epoch = timeOfDay.epoch
         case (.grantLease(let lease, _), .success(.grantLease)):
             grants += 1
@@ -92,15 +136,45 @@ struct RegistryModel {
     {
         let view = context.view
         switch command {
-        case .hold(let command):
-            return locks.record(command, outcome, leases: context.leases, at: time) ?? locks.compare(view, at: time)
+        case .hold: return nil
+        case .deadline(let command): return check(command, outcome, view)
         case .fence(let advance): return locks.record(advance, outcome)
-        case .topic(let command): return topics.record(command, outcome, by: context.user, view).map { (.b5, $0) }
+        case .topic(let command):
+            return topics.record(command, outcome, by: context.user, view, at: time).map { (.b5, $0) }
         case .partitions(let command): return partitions.look(at: command.group, after: command.action, view)
         case .unique(let command):
             if case .submit(_, let topic) = command { topics.read(topic, view) }
             return claims.record(command, outcome, context)
         }
+    }
+
+    private mutating func check(
+        _ command: FencedLockCommand, _ outcome: Outcome, hasTransaction: Bool, in context: ClaimModel.Context
+    ) -> Finding? {
+        if let finding = locks.record(
+            command, outcome, hasTransaction: hasTransaction, leases: context.leases, at: time)
+        {
+            return finding
+        }
+        if case .take(let take) = command, outcome.registryOutput != nil, leases[take.lease] == nil {
+            grants += 1
+            leases[take.lease] = grants
+        }
+        if case .hold(.releasedWithLease(let lease)) = outcome.registryOutput { return end([lease], context) }
+        return locks.compare(context.view, at: time)
+    }
+
+    /// Nothing ends before it is due.
+    private mutating func check(_ command: DeadlineCommand, _ outcome: Outcome, _ view: StoreView) -> Finding? {
+        if let end = locks.recoveryEnd, view.get(Recovery.key) == nil {
+            guard command == .finishRecovery || end <= time else { return (.l13, "ends a recovery before its time") }
+            locks.recoveryEnd = nil
+            return partitions.lookAtAll(view)
+        }
+        if case .due(let deadline) = command, deadline.kind == .messages, let topic = Topic(deadline.name) {
+            return topics.trim(topic, view, at: time).map { (.b5, $0) }
+        }
+        return locks.compare(view, at: time)
     }
 
     private mutating func end(_ ended: [LeaseID], _ context: ClaimModel.Context) -> Finding? {
@@ -110,12 +184,19 @@ struct RegistryModel {
     }
 
     private func isGranted(_ fence: Fence, _ before: (KeyRange) -> [KeyValue]) -> Bool {
+        func isBroken(_ key: [UInt8]) -> Bool {
+            before(KeyRange(key: key)).contains { locks.broken.contains($0.lease) }
+        }
         switch fence.resource {
-        case .hold(let queue): return locks.holds(fence.token, of: queue, at: time)
-        case .claim(let name): return claims.isOwned(name, by: fence.token, at: time)
-        case .partition(let group, let partition): return partitions.isOwned(partition, of: group, in: fence.token)
-        case .lease(let lease): return leases[lease] == UInt64(clamping: fence.token)
-        case .item(let mark): return before(KeyRange(key: mark)).first?.modified.number == fence.token
+        case .hold(let queue): return locks.holds(fence.token, in: .lock(queue), at: time)
+        case .claim(let name): return claims.isOwned(name, by: fence.token, at: time) && !isBroken(name.claimKey)
+        case .partition(let group, let partition):
+            return partitions.keyOfOwner(partition, of: group, in: fence.token).map { !isBroken($0) } ?? false
+        case .lease(let lease): return leases[lease] == UInt64(clamping: fence.token) && !locks.broken.contains(lease)
+        case .item(let mark):
+            return before(KeyRange(key: mark)).first?.modified.number == fence.token && !isBroken(mark)
+        case .queue(let name) where locks.isOneLock:
+            return locks.holds(fence.token, in: .election(EtcdLockQueue(name)), at: time)
         case .queue(let name):
             let slash = UInt8(ascii: "/")
             let own = before(.prefix(name + [slash])).filter { !$0.key.dropFirst(name.count + 1).contains(slash) }

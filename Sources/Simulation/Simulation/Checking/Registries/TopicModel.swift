@@ -36,6 +36,8 @@ struct TopicModel {
     private var topics: [Topic: State] = [:]
     /// No offset below this is used by a new topic.
     private var deletedEnd: Int64 = 1
+    /// The time by which messages age.
+    private var milliseconds: UInt64 = 0
 
     init() {}
 
@@ -44,7 +46,12 @@ struct TopicModel {
     mutating func read(_ topic: Topic, _ view: StoreView) { topics[topic] = State(topic, in: view) }
 
     /// Returns what is wrong. `view` is the store after the entry.
-    mutating func record(_ command: TopicCommand, _ outcome: Outcome, by user: UserName, _ view: StoreView) -> String? {
+    mutating func record(
+        _ command: TopicCommand, _ outcome: Outcome, by user: UserName, _ view: StoreView, at time: UInt64
+    )
+        -> String?
+    {
+        setClock(view, at: time)
         let topic =
             switch command {
             case .configure(let topic, _), .update(let topic, _), .publish(let topic, _), .delete(let topic): topic
@@ -87,6 +94,21 @@ struct TopicModel {
         return result == expected ? compare(topic, view) : "has the result \(result), and the model \(expected)"
     }
 
+    /// For an entry that deletes old messages.
+    mutating func trim(_ topic: Topic, _ view: StoreView, at time: UInt64) -> String? {
+        setClock(view, at: time)
+        guard !topic.isReserved, var state = topics[topic] else { return nil }
+        if let finding = dropDeleted(of: topic, &state, view) { return finding }
+        topics[topic] = state
+        return compare(topic, view)
+    }
+
+    /// A takeover sets the clock of messages back.
+    private mutating func setClock(_ view: StoreView, at time: UInt64) {
+        let behind = view.list(registry: "topic-clock").first?.value.reduce(0) { $0 << 8 | UInt64($1) } ?? 0
+        milliseconds = (time - min(time, behind)) / 1_000_000
+    }
+
     private mutating func configure(_ topic: Topic, _ retention: TopicRetention, _ view: StoreView) -> String? {
         let isNew = topics[topic] == nil
         if isNew { read(topic, view) }
@@ -96,7 +118,7 @@ struct TopicModel {
             return "creates topic \(topic.text) with offsets, messages or consumers of a deleted one"
         }
         (state.retention, state.tolerated) = (retention, state.messages.count)
-        if let finding = Self.dropDeleted(of: topic, &state, view) { return finding }
+        if let finding = dropDeleted(of: topic, &state, view) { return finding }
         topics[topic] = state
         return nil
     }
@@ -131,7 +153,7 @@ struct TopicModel {
             state.next += 1
         }
         let retention = state.retention
-        if let finding = Self.dropDeleted(of: topic, &state, view) { return finding }
+        if let finding = dropDeleted(of: topic, &state, view) { return finding }
         state.tolerated = max(state.tolerated, payloads.count)
         topics[topic] = state
         let most =
@@ -141,12 +163,12 @@ struct TopicModel {
             ? "keeps \(state.messages.count) messages with \(retention)" : nil
     }
 
-    private static func dropDeleted(of topic: Topic, _ state: inout State, _ view: StoreView) -> String? {
+    private func dropDeleted(of topic: Topic, _ state: inout State, _ view: StoreView) -> String? {
         let retention = state.retention
         while let oldest = state.messages.first, view.get(topic.key(of: oldest.offset)) == nil {
             let (bytes, age) = (
                 state.messages.reduce(0) { $0 + $1.bytes },
-                (state.messages.last?.milliseconds ?? 0) - oldest.milliseconds
+                milliseconds - min(milliseconds, oldest.milliseconds)
             )
             let limits = [
                 (UInt64(state.messages.count), retention.messages), (bytes, retention.bytes),

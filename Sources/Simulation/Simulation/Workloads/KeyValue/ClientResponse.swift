@@ -44,7 +44,8 @@ struct ClientResponse: Hashable {
         case .success(.rejected): succeeded = false
         case .success(.operation), .success(.registry), .success(.compact), .success(.publish),
             .success(.raiseFeatureLevel), .success(.grantLease),
-            .success(.revokeLease), .success(.renewLeases), .success(.expireLeases), .success(.deferLeases),
+            .success(.revokeLease), .success(.breakLease), .success(.renewLeases), .success(.expireLeases),
+            .success(.deferLeases),
             .success(.stamp), .success(.alarm), .success(.checkpoint), .success(.compareStates),
             .success(.auth), .success(.denied), .success(.migration), .success(.policy):
             break

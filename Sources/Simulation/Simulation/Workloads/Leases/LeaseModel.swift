@@ -43,6 +43,9 @@ struct LeaseModel {
     /// The first violation.
     private(set) var finding: Finding?
 
+    /// They cannot be renewed.
+    var broken: Set<LeaseID> = []
+
     private var held: [LeaseID: Held] = [:]
     private var leaseOfKey: [[UInt8]: LeaseID] = [:]
     private var grants: UInt64 = 0
@@ -87,9 +90,15 @@ struct LeaseModel {
         case .renewLeases(let ids): renewed(ids, at: index, term, outcome)
         case .expireLeases(let expiry): expired(expiry, at: index, term, outcome)
         case .deferLeases(let deferral): deferred(deferral, at: index, term)
+        case .breakLease(let id) where outcome.result != .success(.breakLease): revoked(id, at: index, outcome)
+        case .registry(.hold(.take(let take)), _) where outcome.registryOutput != nil && held[take.lease] == nil:
+            if let timeToLive = take.timeToLive { grant(take.lease, timeToLive, at: index) }
         default: break
         }
         follow(outcome.changes, at: index)
+        if case .hold(.releasedWithLease(let id)) = outcome.registryOutput, held.removeValue(forKey: id)?.keys != [] {
+            find(.l3, "entry \(index) ends lease \(id.rawValue) with a release, and leaves its keys")
+        }
     }
 
     private mutating func find(_ invariant: Invariant, _ text: String) {
@@ -109,6 +118,10 @@ struct LeaseModel {
             return find(
                 .l2, "entry \(index) does not grant lease \(id.rawValue), which does not live: \(outcome.result)")
         }
+        grant(id, timeToLive, at: index)
+    }
+
+    private mutating func grant(_ id: LeaseID, _ timeToLive: TimeToLive, at index: UInt64) {
         grants += 1
         held[id] = Held(
             generation: grants, grantedAt: index, milliseconds: timeToLive.milliseconds,
@@ -124,6 +137,10 @@ struct LeaseModel {
         for (id, result) in zip(ids, results) {
             if let batch, held[id] == nil, let end = lastEnd[id], ends[end].term == term {
                 missed.append(Missed(batch: batch, end: end))
+            }
+            if broken.contains(id) {
+                if result != nil { find(.l12, "entry \(index) renews lease \(id.rawValue), which is broken") }
+                continue
             }
             guard (result != nil) == (held[id] != nil) else {
                 find(

@@ -59,7 +59,7 @@ struct PermissionModel {
             check(Self.requirements(of: command, attached), of: principal, index, outcome)
         // Members propose these.
         case .expireLeases, .registry(.partitions, nil), .registry(.unique(.convert), nil),
-            .registry(.unique(.resume), nil):
+            .registry(.unique(.resume), nil), .registry(.deadline(.due), nil):
             break
         // The leader makes a revision with this one key, so that it can compact the revision before.
         case .policy(.reclaim(.registryHistory)) where outcome.changes.map(\.current.key) == [Reclaim.revisionKey]:
@@ -169,7 +169,8 @@ struct PermissionModel {
     /// The permissions that a command needs; nil if only root may execute it.
     private static func requirements(of command: Command, _ attached: (LeaseID) -> [[UInt8]]) -> [RequiredAccess]? {
         func of(_ lease: LeaseID) -> [RequiredAccess] {
-            attached(lease).map { RequiredAccess(SystemKeyspace.contains($0) ? registries : KeyRange(key: $0), .write) }
+            attached(lease).filter { !$0.starts(with: SystemKeyspace.prefix + "candidate/".utf8) }
+                .map { RequiredAccess(SystemKeyspace.contains($0) ? registries : KeyRange(key: $0), .write) }
         }
         func of(_ operation: MVCC.Operation) -> [RequiredAccess] {
             switch operation {
@@ -196,14 +197,23 @@ struct PermissionModel {
             requirements(of: command, attached).map { $0 + conditions.fences.flatMap { of($0) } }
         // Every user may request a client ID, and a lease.
         case .operation, .grantLease: []
-        case .revokeLease(let lease): of(lease)
+        case .revokeLease(let lease), .breakLease(let lease): of(lease)
         case .put(let put): of(.put(put))
         case .deleteRange(let deletion): of(.deleteRange(deletion))
         case .transaction(let transaction): of(.transaction(transaction))
+        case .registry(.deadline, _): nil
+        case .registry(.hold(let command), let transaction) where election(of: command) != nil:
+            (election(of: command).map { [RequiredAccess($0, .readWrite)] } ?? [])
+                + (transaction.map { of(.transaction($0)) } ?? [])
         case .registry(_, let transaction):
             [RequiredAccess(registries, .readWrite)] + (transaction.map { of(.transaction($0)) } ?? [])
         default: nil
         }
+    }
+
+    /// The keys of the election that a command is about.
+    private static func election(of command: FencedLockCommand) -> KeyRange? {
+        if case .election(let queue) = command.names.first { .prefix(queue.name + "/".utf8) } else { nil }
     }
 
     private func isRoot(_ user: UserName) -> Bool { users[user]?.contains(.root) == true }

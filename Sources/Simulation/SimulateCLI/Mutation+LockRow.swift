@@ -1,0 +1,31 @@
+#if Mutations
+    internal import Mutations
+
+    extension Mutation {
+        /// The rows for what the state machine decides about who holds what.
+        var lockRow: Row? {
+            switch self {
+            case .etcdKeyOvertakesHolder:
+                Row("a key of etcd's clients gets no stand-in for the earlier entries", whole: "mixed-locks", seeds: 40)
+            case .lockIgnoresEtcdKeys:
+                Row("a lock does not wait for the keys of etcd's clients", whole: "mixed-locks", seeds: 40)
+            case .standInEndsBeforeDelay: Row("etcd's clients do not wait for a delay", whole: "mixed-locks", seeds: 40)
+            case .brokenLeaseRenews: Row("a broken lease is renewed", whole: "mixed-locks", seeds: 40)
+            case .brokenTokenStaysValid: Row("the tokens of a broken lease stay valid", whole: "mixed-locks", seeds: 40)
+            case .breakEndsLeaseAtOnce:
+                Row("a break lets the next holder begin beside the former one", whole: "mixed-locks", seeds: 40)
+            case .releaseSkipsDelay:
+                Row("a release that asks for the delay begins none", whole: "mixed-locks", seeds: 40)
+            case .recoveryGrantsAtOnce:
+                Row("a restored cluster grants locks at once", whole: "mixed-locks,backup", seeds: 40)
+            case .electionSkipsDelay:
+                Row("a candidate leads during the delay of the former leader", whole: "mixed-locks", seeds: 40)
+            case .deadlockStaysUnseen: Row("a deadlock is not reported", whole: "mixed-locks", seeds: 40)
+            case .deletedStandInBreaksNothing:
+                Row("the deletion of a stand-in leaves its entries valid", whole: "mixed-locks", seeds: 40)
+            case .deadlineIsNotIndexed: Row("the leader does not end a delay", whole: "mixed-locks", seeds: 40)
+            default: nil
+            }
+        }
+    }
+#endif
