@@ -20,7 +20,11 @@ import TimeTestKit
         let clock = SessionClock(time)
         clock.begin(sentAt: time.now, timeToLive: .seconds(6_000))
         #expect(clock.isAlive)
-        if isStopped { clock.stop() } else { time.advance(by: .seconds(6_000)) }
+        if isStopped {
+            clock.stop(HoldfastError(.sessionExpired, .notApplied, ""))
+        } else {
+            time.advance(by: .seconds(6_000))
+        }
         #expect(!clock.isAlive)
         clock.renewed(sentAt: time.now, timeToLive: .seconds(6_000))
         #expect(!clock.isAlive)

@@ -110,13 +110,15 @@ import TimeTestKit
         }
     }
 
-    @Test func `an invalid key among candidates is an error, not a permanent leader`() async throws {
+    @Test func `an ordinary key below an election is no candidate`() async throws {
         try await withTestServer { client in
             try await client.put("office/papers", "")
-            let error = await #expect(throws: HoldfastError.self) {
-                try await client.withLeadership(of: "office", announcing: "ann") { _ in }
+            try await client.put("office/desk", "", lease: client.grantLease(timeToLive: .seconds(600)).id)
+            #expect(try await client.leader(of: "office") == nil)
+            let leader = try await client.withLeadership(of: "office", announcing: "ann") { _ in
+                try await client.leader(of: "office")
             }
-            #expect(error?.code == .failedPrecondition && error?.outcome == .notApplied)
+            #expect(leader?.value == "ann")
         }
     }
 

@@ -107,7 +107,7 @@ struct TakenEntry: ServiceEntry {
         guard request.ttlMilliseconds > 0 else {
             var again = request
             again.waitMilliseconds = 0
-            return await session.settle(request.place().subjects, after: error, of: .locksTake, again) {
+            return await session.settle(request.place().subjects, after: error, of: .locksTake, again, stored: stored) {
                 response throws(HoldfastError) in
                 try await session.writeInCleanup(.locksRelease, Self(request, response, session).place)
             }
@@ -118,11 +118,19 @@ struct TakenEntry: ServiceEntry {
         switch outcome {
         case .notApplied: break
         case .response(let message):
-            let entry = (try? TakeResponse(decoding: message)).map { Self(request, $0, session) }
+            let entry = stored(message).map { Self(request, $0, session) }
             await session.close(with: entry?.release(beginsDelay: false), responds: true)
         case .unknown: await session.close(responds: true)
         case nil: await session.close()
         }
+    }
+
+    /// The cluster stores the result of a Take as that of an Acquire.
+    @Sendable private static func stored(_ result: [UInt8]) -> TakeResponse? {
+        guard let acquired = try? AcquireResponse(decoding: result) else { return nil }
+        var response = TakeResponse()
+        response.token = acquired.token
+        return response
     }
 
     func wait(within time: Duration?) async throws {

@@ -169,8 +169,11 @@ extension Session {
     }
 
     /// Like `settle(_:after:undo:)`, for a write that can be undone only with its response. If the cluster no longer has that, a second request returns it.
+    ///
+    /// - Parameter stored: decodes the result that the cluster has stored.
     func settle<Request, Response>(
         _ subjects: [String], after error: HoldfastError, of method: Method<Request, Response>, _ request: Request,
+        stored: @escaping @Sendable ([UInt8]) -> Response? = { try? Response(decoding: $0) },
         undo: @escaping @Sendable (Response) async throws(HoldfastError) -> Void
     ) async {
         guard error.outcome == .unknown, clock.isAlive else { return }
@@ -179,7 +182,7 @@ extension Session {
             let id = last.withLock { $0 }
             switch try await outcome(of: id) {
             case .response(let message):
-                if let response = try? Response(decoding: message) { return try await undo(response) }
+                if let response = stored(message) { return try await undo(response) }
             case .notApplied: if id == first { return }
             case .unknown: break
             }

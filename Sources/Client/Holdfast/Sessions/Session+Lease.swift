@@ -178,6 +178,11 @@ extension Session {
                 } catch {
                     if error.code != .staleToken { unreleased += release.subjects }
                     if error.kind == .unavailable { throw error }
+                    for subject in release.subjects where error.code != .staleToken {
+                        client.configuration.log(
+                            .warning, "a release has failed, so the lease is revoked",
+                            ["of": subject, "reason": error.message])
+                    }
                 }
             }
             try await revoke(within: time)

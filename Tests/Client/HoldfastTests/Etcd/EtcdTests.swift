@@ -19,6 +19,15 @@ struct EtcdTests {
         }
     }
 
+    @Test func `several locks, writes with the release and elections work without Take`() async throws {
+        try await EtcdServer.run { client in
+            try await HoldTests.checkWrites(client.withPrefix("app/"))
+            try await client.put("office/papers", "")
+            #expect(try await client.leader(of: "office") == nil)
+            #expect(try await client.grantLease(timeToLive: .seconds(60)).token == nil)
+        }
+    }
+
     @Test func `calls that are made together are sent alone`() async throws {
         try await EtcdServer.run(BatchTests.checkOwnResults)
     }
