@@ -69,8 +69,6 @@
                 Row(
                     "a holder whose session is lost releases its lock, which ends the delay",
                     whole: "hold-calls,aimed-faults", seeds: 100)
-            case .locksInGivenOrder:
-                Row("`withLocks` takes the locks in the order in which they are passed", whole: "hold-calls", seeds: 40)
             case .candidateWinsAtResume:
                 Row("a candidate wins when its watch resumes", whole: "election,aimed-faults", seeds: 100)
             case .releaseIsNotRepeated:
@@ -121,6 +119,18 @@
                 Row(
                     "`migrate` opens etcd again although the new cluster may be open", whole: "migrate-steps",
                     seeds: 100)
+            case .waiterLosesPlaceInOutage:
+                Row(
+                    "a waiter with a lease of its own leaves the queue in an outage", whole: "election,outage",
+                    seeds: 40)
+            case .resumedMemberKeepsEpochs:
+                Row("a member works with its old epochs after an outage", whole: "group-calls,outage", seeds: 100)
+            case .releaseDropsWrites: Row("a release lacks the writes of its holder", whole: "hold-calls", seeds: 40)
+            case .maxHoldNeverEnds: Row("work goes on beyond `maxHold`", whole: "hold-calls", seeds: 100)
+            case .lockGrantsLeaseSeparately:
+                Row("a lock with a lease of its own takes four requests", whole: "hold-calls", seeds: 40)
+            case .releaseForgetsDelay:
+                Row("a release after a loss does not begin the lock delay", whole: "hold-calls", seeds: 100)
             default: nil
             }
         }

@@ -49,10 +49,26 @@ package final class ElectionWorkload: Workload {
         try await worker.keep("a campaign") { [holders] in
             while true {
                 // As `campaign`, which does not show its session.
-                try await worker.client.withRenewedSessions(timeToLive: worker.timeToLive) { session in
-                    try await session.withLeadership(of: "election", announcing: Value(worker.name)) { leadership in
-                        let steps = worker.host.isStopping ? .max : worker.draw(below: 8)
-                        try await holders.hold("election", leadership.token, in: session, steps: steps, worker)
+                try await worker.client.repeatingAfterLoss {
+                    let wanted = Acquisition(.election("election", announcing: Value(worker.name)))
+                    var isWaiting = false
+                    do {
+                        try await worker.client.hold(
+                            wanted, timeToLive: worker.timeToLive, afterEntry: { isWaiting = true }
+                        ) { hold in
+                            isWaiting = false
+                            let steps = worker.host.isStopping ? .max : worker.draw(below: 8)
+                            try await holders.hold("election", hold.tokens[0], in: hold.session, steps: steps, worker)
+                        }
+                    } catch let error as HoldfastError {
+                        // Below feature level 7 a candidate has an ordinary session.
+                        if isWaiting, error.cause == .unconfirmedLease, error.outcome == .unknown,
+                            worker.host.hasNewestLevel
+                        {
+                            worker.host.violate(
+                                .goesOn, "\(worker.name) has left the queue because of an outage: \(error)")
+                        }
+                        throw error
                     }
                 }
             }

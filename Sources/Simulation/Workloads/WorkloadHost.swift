@@ -35,6 +35,8 @@ package protocol WorkloadSite: Sendable {
     var restrictedUser: HoldfastClient.Configuration.User? { get }
     /// Nil unless `chaos` runs one workload alone.
     var stress: Stress? { get }
+    /// Whether the cluster has the newest feature level from the start.
+    var hasNewestLevel: Bool { get }
 
     /// Whether the promises of such a workload hold now. If not, it runs for the other checks of the site.
     func keepsPromises(of type: any Workload.Type) -> Bool
@@ -57,6 +59,7 @@ extension WorkloadSite {
     package var lastClearOfTokens: Duration? { nil }
     package var restrictedUser: HoldfastClient.Configuration.User? { nil }
     package var stress: Stress? { nil }
+    package var hasNewestLevel: Bool { false }
 
     package func keepsPromises(of type: any Workload.Type) -> Bool { true }
 }

@@ -47,19 +47,43 @@ extension CommittedHistory {
         candidates(in: name, at: revision).first.map { Leader(value: Value($0.value), token: $0.created.number) }
     }
 
-    func hasLeader(_ leader: Leader?, of name: String, in revisions: ClosedRange<Int64>) -> Bool {
-        self.leader(of: name, at: revisions.upperBound) == leader
-            || states(of: name.utf8, in: revisions).contains { self.leader(of: name, at: $0) == leader }
+    func isRecovering(at revision: Int64) -> Bool { keys[Recovery.key, at: revision] != nil }
+
+    /// Whether the oldest candidate has to wait at this moment, because former holders may still be working.
+    func isDelayed(election name: String, at moment: Int) -> Bool {
+        let revision = moments[moment].revision
+        // A leader with a delay keeps its place, although its key is deleted, until it resigns.
+        let prefix = SystemKeyspace.prefix + Array("candidate/\(name)".utf8)
+        let oldest = leader(of: name, at: revision)?.token ?? .max
+        let isBehindDeleted = keys.list(.prefix(prefix + [0]), at: revision).contains { $0.created.number < oldest }
+        return isBehindDeleted || isRecovering(at: revision)
+            || !isFree(lock: HoldRequest.lock(ofElection: name), at: moment)
     }
 
-    /// The request that made the entry with this token.
-    func acquisition(of token: Int64) -> FencedLockRequest? {
-        guard case .registry(.hold(.acquire(let request)), _)? = moment(making: token)?.command else { return nil }
-        return request
+    /// Whether a read may report this leader. Below feature level 7 it reports the oldest candidate also during a delay.
+    func hasLeader(_ leader: Leader?, of name: String, in window: Range<Int>) -> Bool {
+        var oldest: (revision: Int64, leader: Leader?)?
+        return window.reversed().contains { moment in
+            let revision = moments[moment].revision
+            if oldest?.revision != revision { oldest = (revision, self.leader(of: name, at: revision)) }
+            guard oldest?.leader == leader else { return leader == nil && isDelayed(election: name, at: moment) }
+            let hasDelay = isRecovering(at: revision) || isDelayed(lock: HoldRequest.lock(ofElection: name), at: moment)
+            return leader == nil || !hasDelay || moments[moment].featureLevel < 7
+        }
+    }
+
+    /// The request that made the entry with this token in the queue of a lock.
+    func acquisition(of token: Int64, in name: String) -> FencedLockRequest? {
+        guard case .registry(.hold(let command), _)? = moment(making: token)?.command else { return nil }
+        return command.requests.first { $0.queue.name == Array(name.utf8) }
     }
 
     /// Whether a fenced lock has neither entries nor a delay.
     func isFree(lock name: String, at moment: Int) -> Bool {
+        !isDelayed(lock: name, at: moment) && entries(ofLock: name, at: moments[moment].revision).isEmpty
+    }
+
+    private func isDelayed(lock name: String, at moment: Int) -> Bool {
         let state = moments[moment]
         // The value begins with the latest end of all delays.
         let delays = keys[FencedLockQueue.delays + Array(name.utf8), at: state.revision]
@@ -67,7 +91,21 @@ extension CommittedHistory {
         // A time that a holder has asked for also ends by the time of day.
         let isRedated = moments[...moment].reversed().prefix { $0.revision >= delays?.modified.number ?? .max }
             .contains { if case .timeOfDay? = $0.command { true } else { false } }
-        return (end <= state.time || isRedated) && entries(ofLock: name, at: state.revision).isEmpty
+        return end > state.time && !isRedated
+    }
+}
+
+extension FencedLockCommand {
+    /// What it asks of each lock whose queue it enters.
+    var requests: [FencedLockRequest] {
+        if case .acquire(let request) = self { return [request] }
+        guard case .take(let take) = self else { return [] }
+        return take.names.compactMap { name in
+            guard case .lock(let queue) = name else { return nil }
+            return FencedLockRequest(
+                queue, take.mode, lease: take.lease, mayWait: take.mayWait, delayMilliseconds: take.delayMilliseconds,
+                label: take.label)
+        }
     }
 }
 

@@ -1,5 +1,7 @@
 internal import Coordination
+internal import EtcdAPI
 internal import Holdfast
+internal import HoldfastAPI
 internal import MVCC
 internal import ResponseChecks
 internal import Simulation
@@ -28,6 +30,12 @@ extension HoldCall {
                 }
                 return result.error == nil && run.timeLeft == .zero && request.ownSession == nil
                     ? "succeeds without its session" : nil
+            }
+            // The cluster has not confirmed the write with the release.
+            if run.written != nil, run.result.error == nil, let error, request.call != .campaign {
+                if error.kind == .lost ? mayBeLost(run.held, history) : observed.isExcused(error, since: start) {
+                    return nil
+                }
             }
             let isFinished =
                 run.result.error == nil && !run.wasCancelled && run.timeLeft > .milliseconds(500)
@@ -77,8 +85,8 @@ extension HoldCall {
 
     private func wasRejected(as code: RegistryError.Code) -> Bool {
         start.window.applied.contains { command, outcome in
-            guard case .registry(.hold(.acquire(let asked)), _) = command else { return false }
-            return isAsked(asked) && outcome.rejection?.code == code
+            guard case .registry(.hold(let asked), _) = command else { return false }
+            return asked.requests.contains(where: isAsked) && outcome.rejection?.code == code
         }
     }
 
@@ -91,8 +99,8 @@ extension HoldCall {
             }
         }
         return start.window.lockCommands.contains { command, result in
-            guard case .acquire(let asked) = command, case .placed(_, false, _)? = result else { return false }
-            return isAsked(asked)
+            guard case .placed(_, false, _)? = result else { return false }
+            return command.requests.contains(where: isAsked)
         }
     }
 
@@ -111,26 +119,87 @@ extension HoldCall {
 
     /// The next holder waits for the delay exactly if a loss has cut the work short.
     func findingAboutDelay(_ history: CommittedHistory) -> String? {
-        guard request.isFenced, let run = lastRun.value else { return nil }
+        guard let run = lastRun.value else { return nil }
         let commands = start.window.lockCommands.map(\.command)
         for held in run.held {
-            guard let queue = FencedLockQueue(Array(held.name.utf8)) else { continue }
-            let token = held.token.number
-            let kept: [Duration] = commands.compactMap {
-                if case .keep(queue, token, let time) = $0 { .milliseconds(time) } else { nil }
+            let (token, name) = (held.token.number, Array(held.name.utf8))
+            var (kept, isReleased, isReleasedWithoutDelay) = ([Duration](), false, false)
+            for command in commands {
+                switch command {
+                case .keep(let queue, token, let time) where queue.name == name: kept.append(.milliseconds(time))
+                case .release(let queue, token) where queue.name == name:
+                    (isReleased, isReleasedWithoutDelay) = (true, true)
+                case .leave(let leave) where leave.token == token:
+                    isReleased = true
+                    if leave.beginsDelay { kept.append(lockDelay) } else { isReleasedWithoutDelay = true }
+                default: break
+                }
             }
             if kept.contains(where: { $0 != lockDelay }) || !kept.isEmpty && !mayBeLost(run.held, history) {
                 return "keeps \(held.token) for \(kept)"
             }
-            guard lockDelay > .zero, request.ownSession == nil, program.workload.evictions.value[token] == nil else {
-                continue
+            guard lockDelay > .zero, program.workload.evictions.value[token] == nil else { continue }
+            if isReleasedWithoutDelay, run.timeLeft == .zero, request.ownSession == nil {
+                return "releases \(held.token) without its delay, after the loss of its session"
             }
-            let isReleased = commands.contains(.release(queue, token: token))
-            if isReleased, run.timeLeft == .zero { return "releases \(held.token) after the loss of its session" }
             if isReleased, run.wasLost, run.result.error != nil, kept.isEmpty, history.has(session.lease) {
                 return "releases \(held.token) without its delay, after a loss around it"
             }
         }
         return nil
+    }
+
+    /// The write of a body is applied if the call succeeds, never if it says otherwise, and in the entry that releases.
+    func findingAboutWrite(_ result: Result<Int?, any Error>, _ history: CommittedHistory) -> String? {
+        guard let run = lastRun.value, let written = run.written, let token = run.held.first?.token.number else {
+            return nil
+        }
+        let puts = history.changes(of: Array(Self.resultKey.utf8), in: start.window.revisions)
+            .filter { $0.current.value == written.bytes }
+        guard let put = puts.first else { return result.error == nil ? "has succeeded without its write" : nil }
+        guard puts.count == 1, run.result.error == nil else {
+            return "has written \(puts.count) times after \(run.result)"
+        }
+        guard take(of: token, history) != nil else { return nil }
+        if let error = result.holdfastError, error.outcome == .notApplied, request.call != .campaign,
+            error.kind != .lost
+        {
+            return "has written, and fails with \(error)"
+        }
+        guard
+            case .registry(.hold(.leave(let leave)), _)? = history.moment(making: put.current.modified.number)?.command,
+            leave.token == token
+        else { return "has written apart from its release" }
+        return nil
+    }
+
+    /// Without a disturbance a call is two requests and two log entries: Take and Release.
+    /// A wait that outlasts the Take adds only reads, and so does work that lasts long enough to be watched.
+    func findingAboutBudget(_ result: Result<Int?, any Error>, _ reports: [CallReport], _ history: CommittedHistory)
+        -> String?
+    {
+        guard let run = lastRun.value, isResult(of: run, result), !run.wasCancelled, !Task.isCancelled,
+            request.call != .keyLock, observed.isUndisturbed(since: start), !mayBeLost([], history),
+            !mayBeLost(run.held, history), let entry = run.held.first?.entry,
+            history.moments[start.window.moments.lowerBound].featureLevel >= 7
+        else { return nil }
+        let (token, isOwn) = (entry.created.number, request.ownSession != nil)
+        let timeToLive = request.ownSession?.timeToLive ?? session.timeToLive
+        // The member's clock may be fast too.
+        let hasWaited = run.waited >= min(request.limit ?? .seconds(1), .seconds(1), timeToLive / 4) * 0.9
+        var reads: [AnyMethod] = elapsed - run.waited > .milliseconds(90) ? [.kvRange] : []
+        if hasWaited || !conflicts.isEmpty { reads += [.locksWait, .locksDescribe] }
+        let calls = reports.map(\.method).filter { path in !reads.contains { $0.path == path } }
+        guard calls == [AnyMethod.locksTake.path, AnyMethod.locksRelease.path] else { return "has called \(calls)" }
+        let entries = start.window.moments.dropFirst().map { history.moments[$0] }.filter { moment in
+            switch moment.command {
+            case .grantLease(entry.lease, _)?, .revokeLease(entry.lease)?: isOwn
+            case .registry(.hold(.take(let take)), _)?:
+                take.lease == entry.lease && (isOwn || moment.revision == token)
+            case .registry(.hold(.leave(let leave)), _)?: leave.token == token
+            default: false
+            }
+        }
+        return entries.count == 2 ? nil : "has made the entries \(entries.compactMap(\.command))"
     }
 }

@@ -17,10 +17,16 @@ final class HoldCall: Sendable {
         /// Of the program's session.
         let timeLeft: Duration
         let pauses: Int
+        /// From the start of the call to that of the body.
+        let waited: Duration
+        /// What it has registered for the release, under ``HoldCall/resultKey``.
+        let written: Value?
     }
 
     /// What the requests before and after a wait may add to its limit.
     private static let latenessMax = Duration.seconds(1)
+
+    static let resultKey = "holds/result"
 
     let request: HoldRequest
     let outer: [Held]
@@ -40,12 +46,21 @@ final class HoldCall: Sendable {
 
     func run() async {
         observed.host.log("begins \(request)")
-        let result = await attempt { try await request.perform(by: program) { try await self.body($0, $1) } }
+        let reports = Guarded<[CallReport]>([])
+        let result = await ObservedClient.$reports.withValue(reports) {
+            await attempt {
+                try await request.perform(by: program) { grants, leadership, write in
+                    try await ObservedClient.$reports.withValue(nil) { try await self.body(grants, leadership, write) }
+                }
+            }
+        }
         observed.host.log("has ended \(request.call) of \(request.names) with \(result)")
         check(.response) { finding(about: result, $0) }
         check(.goesOn) { _ in lastRun.value == nil ? lateness : nil }
         check(.leftBehind) { findingAboutLeftovers($0) }
         check(.delay) { findingAboutDelay($0) }
+        check(.fencing) { findingAboutWrite(result, $0) }
+        check(.response) { findingAboutBudget(result, reports.value, $0) }
     }
 
     private func check(_ promise: Promise, _ finding: (CommittedHistory) -> String?) {
@@ -54,13 +69,23 @@ final class HoldCall: Sendable {
 
     // MARK: The body
 
-    private func body(_ grants: [(name: String, token: FencingToken)], _ leadership: Leadership?) async throws -> Int {
-        let (worker, held) = (program.worker, grants.map(held))
+    private func body(
+        _ grants: [(name: String, token: FencingToken)], _ leadership: Leadership?,
+        _ writeOnRelease: HoldRequest.WriteOnRelease
+    ) async throws -> Int {
+        let (worker, held, waited) = (program.worker, grants.map(held), elapsed)
         check(.oneHolder) { findingAboutStart(of: held, $0) }
         check(.goesOn) { _ in lateness }
         let number = 1 + worker.draw(below: 1_000_000)
+        let written = worker.happens(oneIn: 3) ? Value("\(worker.name)-\(number)") : nil
+        if let written { writeOnRelease(Key(observed.relative(Self.resultKey)), written) }
         var result = await attempt {
             try await program.work(holding: outer + held, leadership)
+            if let limit = request.maxHold, worker.happens(oneIn: 2) {
+                try await observed.waitOut(.leaseEnds, for: limit + Self.latenessMax, since: program.start) { _ in
+                    "the body of \(request) is not cancelled"
+                }
+            }
             let codes: [HoldfastError.Code] = request.call == .campaign ? [.conflict] : [.taken, .timedOut]
             if worker.happens(oneIn: 5) { throw HoldfastError.ofBody(number, worker.pick(codes)) }
             return number
@@ -76,7 +101,7 @@ final class HoldCall: Sendable {
         }
         let run = Run(
             held: held, result: result, wasCancelled: Task.isCancelled, wasLost: Holding.current?.isLost == true,
-            timeLeft: session.remaining, pauses: worker.host.pausesOfCaller)
+            timeLeft: session.remaining, pauses: worker.host.pausesOfCaller, waited: waited, written: written)
         lastRun.change { $0 = run }
         return try result.get()
     }
@@ -112,7 +137,7 @@ final class HoldCall: Sendable {
             timeToLive == request.ownSession?.timeToLive ?? session.timeToLive
         else { return "has the entry \(entry.text), with a TTL of \(timeToLive, default: "none")" }
         if request.isFenced {
-            guard let asked = history.acquisition(of: token), isAsked(asked) else {
+            guard let asked = history.acquisition(of: token, in: held.name), isAsked(asked) else {
                 return "has asked for another entry"
             }
             return history.hasReachedFront(token) ? nil : "runs with \(held.token), which has never held the lock"
@@ -124,21 +149,33 @@ final class HoldCall: Sendable {
         return request.isElection ? findingAboutDelay(ofLeader: entry, of: held.name, since: won, history) : nil
     }
 
-    /// A leader waits for the delay of the one before. With a delay of its own it holds the lock of the election.
+    /// A leader waits for the delay of the one before. Its own is in its request, or below feature level 7 in the lock of the election.
     private func findingAboutDelay(
         ofLeader entry: MVCC.KeyValue, of election: String, since won: Int64, _ history: CommittedHistory
     ) -> String? {
         let lock = HoldRequest.lock(ofElection: election)
-        guard lockDelay > .zero else {
+        let take = take(of: entry.created.number, history)
+        guard take == nil, lockDelay > .zero else {
+            if let take, Duration.milliseconds(take.delayMilliseconds) != lockDelay {
+                return "has asked for another delay"
+            }
             let moments = history.moments(at: won).lowerBound...history.now
-            return moments.contains { history.isFree(lock: lock, at: $0) } ? nil : "leads during a delay"
+            let hasWaited = moments.contains {
+                take == nil ? history.isFree(lock: lock, at: $0) : !history.isDelayed(election: election, at: $0)
+            }
+            return hasWaited ? nil : "leads during a delay"
         }
         let isHeld = start.window.lockCommands.contains { command, result in
-            guard case .acquire(let asked) = command, case .placed(let token, _, _)? = result else { return false }
+            guard let asked = command.requests.first, case .placed(let token, _, _)? = result else { return false }
             return asked.queue.name == Array(lock.utf8) && asked.lease == entry.lease
                 && Duration.milliseconds(asked.delayMilliseconds) == lockDelay && history.hasReachedFront(token)
         }
         return isHeld ? nil : "leads without the lock that has its delay"
+    }
+
+    /// Nil if the entry was made by the calls of older clusters.
+    func take(of token: Int64, _ history: CommittedHistory) -> LockTake? {
+        if case .registry(.hold(.take(let take)), _)? = history.moment(making: token)?.command { take } else { nil }
     }
 
     /// Whether this call may have sent the request.
@@ -181,7 +218,9 @@ final class HoldCall: Sendable {
             held.isEmpty
             ? evictions.contains { $0.key > first && request.names.contains($0.value) }
             : held.contains { evictions[$0.token.number] != nil }
-        return isEvicted || mayBeLostOutside(history)
+        // The clock of this machine may be two percent fast, and tick every four milliseconds.
+        let isOverdue = request.maxHold.map { !held.isEmpty && elapsed >= $0 * 0.97 - .milliseconds(4) } == true
+        return isEvicted || isOverdue || mayBeLostOutside(history)
             || request.ownSession != nil && !observed.isUndisturbed(since: start)
     }
 }

@@ -8,6 +8,8 @@ internal import Workloads
 struct HoldRequest: Sendable, CustomStringConvertible {
     enum Call { case lock, lockWithTimeout, tryLock, locks, keyLock, leadership, campaign }
 
+    typealias WriteOnRelease = @Sendable (Key, Value) -> Void
+
     static let prefix = "holds/"
     static let elections = ["holds/vote", "holds/vote/sub"]
     static let keyLock = "holds/mutex"
@@ -26,6 +28,7 @@ struct HoldRequest: Sendable, CustomStringConvertible {
     let label: String
     /// Nil for a call in the program's session.
     private(set) var ownSession: (timeToLive: Duration, lockDelay: Duration)?
+    private(set) var maxHold: Duration?
 
     /// Inside other calls it draws a later resource, or the last one again.
     init(inside outer: [Held], _ worker: Worker) {
@@ -51,6 +54,7 @@ struct HoldRequest: Sendable, CustomStringConvertible {
         }
         if call == .campaign || call != .tryLock && call != .keyLock && worker.happens(oneIn: 4) {
             ownSession = (worker.pick([.seconds(3), .milliseconds(2_500)]), worker.pick([.zero, .milliseconds(700)]))
+            if worker.happens(oneIn: 3) { maxHold = worker.pick([.milliseconds(50), .milliseconds(600)]) }
         }
     }
 
@@ -68,7 +72,7 @@ struct HoldRequest: Sendable, CustomStringConvertible {
     }
 
     var description: String {
-        "\(call) of \(names) as \"\(label)\", \(mode), limit \(limit, default: "none"), own session \(ownSession, default: "none")"
+        "\(call) of \(names) as \"\(label)\", \(mode), limit \(limit, default: "none"), own session \(ownSession, default: "none"), at most \(maxHold, default: "any time")"
     }
 
     /// The lock that the leader of this election holds if it has a delay.
@@ -88,16 +92,24 @@ struct HoldRequest: Sendable, CustomStringConvertible {
     /// - Parameter body: receives each name as the library reports it, with its token.
     func perform(
         by program: HoldProgram,
-        _ body: @escaping @Sendable (_ grants: [(name: String, token: FencingToken)], Leadership?) async throws -> Int
+        _ body:
+            @escaping @Sendable (_ grants: [(name: String, token: FencingToken)], Leadership?, WriteOnRelease)
+            async throws -> Int
     ) async throws -> Int? {
         let (client, session, names) = (program.client, program.session, names.map(program.observed.relative))
         let (name, election, value) = (names[0], Key(names[0]), Value(label))
-        let one: @Sendable (HeldLock) async throws -> Int = { try await body([($0.name, $0.token)], nil) }
-        let several: @Sendable ([String: HeldLock]) async throws -> Int = { locks in
-            try await body(locks.sorted { $0.key < $1.key }.map { ($0.key, $0.value.token) }, nil)
+        let one: @Sendable (HeldLock) async throws -> Int = { lock in
+            try await body([(lock.name, lock.token)], nil) { key, value in lock.writeOnRelease { $0.put(key, value) } }
         }
-        let lead: @Sendable (Leadership) async throws -> Int = {
-            try await body([($0.election.description, $0.token)], $0)
+        let several: @Sendable ([String: HeldLock]) async throws -> Int = { locks in
+            try await body(locks.sorted { $0.key < $1.key }.map { ($0.key, $0.value.token) }, nil) { key, value in
+                locks[name]?.writeOnRelease { $0.put(key, value) }
+            }
+        }
+        let lead: @Sendable (Leadership) async throws -> Int = { leadership in
+            try await body([(leadership.election.description, leadership.token)], leadership) { key, value in
+                leadership.writeOnRelease { $0.put(key, value) }
+            }
         }
         let usesText = program.worker.happens(oneIn: 2)
         guard let (time, delay) = ownSession else {
@@ -117,22 +129,27 @@ struct HoldRequest: Sendable, CustomStringConvertible {
         switch call {
         case .lock, .tryLock, .keyLock:
             return try await client.withLock(
-                name, mode, waitAtMost: limit, label: label, timeToLive: time, lockDelay: delay, one)
+                name, mode, waitAtMost: limit, label: label, timeToLive: time, lockDelay: delay, maxHold: maxHold, one)
         case .lockWithTimeout:
             return try await client.withLock(
-                name, mode, timeout: limit ?? .zero, label: label, timeToLive: time, lockDelay: delay, one)
+                name, mode, timeout: limit ?? .zero, label: label, timeToLive: time, lockDelay: delay, maxHold: maxHold,
+                one)
         case .locks:
             return try await client.withLocks(
-                names, mode, timeout: limit, label: label, timeToLive: time, lockDelay: delay, several)
-        case .leadership where usesText && delay == .zero:
-            return try await client.withLeadership(of: name, announcing: label, timeToLive: time, lead)
+                names, mode, timeout: limit, label: label, timeToLive: time, lockDelay: delay, maxHold: maxHold, several
+            )
+        case .leadership where usesText:
+            return try await client.withLeadership(
+                of: name, announcing: label, timeToLive: time, lockDelay: delay, maxHold: maxHold, lead)
         case .leadership:
             return try await client.withLeadership(
-                of: election, announcing: value, timeToLive: time, lockDelay: delay, lead)
-        case .campaign where usesText && delay == .zero:
-            return try await client.campaign(in: name, announcing: label, timeToLive: time, lead)
+                of: election, announcing: value, timeToLive: time, lockDelay: delay, maxHold: maxHold, lead)
+        case .campaign where usesText:
+            return try await client.campaign(
+                in: name, announcing: label, timeToLive: time, lockDelay: delay, maxHold: maxHold, lead)
         case .campaign:
-            return try await client.campaign(in: election, announcing: value, timeToLive: time, lockDelay: delay, lead)
+            return try await client.campaign(
+                in: election, announcing: value, timeToLive: time, lockDelay: delay, maxHold: maxHold, lead)
         }
     }
 }

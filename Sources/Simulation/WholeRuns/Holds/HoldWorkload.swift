@@ -84,7 +84,7 @@ final class HoldWorkload: ModelWorkload {
             let name = worker.pick(HoldRequest.elections)
             let leader = try await observed.client.leader(of: observed.relative(name))
             observed.check(since: start) { history in
-                history.hasLeader(leader, of: name, in: start.window.revisions)
+                history.hasLeader(leader, of: name, in: start.window.moments)
                     ? nil : "the leader of \(name) is \(leader, default: "nobody")"
             }
         default:
@@ -107,8 +107,8 @@ final class HoldWorkload: ModelWorkload {
             let (all, listed) = (status.holders + status.waiters, (status.holders + status.waiters).map(\.token))
             guard listed.allSatisfy({ $0 > history.keys.first }) else { return nil }
             let areAsAsked = all.allSatisfy { shown in
-                history.acquisition(of: shown.token).map {
-                    $0.queue.name == Array(name.utf8) && $0.lease.rawValue == shown.lease.number
+                history.acquisition(of: shown.token, in: name).map {
+                    $0.lease.rawValue == shown.lease.number
                         && $0.label == Array(shown.label.utf8)
                 } == true
             }
@@ -130,7 +130,7 @@ final class HoldWorkload: ModelWorkload {
         while (try? await observed.worker.pause(upTo: .seconds(4))) != nil {
             let (start, last) = (observed.start(), Guarded(Leader??.none))
             async let _ = observed.watchOut(.goesOn, for: ObservedClient.noticingTime, since: start) { history in
-                last.value == .some(history.leader(of: name, at: history.keys.last))
+                last.value.map { history.hasLeader($0, of: name, in: history.now..<history.now + 1) } == true
                     ? nil : "an observer of \(name) stays at \(last.value, default: "its start")"
             }
             let result = await attempt {
@@ -139,7 +139,7 @@ final class HoldWorkload: ModelWorkload {
                     for try await leader in leaders {
                         observed.check(since: asked) { history in
                             last.value != .some(leader)
-                                && history.hasLeader(leader, of: name, in: asked.window.revisions)
+                                && history.hasLeader(leader, of: name, in: asked.window.moments)
                                 ? nil : "an observer of \(name) gets \(leader, default: "nobody")"
                         }
                         last.change { $0 = .some(leader) }

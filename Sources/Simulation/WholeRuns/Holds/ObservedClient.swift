@@ -1,3 +1,4 @@
+internal import Coordination
 internal import EtcdAPI
 internal import Holdfast
 internal import HoldfastAPI
@@ -23,6 +24,9 @@ final class ObservedClient: Sendable {
     /// How long the programs go on after the faults, because the strict checks rarely apply before.
     private static let encore = Duration.seconds(6)
 
+    /// Collects the requests of a task and its children.
+    @TaskLocal static var reports: Guarded<[CallReport]>?
+
     let worker: Worker
     /// With the prefix of the workload, or without one.
     let client: HoldfastClient
@@ -42,7 +46,10 @@ final class ObservedClient: Sendable {
         let lastTrouble = Guarded(worker.host.now)
         // With a short timeout, calls fail in outages that their session survives.
         configuration.requestTimeout = worker.pick([.milliseconds(300), .seconds(1), configuration.requestTimeout])
-        configuration.hooks.measure = { if isTrouble($0) { lastTrouble.change { $0 = worker.host.now } } }
+        configuration.hooks.measure = { report in
+            reports?.change { $0.append(report) }
+            if isTrouble(report) { lastTrouble.change { $0 = worker.host.now } }
+        }
         try await HoldfastClient.connected(with: configuration) {
             try await body(ObservedClient(worker, $0, prefix: prefix, lastTrouble))
         }
@@ -52,7 +59,8 @@ final class ObservedClient: Sendable {
         guard report.method != AnyMethod.locksWait.path else {
             return report.error.map { $0.isOfCluster && $0.code != .timedOut } ?? false
         }
-        return report.duration > requestTimeMax || report.error?.isOfCluster == true
+        let wait: Duration = report.method == AnyMethod.locksTake.path ? .seconds(1) : .zero
+        return report.duration > requestTimeMax + wait || report.error?.isOfCluster == true
     }
 
     /// A name as this client must write it.
@@ -75,9 +83,11 @@ final class ObservedClient: Sendable {
 
     func start() -> Start { Start(time: host.now, pauses: host.pausesOfCaller, window: worker.beginWindow()) }
 
-    /// Whether there has been no fault and no troubled request since a little before the start.
+    /// Whether there has been no fault, no recovery and no troubled request since a little before the start.
     func isUndisturbed(since start: Start) -> Bool {
-        guard let calm = host.calmSince else { return false }
+        guard let calm = host.calmSince,
+            start.window.history?.isRecovering(at: start.window.revisions.lowerBound) != true
+        else { return false }
         return max(calm, lastTrouble.value) + Self.aftermath < start.time && host.pausesOfCaller == start.pauses
     }
 
