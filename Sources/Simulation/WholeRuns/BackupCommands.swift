@@ -119,13 +119,14 @@ extension CommandRunner {
         // The ID depends on the hash of the state that was written.
         let id = StoredBackup.clusterID(of: cluster, restoredTo: state)
         let (old, new) = (backup.revision.number, state.revision.number)
+        let isRecovering = backup.state.view.get(Recovery.key).map { Recovery.end(in: $0.value) > state.time } == true
         let parts =
             source.notes(about: backup.state) + [
                 ("(\(String(settings.memberID?.rawValue ?? 0, radix: 16))) of cluster \(String(id, radix: 16)) ", true),
                 ("revision \(old) and its history are kept", keepsRevisions),
                 ("revision \(old) was raised to \(new),", !keepsRevisions),
                 ("full TTL (\(state.leases.count) of them)", keepsLeases),
-                ("clients of the old cluster use their locks", !keepsLeases),
+                ("run `holdfast recovery finish`", !keepsLeases || isRecovering),
                 ("authentication is enabled;", state.auth.isEnabled),
                 ("--wal-dir has no effect", flags.contains("--wal-dir=/log")),
                 ("rebuilt from ", source.isMoment),

@@ -17,6 +17,7 @@ enum OperatorCommands {
         "mirror status": ["to"] + destination,
         "mirror takeover": ["from", "to", "force"] + destination,
         "mirror drop": ["to"] + destination,
+        "recovery finish": [],
         "migrate": ["from", "to", "follow-only", "abort", "lease-grace", "drop-registries"] + destination,
         "relay": ["from", "to", "into", "name", "wait-for", "reset"] + destination,
         "auth enable": ["add-root"],

@@ -186,6 +186,42 @@ extension CommandScript {
         try await read(["lock", name, "--who"]) { $0.has(["delayed_ms": ""]) }
     }
 
+    /// The output of a program that succeeds is stored at the revision of the release. All locks have one token.
+    func storeOutput() async throws {
+        let (flags, code) = (worker.pickFlags([], ["--and=\(name)-b"]), worker.pick([0, 0, 7] as [Int32]))
+        let runs = try await supervise(["lock", name, "--output=\(name)"] + flags, code: code) { _ in code }
+        guard let keys = window.history?.keys, let only = runs.first else { throw earlyEnd }
+        let tokens = only["FENCE"].split(separator: " ").compactMap { FencingToken(String($0)) }
+        let entries = tokens.map { FencedLockQueue(Array($0.subject.name.utf8))?.key(of: $0.number) ?? [] }
+        let result = stored(MVCC.KeyRange(key: Array(name.utf8))).first
+        require(
+            tokens.map(\.subject.name).sorted() == [name] + flags.map { _ in name + "-b" }
+                && result?.value == (code == 0 ? ScriptedPrograms.output : nil),
+            "`lock \(flags) --output` stores \(result?.text ?? "nothing") under \(only["FENCE"]), after exit code \(code)"
+        )
+        guard let revision = result?.modified.number else { return }
+        let isTaken = window.applied.contains { command, _ in
+            guard case .registry(.hold(.take(let take)), _) = command else { return false }
+            return take.names.contains { $0.bytes.string == name }
+        }
+        // Below feature level 7 these are separate requests.
+        require(
+            entries.allSatisfy { keys[$0, at: revision - 1] != nil && (!isTaken || keys[$0, at: revision] == nil) }
+                && (!isTaken || Set(tokens.map(\.number)).count == 1),
+            "`lock --output` writes at revision \(revision), which does not release \(only["FENCE"])")
+        try await worker.client.delete(Key(name))
+    }
+
+    /// The program never ends by itself.
+    func limitHold() async throws {
+        let (words, calm) = (worker.wants("elect") ? ["elect", name, "value"] : ["lock", name], Calm(worker))
+        let runs = try await supervise(words + ["--max-hold=2s"], code: 1) { _ in nil }
+        guard calm.holds, let only = runs.first else { return }
+        let time = worker.host.now - only.began
+        require(time > .seconds(1.5) && time < .seconds(4), "`\(words[0]) --max-hold=2s` ends after \(time)")
+        try await read(["lock", name, "--who"]) { $0.has(["entries.#": "0"]) }
+    }
+
     func lead() async throws {
         let seen = Guarded<CommandOutput?>(nil)
         let runs = try await supervise(["elect", name, "value"], code: 143) { _ in

@@ -67,6 +67,9 @@ struct CommandStep: Sendable {
         Self(4, "elect --ttl --observe") { try await $0.elect($1) },
         Self(5, "lock --shared --permits --wait --label --ttl --who --list --clear") { try await $0.useHeldLock($1) },
         Self(4, "") { try await $0.writeUnderLock($1) },
+        script(2, "lock --break") { try await $0.breakLock() },
+        script(2, "lease revoke --now") { try await $0.revokeHolder() },
+        script(1, "lease grant") { try await $0.writeUnderLease() },
     ]
 
     private static let registries: [Self] = [
@@ -93,6 +96,7 @@ struct CommandStep: Sendable {
             partition show; partition list; partition remove
             """
         ) { try await $0.configureGroup() },
+        script(2, "partition evict") { try await $0.evictMember() },
         script(1, "partition configure --balance --split --round") { try await $0.balanceByLoad() },
         script(
             2,
@@ -143,6 +147,8 @@ struct CommandStep: Sendable {
             try await $0.joinGroup()
         },
         script(2, "lock --etcd --min-hold") { try await $0.runUnderLock() },
+        script(3, "lock --and --output") { try await $0.storeOutput() },
+        script(2, "lock --max-hold; elect --max-hold") { try await $0.limitHold() },
         script(2, "service register --keep-running") { try await $0.registerService() },
         script(1, "elect --listen") { try await $0.lead() },
         script(2, "watch") { try await $0.watchWithProgram() },

@@ -16,7 +16,8 @@ extension CommandWorkload {
         case 0..<3: return grantLease(worker)
         case 3:
             return CommandLineCall(["lease", "revoke", id], changesData: true) { window in
-                window.applied.filter { $0.command == .revokeLease(lease) }.map {
+                // These leases have no holds.
+                window.applied.filter { $0.command == .breakLease(lease) || $0.command == .revokeLease(lease) }.map {
                     $0.outcome.result == .success(.revokeLease) ? .done("lease \(id) revoked\n") : .failed
                 }
             }.inAllFormats

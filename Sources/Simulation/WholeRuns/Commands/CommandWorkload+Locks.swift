@@ -101,9 +101,10 @@ extension CommandWorkload {
             }
             return window.moments.compactMap { moment in
                 guard let history = window.history,
-                    case .registry(.hold(.acquire(let entry)), _) = history.moments[moment].command,
+                    case .registry(.hold(let command), _) = history.moments[moment].command, let entry = command.asTake,
                     case .success(.registry(let whole)) = history.moments[moment].outcome?.result,
-                    case .hold(.placed(let token, _, _)) = whole.result, entry.queue.name.string == holder.name,
+                    case .hold(.placed(let token, _, _)) = whole.result,
+                    entry.names.map(\.bytes.string) == [holder.name],
                     entry.mode == mode.stored, entry.label.string == "second",
                     history.lease(entry.lease, at: moment)?.seconds == 4
                 else { return nil }
@@ -137,6 +138,17 @@ extension CommandWorkload {
         }
         call.linesMax = { _ in 1 }
         try await run(call, worker)
+    }
+}
+
+extension FencedLockCommand {
+    /// Below feature level 7 a command sends Acquire.
+    fileprivate var asTake: LockTake? {
+        if case .take(let take) = self { return take }
+        guard case .acquire(let request) = self else { return nil }
+        var take = LockTake([.lock(request.queue)], request.mode, lease: request.lease)
+        take.label = request.label
+        return take
     }
 }
 

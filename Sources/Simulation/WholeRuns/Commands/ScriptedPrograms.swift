@@ -28,6 +28,7 @@ final class ScriptedPrograms: ProgramLauncher {
 
     private struct Process: SupervisedProcess {
         let code: Int32?
+        let capturesOutput: Bool
         let end = AsyncStream.makeStream(of: Never.self)
 
         var hasChildren: Bool { false }
@@ -38,12 +39,17 @@ final class ScriptedPrograms: ProgramLauncher {
 
         func dismiss() { end.continuation.finish() }
 
+        func output() -> [UInt8] { capturesOutput ? ScriptedPrograms.output : [] }
+
         func exitCode() async -> Int32 {
             if let code { return code }
             await withoutCancellation { for await _ in end.stream {} }
             return 143
         }
     }
+
+    /// What each program prints.
+    static let output = Array("result\n".utf8)
 
     let signals = SignalHandler()
     let runs = Guarded<[Run]>([])
@@ -65,7 +71,7 @@ final class ScriptedPrograms: ProgramLauncher {
         let run = Run(start: start, code: exitCode(Run(start: start, code: nil, began: now)), began: now)
         runs.change { $0.append(run) }
         recordMoment()
-        return Process(code: run.code)
+        return Process(code: run.code, capturesOutput: start.capturesOutput)
     }
 
     func suspendThisProcess() {}
@@ -130,8 +136,12 @@ extension CommandScript {
     private func hadOneSession(of seconds: Int, until moment: Int) -> Bool {
         let leases = Set(
             window.applied.compactMap { command, _ -> MVCC.LeaseID? in
-                guard case .grantLease(let lease, let time) = command, time.wholeSeconds == seconds else { return nil }
-                return lease
+                switch command {
+                case .grantLease(let lease, let time): time.wholeSeconds == seconds ? lease : nil
+                case .registry(.hold(.take(let take)), _):
+                    take.timeToLive?.wholeSeconds ?? 0 == seconds ? take.lease : nil
+                default: nil
+                }
             })
         return leases.count <= 1 && leases.allSatisfy { moment == 0 || window.history?.lease($0, at: moment) != nil }
     }

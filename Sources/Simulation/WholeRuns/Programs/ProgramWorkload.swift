@@ -89,12 +89,20 @@ final class ProgramWorkload: Workload {
     private func leaveDelay(_ worker: Worker) async throws -> Duration? {
         let (client, delay) = (worker.client, Duration.seconds(2))
         let lease = try await client.grantLease(timeToLive: .seconds(3)).id
-        var request = AcquireRequest()
-        (request.name, request.lease) = (client.lockName(ofElection: Key(Self.name)), lease.number)
-        (request.tryOnly, request.delayMilliseconds) = (true, UInt64(delay / .milliseconds(1)))
-        let began = host.now
-        do {
-            _ = try await client.change(.locksAcquire, request)
+        let (began, milliseconds) = (host.now, UInt64(delay / .milliseconds(1)))
+        do throws(HoldfastError) {
+            do throws(HoldfastError) {
+                var request = TakeRequest()
+                (request.election, request.lease) = (Array(Self.name.utf8), lease.number)
+                (request.tryOnly, request.delayMilliseconds) = (true, milliseconds)
+                _ = try await client.change(.locksTake, request)
+            } catch {
+                guard error.lacksUpdates else { throw error }
+                var request = AcquireRequest()
+                (request.name, request.lease) = (client.lockName(ofElection: Key(Self.name)), lease.number)
+                (request.tryOnly, request.delayMilliseconds) = (true, milliseconds)
+                _ = try await client.change(.locksAcquire, request)
+            }
             try await client.revoke(lease)
         } catch {
             guard [.taken, .expired, .notFound].contains(error.code) else { throw error }

@@ -1,5 +1,7 @@
 internal import ClientCommands
+internal import EtcdAPI
 internal import Holdfast
+internal import HoldfastAPI
 internal import MVCC
 internal import Simulation
 internal import WholeSimulation
@@ -162,5 +164,21 @@ struct MirrorScenario {
         try await commands.expect(1, commands.pick(["mirror status", "mirror drop"]), sites.destinationFlags)
         if isForced { try await commands.expect(1, "mirror start", sites.flags()) }
         commands.require(try await destination.serves(), "the second site must serve after the takeover")
+        try await finishRecovery()
+    }
+
+    /// No lock is granted until the wait for former holders has passed, or an operator ends it.
+    private func finishRecovery() async throws {
+        func state() async throws -> (isFree: Bool, waits: Bool) {
+            try await destination.connected { client in
+                let isFree = try await client.withSession { try await $0.tryLock("recovered") { _ in } != nil }
+                return (isFree, try await client.ask(.inspectLocks, InspectRequest()).recoveryMilliseconds > 0)
+            }
+        }
+        let before = try await state()
+        commands.require(!before.isFree || !before.waits, "a lock is granted during the wait for former holders")
+        try await commands.expect(0, "recovery finish", destination.configuration().flags())
+        let after = try await state()
+        commands.require(after.isFree && !after.waits, "locks still wait after `recovery finish`")
     }
 }
