@@ -34,7 +34,7 @@ struct RestoreReport {
         var notes: [String] = []
         if options.ignoresLogDirectory { notes.append("--wal-dir has no effect: the log is in --data-dir") }
         if let end = restored.view.get(Recovery.key).map({ Recovery.end(in: $0.value) }), end > restored.time {
-            notes.append(RecoveryCommands.waiting(for: end - restored.time))
+            notes.append(RecoveryCommands.waiting(for: (end - restored.time) / 1_000_000))
         }
         if let point = stored.point {
             notes.append(
