@@ -69,8 +69,6 @@
                 Row(
                     "a holder whose session is lost releases its lock, which ends the delay",
                     whole: "hold-calls,aimed-faults", seeds: 100)
-            case .candidateWinsAtResume:
-                Row("a candidate wins when its watch resumes", whole: "election,aimed-faults", seeds: 100)
             case .releaseIsNotRepeated:
                 Row(
                     "a member does not repeat a release whose outcome is unknown",

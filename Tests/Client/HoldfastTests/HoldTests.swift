@@ -36,7 +36,8 @@ import TimeTestKit
         try await client.withLock("a") { lock in
             lock.writeOnRelease { $0.put("result/a", "1") }
             lock.writeOnRelease { $0.put("result/b", "2") }
-            #expect(try await client.count(.prefix("result/")).content == 0)
+            let stored = try await client.count(.prefix("result/")).content
+            #expect(stored == 0)
         }
         await #expect(throws: BodyFailure.self) {
             try await client.withLock("a") { lock in

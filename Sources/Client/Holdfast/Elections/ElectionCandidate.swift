@@ -51,6 +51,9 @@ struct ElectionCandidate {
 }
 
 extension HoldfastError {
+    /// Whether the server does not know the field `election`. A member of 0.3.0 then misses the name of a lock.
+    var lacksElections: Bool { lacksUpdates || code == .invalidArgument }
+
     static func deletedCandidate(_ election: Key) -> HoldfastError {
         HoldfastError(
             .sessionExpired, .notApplied,

@@ -1,7 +1,3 @@
-#if Mutations
-    internal import Mutations
-#endif
-
 internal import EtcdAPI
 internal import HoldfastAPI
 
@@ -172,12 +168,21 @@ struct AcquiredEntry: ServiceEntry {
 }
 
 /// An entry in a queue that consists of keys, as etcd's own clients create it.
-private struct KeyEntry: QueueEntry {
+///
+/// A member decides when it holds, because it also knows the fenced lock of that name, delays and recoveries. On etcd and 0.3.0 the keys do.
+private struct KeyEntry: ServiceEntry {
     let candidate: ElectionCandidate
     let since: Revision
     let isLock: Bool
     var session: Session { candidate.session }
     var tokens: [FencingToken] { [candidate.token(since)] }
+    var isHeld: Bool { false }
+
+    var place: PlaceRequest {
+        var place = PlaceRequest()
+        (place.election, place.token) = (session.client.absolute(candidate.election).bytes, since.number)
+        return place
+    }
 
     static func enter(_ name: Key, _ wanted: Acquisition, _ session: Session) async throws(HoldfastError) -> Self {
         let (candidate, resource) = (ElectionCandidate(session: session, election: name), wanted.resources[0])
@@ -189,7 +194,7 @@ private struct KeyEntry: QueueEntry {
         let since = try await session.attach(candidate.key, value ?? "")
         let entry = Self(candidate: candidate, since: since, isLock: value == nil)
         do throws(HoldfastError) {
-            guard wanted.patience == .tryOnly, try await candidate.last(before: since) != nil else { return entry }
+            guard wanted.patience == .tryOnly, try await entry.isBlocked() else { return entry }
             throw HoldfastError(.taken, .notApplied, "\(resource) is held")
         } catch {
             await entry.leave(beginsDelay: false)
@@ -203,6 +208,13 @@ private struct KeyEntry: QueueEntry {
     }
 
     func wait(within time: Duration?) async throws {
+        do throws(HoldfastError) {
+            async let _ = reportObstacles()
+            return try await waitOnce(within: time)
+        } catch {
+            if error.code == .staleToken { throw HoldfastError.deletedCandidate(candidate.election) }
+            guard error.lacksElections else { throw error }
+        }
         guard let time else { return try await win() }
         try await withThrowingTaskGroup(of: Void.self) { race in
             race.addTask { try await win() }
@@ -218,19 +230,22 @@ private struct KeyEntry: QueueEntry {
     /// Waits until all earlier candidates have left.
     private func win() async throws {
         while let before = try await candidate.last(before: since) {
-            let hasLeft = try await session.client.waitForChange(
+            _ = try await session.client.waitForChange(
                 of: .key(before.content.key), after: before.revision, where: \.isDeletion)
-            if hasLeft { continue }
-            #if Mutations
-                if hasMutation(.candidateWinsAtResume) { break }
-            #endif
         }
         guard try await session.client.get(candidate.key).content?.created == since else {
             throw HoldfastError.deletedCandidate(candidate.election)
         }
     }
 
-    func isBlocked() async throws -> Bool { try await candidate.last(before: since) != nil }
+    func isBlocked() async throws(HoldfastError) -> Bool {
+        do throws(HoldfastError) {
+            return try await isDescribedAsBlocked()
+        } catch {
+            guard error.lacksElections else { throw error }
+            return try await candidate.last(before: since) != nil
+        }
+    }
 
     func loss(of index: Int) async -> HoldfastError? {
         let name = "\(isLock ? "lock" : "election") \(candidate.election)"

@@ -159,28 +159,6 @@ struct TakenEntry: ServiceEntry {
         }
     }
 
-    /// Logs once that the wait is for a recovery, and once that it is part of a deadlock. Only a holder can be in a deadlock.
-    private func reportObstacles() async {
-        let (client, holds) = (session.client, !FencingContext.current.tokens.isEmpty)
-        var (pause, hasAsked) = (Duration.seconds(1) - (waited ?? .zero), false)
-        while holds || !hasAsked, (try? await client.pause(for: pause)) != nil {
-            pause = .seconds(3)
-            for (var request, subject) in zip(descriptions, place.subjects) {
-                request.limit = 1
-                guard let found = try? await client.read(.locksDescribe, request) else { continue }
-                if !hasAsked, found.recoveryMilliseconds > 0 {
-                    client.configuration.log(
-                        .warning,
-                        "waiting for the recovery of the cluster, because former holders may still be working",
-                        ["of": subject, "seconds": "\((found.recoveryMilliseconds + 999) / 1_000)"])
-                }
-                hasAsked = true
-                guard holds, !found.deadlock.isEmpty else { continue }
-                return client.configuration.log(.warning, "deadlock", ["of": subject, "reason": found.deadlock])
-            }
-        }
-    }
-
     private func release(beginsDelay: Bool) -> PlaceRequest {
         var release = place
         (release.beginDelay, release.revokeLease) = (beginsDelay, ownsLease)
@@ -237,7 +215,7 @@ extension ServiceEntry {
     /// With the client's prefix. Empty for an election.
     private var names: [String] { place.name.isEmpty ? place.names : [place.name] }
 
-    fileprivate var descriptions: [DescribeLockRequest] {
+    private var descriptions: [DescribeLockRequest] {
         (names.isEmpty ? [""] : names).map { name in
             var request = DescribeLockRequest()
             (request.name, request.election) = (name, place.election)
@@ -251,7 +229,31 @@ extension ServiceEntry {
         _ = try await session.client.read(.locksWait, place, attemptFor: .seconds(5), within: time ?? .seconds(1 << 30))
     }
 
-    func isBlocked() async throws -> Bool {
+    /// Logs once that the wait is for a recovery, and once that it is part of a deadlock. Only a holder can be in a deadlock.
+    func reportObstacles() async {
+        let (client, holds) = (session.client, !FencingContext.current.tokens.isEmpty)
+        var (pause, hasAsked) = (Duration.seconds(1) - (waited ?? .zero), false)
+        while holds || !hasAsked, (try? await client.pause(for: pause)) != nil {
+            pause = .seconds(3)
+            for (var request, subject) in zip(descriptions, place.subjects) {
+                request.limit = 1
+                guard let found = try? await client.read(.locksDescribe, request) else { continue }
+                if !hasAsked, found.recoveryMilliseconds > 0 {
+                    client.configuration.log(
+                        .warning,
+                        "waiting for the recovery of the cluster, because former holders may still be working",
+                        ["of": subject, "seconds": "\((found.recoveryMilliseconds + 999) / 1_000)"])
+                }
+                hasAsked = true
+                guard holds, !found.deadlock.isEmpty else { continue }
+                return client.configuration.log(.warning, "deadlock", ["of": subject, "reason": found.deadlock])
+            }
+        }
+    }
+
+    func isBlocked() async throws -> Bool { try await isDescribedAsBlocked() }
+
+    func isDescribedAsBlocked() async throws(HoldfastError) -> Bool {
         for request in descriptions {
             let places = try await session.client.read(.locksDescribe, request).places
             // The list has only the beginning of a long queue.

@@ -49,26 +49,34 @@ extension CommittedHistory {
 
     func isRecovering(at revision: Int64) -> Bool { keys[Recovery.key, at: revision] != nil }
 
-    /// Whether the oldest candidate has to wait at this moment, because former holders may still be working.
-    func isDelayed(election name: String, at moment: Int) -> Bool {
-        let revision = moments[moment].revision
-        // A leader with a delay keeps its place, although its key is deleted, until it resigns.
-        let prefix = SystemKeyspace.prefix + Array("candidate/\(name)".utf8)
-        let oldest = leader(of: name, at: revision)?.token ?? .max
-        let isBehindDeleted = keys.list(.prefix(prefix + [0]), at: revision).contains { $0.created.number < oldest }
-        return isBehindDeleted || isRecovering(at: revision)
-            || !isFree(lock: HoldRequest.lock(ofElection: name), at: moment)
+    /// The request that made the entries with this token; nil for those of the calls of older clusters.
+    func take(of token: Int64) -> LockTake? {
+        if case .registry(.hold(.take(let take)), _)? = moment(making: token)?.command { take } else { nil }
     }
 
-    /// Whether a read may report this leader. Below feature level 7 it reports the oldest candidate also during a delay.
+    /// Whether the oldest candidate has to wait at this moment, because former holders may still be working.
+    ///
+    /// - Parameter ifUncertain: the result for a delay that the time of day may have ended.
+    func isDelayed(election name: String, at moment: Int, ifUncertain: Bool) -> Bool {
+        let revision = moments[moment].revision
+        // A leader with a delay keeps its place, although its key is deleted, until it resigns.
+        let prefix = SystemKeyspace.prefix + Array("candidate/\(name)\0".utf8)
+        let oldest = leader(of: name, at: revision)?.token ?? .max
+        let isBehindDeleted = keys.list(.prefix(prefix), at: revision).map(\.created.number).contains { token in
+            token < oldest && take(of: token).map { $0.delayMilliseconds > 0 } ?? ifUncertain
+        }
+        return isBehindDeleted || isRecovering(at: revision)
+            || isDelayed(lock: HoldRequest.lock(ofElection: name), at: moment) ?? ifUncertain
+    }
+
+    /// Whether a read may report this leader.
     func hasLeader(_ leader: Leader?, of name: String, in window: Range<Int>) -> Bool {
-        var oldest: (revision: Int64, leader: Leader?)?
-        return window.reversed().contains { moment in
-            let revision = moments[moment].revision
-            if oldest?.revision != revision { oldest = (revision, self.leader(of: name, at: revision)) }
-            guard oldest?.leader == leader else { return leader == nil && isDelayed(election: name, at: moment) }
-            let hasDelay = isRecovering(at: revision) || isDelayed(lock: HoldRequest.lock(ofElection: name), at: moment)
-            return leader == nil || !hasDelay || moments[moment].featureLevel < 7
+        window.reversed().contains { moment in
+            let oldest = self.leader(of: name, at: moments[moment].revision)
+            guard leader != nil else {
+                return oldest == nil || isDelayed(election: name, at: moment, ifUncertain: true)
+            }
+            return oldest == leader && !isDelayed(election: name, at: moment, ifUncertain: false)
         }
     }
 
@@ -80,18 +88,20 @@ extension CommittedHistory {
 
     /// Whether a fenced lock has neither entries nor a delay.
     func isFree(lock name: String, at moment: Int) -> Bool {
-        !isDelayed(lock: name, at: moment) && entries(ofLock: name, at: moments[moment].revision).isEmpty
+        isDelayed(lock: name, at: moment) != true && entries(ofLock: name, at: moments[moment].revision).isEmpty
     }
 
-    private func isDelayed(lock name: String, at moment: Int) -> Bool {
+    /// Nil if the time of day may have ended it.
+    private func isDelayed(lock name: String, at moment: Int) -> Bool? {
         let state = moments[moment]
         // The value begins with the latest end of all delays.
         let delays = keys[FencedLockQueue.delays + Array(name.utf8), at: state.revision]
         let end = (delays?.value ?? []).prefix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) }
+        guard end > state.time else { return false }
         // A time that a holder has asked for also ends by the time of day.
         let isRedated = moments[...moment].reversed().prefix { $0.revision >= delays?.modified.number ?? .max }
             .contains { if case .timeOfDay? = $0.command { true } else { false } }
-        return end > state.time && !isRedated
+        return isRedated ? nil : true
     }
 }
 

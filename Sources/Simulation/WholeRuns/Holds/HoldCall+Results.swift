@@ -92,6 +92,7 @@ extension HoldCall {
 
     private func hadToWait(_ history: CommittedHistory) -> Bool {
         guard request.isFenced else {
+            if history.isRecovering(at: start.window.revisions.lowerBound) { return true }
             return history.states(of: request.names[0].utf8, in: start.window.revisions).contains { revision in
                 history.candidates(in: request.names[0], at: revision).dropFirst().contains {
                     $0.lease.rawValue == session.lease.number
@@ -160,7 +161,7 @@ extension HoldCall {
         guard puts.count == 1, run.result.error == nil else {
             return "has written \(puts.count) times after \(run.result)"
         }
-        guard take(of: token, history) != nil else { return nil }
+        guard history.take(of: token) != nil else { return nil }
         if let error = result.holdfastError, error.outcome == .notApplied, request.call != .campaign,
             error.kind != .lost
         {
@@ -192,7 +193,11 @@ extension HoldCall {
         let calls = reports.map(\.method).filter { path in !reads.contains { $0.path == path } }
         guard calls == [AnyMethod.locksTake.path, AnyMethod.locksRelease.path] else { return "has called \(calls)" }
         let entries = start.window.moments.dropFirst().map { history.moments[$0] }.filter { moment in
-            switch moment.command {
+            // The client's thread repeats a request for which it needs a new client ID, or another member.
+            guard let outcome = moment.outcome, outcome.replay == .none, case .success = outcome.result else {
+                return false
+            }
+            return switch moment.command {
             case .grantLease(entry.lease, _)?, .revokeLease(entry.lease)?: isOwn
             case .registry(.hold(.take(let take)), _)?:
                 take.lease == entry.lease && (isOwn || moment.revision == token)

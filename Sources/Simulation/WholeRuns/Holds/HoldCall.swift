@@ -154,14 +154,16 @@ final class HoldCall: Sendable {
         ofLeader entry: MVCC.KeyValue, of election: String, since won: Int64, _ history: CommittedHistory
     ) -> String? {
         let lock = HoldRequest.lock(ofElection: election)
-        let take = take(of: entry.created.number, history)
+        let take = history.take(of: entry.created.number)
         guard take == nil, lockDelay > .zero else {
             if let take, Duration.milliseconds(take.delayMilliseconds) != lockDelay {
                 return "has asked for another delay"
             }
             let moments = history.moments(at: won).lowerBound...history.now
             let hasWaited = moments.contains {
-                take == nil ? history.isFree(lock: lock, at: $0) : !history.isDelayed(election: election, at: $0)
+                take == nil
+                    ? history.isFree(lock: lock, at: $0)
+                    : !history.isDelayed(election: election, at: $0, ifUncertain: false)
             }
             return hasWaited ? nil : "leads during a delay"
         }
@@ -171,11 +173,6 @@ final class HoldCall: Sendable {
                 && Duration.milliseconds(asked.delayMilliseconds) == lockDelay && history.hasReachedFront(token)
         }
         return isHeld ? nil : "leads without the lock that has its delay"
-    }
-
-    /// Nil if the entry was made by the calls of older clusters.
-    func take(of token: Int64, _ history: CommittedHistory) -> LockTake? {
-        if case .registry(.hold(.take(let take)), _)? = history.moment(making: token)?.command { take } else { nil }
     }
 
     /// Whether this call may have sent the request.
