@@ -49,7 +49,7 @@ extension ServedCommands {
             }
         }
 
-        @Test func `the label of a lock has no arguments, and a lock of etcd with its name is reported`() async throws {
+        @Test func `the label of a lock has no arguments, and a lock of etcd with its name excludes it`() async throws {
             try await TestServer.run { server in
                 let shell = TestShell(endpoint: server.endpoint)
                 try await server.withClient { client in
@@ -70,9 +70,10 @@ extension ServedCommands {
                     #expect(await shell.run("lock", "l", "--", "true") == .init(code: 0, output: ""))
                     try await client.withSession { session in
                         try await session.withKeyLock("l") { _, _ in
-                            let run = try await Task.detachedOnOwnThread { await shell.run("lock", "l", "--", "true") }
-                                .value
-                            #expect(run.code == 0 && run.errors.contains("a client of etcd holds a lock l too"))
+                            let run = try await Task.detachedOnOwnThread {
+                                await shell.run("lock", "l", "--wait", "0s", "--", "true")
+                            }.value
+                            #expect(run.code == 75)
                         }
                     }
                 }

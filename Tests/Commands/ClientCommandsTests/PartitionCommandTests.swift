@@ -1,4 +1,6 @@
+import EtcdAPI
 import Holdfast
+import HoldfastAPI
 import HoldfastTestKit
 import Testing
 import TimeTestKit
@@ -33,6 +35,30 @@ extension ServedCommands {
             }
         }
 
+        @Test func `an evicted member keeps its partitions until its lease ends`() async throws {
+            try await TestServer.run { server in
+                let shell = TestShell(endpoint: server.endpoint)
+                _ = await shell.run("partition", "configure", "jobs", "--partitions", "2")
+                try await server.withClient { client in
+                    var (request, member) = (JoinPartitionsRequest(), PartitionMemberMessage())
+                    let lease = try await client.grantLease(timeToLive: .seconds(600), id: LeaseID(0xABC)).id
+                    member.memberName = "hung"
+                    (request.group, request.lease, request.member) = ("jobs", lease.number, member)
+                    _ = try await client.change(.partitionsJoin, request)
+                    #expect(await shell.run("partition", "members", "jobs").output == "hung, 2, 1, , , abc\n")
+                    #expect(await shell.run("partition", "evict", "jobs", "other").errors.contains("has no member"))
+                    #expect(await shell.run("partition", "evict", "jobs", "hung").output.contains("abc is broken"))
+                    try await withMembers(["healthy"], of: "jobs", client) {
+                        #expect(
+                            try await wait(for: "healthy", shell, "partition", "members", "jobs").output.contains(
+                                "healthy, 0"))
+                        #expect(await shell.run("lease", "revoke", "abc", "--now").output.hasSuffix("abc revoked\n"))
+                        _ = try await wait(for: "healthy, 2", shell, "partition", "members", "jobs")
+                    }
+                }
+            }
+        }
+
         @Test func `a group is made, drawn and forgotten`() async throws {
             try await TestServer.run { server in
                 let shell = TestShell(endpoint: server.endpoint)
@@ -47,7 +73,8 @@ extension ServedCommands {
                         let why = await shell.run("partition", "explain", "jobs", "--key", "customer/42")
                         #expect(
                             why.output.hasPrefix("partition ") && why.output.contains(": owned by ann since revision "))
-                        #expect(await shell.run("partition", "members", "jobs").output == "ann, 4, 1, , \n")
+                        let lease = try #require(try await client.leases().first)
+                        #expect(await shell.run("partition", "members", "jobs").output == "ann, 4, 1, , , \(lease)\n")
                         #expect(await shell.run("partition", "remove", "jobs").errors.contains("the group has members"))
                     }
                 }

@@ -9,6 +9,7 @@ import signal
 import subprocess
 import sys
 import termios
+import time
 from pathlib import Path
 
 from harness import Lab, attempt, expect, run, wait_until
@@ -134,15 +135,18 @@ def test_waiter_survives_outage(lab: Lab) -> None:
     member = lab.member().start()
     holder = lab.start("holder", *command(member, "lock job --ttl 1h", "sleep", "600"))
 
-    def entries() -> int:
-        return len(json.loads(run(*command(member, "lock --who job -w json")))["entries"])
+    def tokens() -> list[int]:
+        return [entry["token"] for entry in json.loads(run(*command(member, "lock --who job -w json")))["entries"]]
 
-    wait_until("the lock is held", lambda: entries() == 1)
+    wait_until("the lock is held", lambda: len(tokens()) == 1)
     waiter = lab.start("waiter", *command(member, "lock job --ttl 2s", "true"))
-    wait_until("the other process waits", lambda: entries() == 2)
+    wait_until("the other process waits", lambda: len(tokens()) == 2)
+    before = tokens()
     member.kill()
-    waiter.wait_for_output("waiting again for lock job")
+    # Longer than its TTL.
+    time.sleep(2.5)
     member.start()
+    expect("it keeps its place", tokens(), before)
     holder.stop()
     expect("a process that waited during an outage gets the lock", waiter.exit_code(), 0)
 

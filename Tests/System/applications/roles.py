@@ -246,10 +246,13 @@ def test_denial_comes_early(lab: Lab) -> None:
     users = Users(lab, "role grant-permission app readwrite boss/ --prefix")
     expect("a lock that may not be read is not called free", users.app("lock --who boss/job").returncode, 1)
     users.root("role grant-permission app readwrite --lock boss")
+    users.root("role revoke-permission app boss/ --prefix")
     expect("a delay that may not be read is not called cleared", users.app("lock --clear boss").returncode, 1)
     lab.start("leader", *users.holdfast, "root:secret", "elect", "boss", "one").wait_for_output("[0-9]")
     standby = users.app("elect boss two --lock-delay 1s -- true").stderr
-    expect("a standby learns what it lacks before the failover", "--lock holdfast/elections/boss" in standby)
+    expect("a standby learns what it lacks before the failover", "readwrite boss/ --prefix" in standby)
+    users.root("role grant-permission app readwrite chief/ --prefix")
+    expect("a delay needs no further permission", users.app("elect chief one --lock-delay 1s -- true").returncode, 0)
 
 
 def test_keepalive_outlasts_a_new_password(lab: Lab) -> None:

@@ -25,12 +25,12 @@ def index(cluster: Cluster) -> int:
 
 
 def wait_for_rest(cluster: Cluster, workers: Process) -> None:
-    """A large group is busy long after its last member has joined. Cluster time takes an entry a second."""
+    """A large group is busy long after its last member has joined. Cluster time takes two entries a second."""
 
     def rests() -> bool:
         entries, seconds = index(cluster), seconds_of(workers)
         time.sleep(3)
-        return index(cluster) <= entries + 5 and seconds_of(workers) < seconds + 1
+        return index(cluster) <= entries + 8 and seconds_of(workers) < seconds + 1
 
     wait_until("the workers rest", rests, 600)
 

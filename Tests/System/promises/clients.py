@@ -41,6 +41,7 @@ def test_second_client_after_a_restore(lab: Lab) -> None:
         member.kill()
         shutil.rmtree(member.directory)
         member.cluster.restore(f"{when}.db").start()
+        Shell(member)("holdfast recovery finish")
 
 
 def test_client_ids_of_a_rebuilt_cluster(lab: Lab) -> None:

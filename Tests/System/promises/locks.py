@@ -1,6 +1,7 @@
 """Locks and their programs, with unusual neighbours and mistakes on the command line."""
 
 import json
+import shutil
 import sys
 from pathlib import Path
 
@@ -20,6 +21,46 @@ def test_other_keys_of_etcd_locks(lab: Lab) -> None:
     sh.member.put("b/leased", lease=-7)
     sh(f"for run in 1 2; do {LOCK} --etcd b -- holdfast put b/last $run; done")
     expect("data below the name does not make the token stale", sh.member.get("b/last"), "2")
+
+
+def test_beside_etcdctl(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    etcdctl = f"etcdctl --endpoints {sh.member.endpoint} lock"
+    program = "sh -c 'echo $0 >>order; until [ -e end ]; do sleep 0.1; done; echo $0 >>order'"
+    takers = []
+    for number, line in enumerate([LOCK, etcdctl, LOCK, etcdctl]):
+        takers.append(sh.start(f"taker{number}", f"{line} a -- {program} {number}"))
+        sh.until(f"test $(holdfast lock --who a | grep -cE 'holds|waits') = {number + 1}")
+    expect("it is listed as one lock", [lock["length"] for lock in json.loads(sh("holdfast lock --list -w json"))["locks"]], [4])
+    Path("end").touch()
+    expect("all get it", [taker.exit_code() for taker in takers], [0] * 4)
+    expect("one after the other", sh("cat order").split(), list("00112233"))
+    expect("no key stays", sh("holdfast get a/ --prefix"), "")
+
+
+def test_deadlock(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    inner = "sh -c 'touch $0; until [ -e $1 ]; do sleep 0.1; done; exec holdfast lock $1 --ttl 600 -- true'"
+    first, second = (sh.start(names[0], f"holdfast lock {names[0]} -- {inner} {names}") for names in ["a b", "b a"])
+    first.wait_for_output("deadlock")
+    for line in ["check || test $? = 1", "lock --list", "lock --who a"]:
+        expect(f"{line} names it", "holdfast lock --break" in sh(f"holdfast {line}"))
+    sh("holdfast lock --break a")
+    expect("the other job goes on", (first.exit_code(), second.exit_code()), (1, 0))
+
+
+def test_wait_after_a_restore(lab: Lab) -> None:
+    sh = Shell(member := lab.member().start())
+    sh(f"{LOCK} a -- holdfast snapshot save held.db")
+    member.kill()
+    shutil.rmtree(member.directory)
+    expect("the restore names the wait", "wait for 600 s" in member.restore("held.db"))
+    member.start()
+    sh("holdfast put keys work")
+    sh.fails(f"{LOCK} other --wait 0s -- true", "", 75)
+    expect("so does check", "holdfast recovery finish" in sh("holdfast check || true"))
+    sh("holdfast recovery finish")
+    expect("locks are free", sh(f"{LOCK} a --wait 0s -- echo ran"), "ran")
 
 
 def test_what_the_program_gets(lab: Lab) -> None:
@@ -154,8 +195,6 @@ def test_failover_with_delay_in_full_store(lab: Lab) -> None:
     wait_until("the store is full", lambda: "space exceeded" in rejection(sh.member.put, "big", "v" * 900_000))
     sh.until("holdfast alarm list | grep NOSPACE")
     leader.stop()
-    standby.wait_for_output("waiting again")
-    sh("holdfast del big")
     standby.wait_for_output("leads")
 
 

@@ -105,9 +105,9 @@ def test_no_lease_expires_during_the_alarm(lab: Lab) -> None:
     wait_until("a key has a short lease", lambda: member.put("key", lease=member.call("lease/grant", TTL=2)["ID"]))
     member.call("maintenance/alarm", action="ACTIVATE", alarm="CORRUPT")
     revision = int(member.call("maintenance/status")["header"]["revision"])
-    # The leader makes an entry each second while there are leases.
+    # The leader makes two entries each second while there are leases.
     index = int(member.call("maintenance/status")["raftIndex"])
-    wait_until("the TTL has passed", lambda: int(member.call("maintenance/status")["raftIndex"]) > index + 5)
+    wait_until("the TTL has passed", lambda: int(member.call("maintenance/status")["raftIndex"]) > index + 10)
     expect("the revision stays", int(member.call("maintenance/status")["header"]["revision"]), revision)
     member.call("maintenance/alarm", action="DEACTIVATE", alarm="CORRUPT")
     wait_until("the lease expires afterwards", lambda: member.get("key") is None)
