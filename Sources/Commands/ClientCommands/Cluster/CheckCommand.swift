@@ -168,7 +168,8 @@ struct CheckCommand: CheckingCommand {
 
     /// Queries the given endpoints first, and then the advertised addresses of the members that did not respond there.
     /// Behind a gateway the advertised addresses may be unreachable.
-    private func visit(_ members: [Holdfast.Member], at endpoints: [String], _ context: CommandContext) async -> Visits {
+    private func visit(_ members: [Holdfast.Member], at endpoints: [String], _ context: CommandContext) async -> Visits
+    {
         let survey = EndpointSurvey(context: context)
         typealias Found = (status: MemberStatus, overview: ClusterOverview?, history: UInt64)
         func ask(_ endpoints: [String]) async -> [EndpointSurvey.Response<Found>] {
