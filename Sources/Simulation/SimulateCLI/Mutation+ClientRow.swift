@@ -122,7 +122,7 @@
                     "a waiter with a lease of its own leaves the queue in an outage", whole: "election,outage",
                     seeds: 40)
             case .resumedMemberKeepsEpochs:
-                Row("a member works with its old epochs after an outage", whole: "group-calls,outage", seeds: 100)
+                Row("a member works with its old epochs after an outage", whole: "partition,outage", seeds: 100)
             case .releaseDropsWrites: Row("a release lacks the writes of its holder", whole: "hold-calls", seeds: 40)
             case .maxHoldNeverEnds: Row("work goes on beyond `maxHold`", whole: "hold-calls", seeds: 100)
             case .lockGrantsLeaseSeparately:

@@ -120,10 +120,15 @@ package final class PartitionWorkload: Workload {
         }
     }
 
+    /// After an outage its work begins again, in new epochs.
     private func stay(_ worker: Worker) async throws {
+        let used = Guarded<[LeaseID: Set<FencingToken>]>([:])
         try await worker.client.partitions(of: "group")
             .joinWithSessions(as: PartitionMember(worker.name), timeToLive: worker.timeToLive) {
                 [holders] partition, session in
+                if !used.change({ $0[session.lease, default: []].insert(partition.token).inserted }) {
+                    worker.host.violate(.risingEpochs, "the work of \(worker.name) on \(partition.token) begins again")
+                }
                 try await holders.hold("partition-\(partition.number)", partition.token, in: session, worker)
             }
     }

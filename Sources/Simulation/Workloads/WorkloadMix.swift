@@ -1,4 +1,6 @@
+internal import EtcdAPI
 package import Holdfast
+internal import HoldfastAPI
 
 /// Workloads that run beside each other in all client processes.
 package struct WorkloadMix: Sendable {
@@ -60,12 +62,21 @@ package struct WorkloadMix: Sendable {
 
     /// Waits until the clients have finished their work. It is a violation if they take longer than this.
     package func finish(within time: Duration, _ client: HoldfastClient) async throws {
-        let end = site.now + time
+        let (end, stopped) = (site.now + time, site.now + .seconds(12))
         for (workload, host) in zip(workloads, hosts) where host.isChecked {
             while try await isWaiting(for: workload, by: end, time, client) {
+                if site.now > stopped { await finishRecovery(client) }
                 try await client.clock.sleep(for: .milliseconds(500))
             }
         }
+    }
+
+    /// One lease with a TTL of minutes makes the wait after a restore as long. An operator ends it once all workers must have stopped.
+    private func finishRecovery(_ client: HoldfastClient) async {
+        guard let listing: LockListing = try? await client.ask(.inspectLocks, InspectRequest()),
+            listing.recoveryMilliseconds > 0
+        else { return }
+        _ = try? await client.change(.locksFinishRecovery, FinishRecoveryRequest())
     }
 
     private func isWaiting(for workload: any Workload, by end: Duration, _ time: Duration, _ client: HoldfastClient)

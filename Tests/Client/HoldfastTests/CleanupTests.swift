@@ -57,26 +57,28 @@ import TimeTestKit
         }
     }
 
-    @Test func `a key that is left is replaced, and a lock cannot share the key of an election`() async throws {
+    @Test func `a key that is left is not adopted, and a lock cannot share the key of an election`() async throws {
         try await inSession { session, client in
             let left = try await client.put("boss/\(session.lease)", "old", lease: session.lease)
+            let error = try await failure { try await session.withLeadership(of: "boss", announcing: "") { _ in } }
+            let token = try await session.withKeyLock("boss") { lock, _ in lock.token }
+            #expect(error?.code == .exists && token.number > left.number)
             let value = Value([UInt8](repeating: 97, count: 800_000))
             try await session.withLeadership(of: "boss", announcing: value) { leadership in
                 let shared = try await FencingContext.$current.withValue(FencingContext()) {
                     try await failure { try await session.withKeyLock("boss") { _, _ in } }
                 }
                 let isAnnounced = try await client.get(leadership.key).content?.value == value
-                #expect(leadership.token.number > left.number && isAnnounced)
-                #expect(shared?.code == .failedPrecondition)
+                #expect(isAnnounced && shared?.code == .failedPrecondition)
             }
         }
     }
 
-    @Test func `without request IDs, a candidacy that arrives after its cleanup is removed`() async throws {
+    @Test func `without request IDs, the key of a lock that arrives after its cleanup is removed`() async throws {
         try await inSimulatedSession(usesIDs: false) { session, client in
             let error = try await withThrowingTaskGroup(of: HoldfastError?.self) { group in
                 group.addTask {
-                    try await failure { try await session.withLeadership(of: "boss", announcing: "") { _ in } }
+                    try await failure { try await session.withKeyLock("boss") { _, _ in } }
                 }
                 try await client.clock.sleep(for: .microseconds(50))
                 group.cancelAll()
