@@ -147,11 +147,21 @@ extension CommandScript {
     /// `quota list` shows the state of one member, which may be an earlier one.
     private func setQuotaOfUser() async throws {
         try await change(["quota", "set", "user", name, "--watchers=7"])
-        try await read(["quota", "list"]) { [name] result in
+        try await listQuotas { result in
             result.element(of: "", with: "user", name).map { result.has(["watchers": "7"], below: $0) } == true
         }
         try await change(["quota", "delete", "user", name])
-        try await read(["quota", "list"]) { [name] in $0.element(of: "", with: "user", name) == nil }
+        try await listQuotas { $0.element(of: "", with: "user", name) == nil }
+    }
+
+    /// The command reads one member's own state. Without a fault, that has a change within a second.
+    private func listQuotas(until agrees: (CommandOutput) -> Bool) async throws {
+        let (calm, call) = (Calm(worker), CommandLineCall(["quota", "list"], formats: [.json]) { _, _ in [.done()] })
+        if agrees(try await run(call)) { return }
+        try await worker.client.clock.sleep(for: .seconds(1))
+        let result = try await run(call)
+        guard calm.holds else { throw earlyEnd }
+        require(agrees(result), "`quota list` lacks a change of the quota of \(name): \(result.output)")
     }
 
     func setQuota() async throws {
