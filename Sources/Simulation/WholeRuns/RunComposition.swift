@@ -81,6 +81,7 @@ extension WorkloadKind {
             WorkloadKind("watch-calls", WatchCallWorkload.self, percent: 25),
             WorkloadKind("permission-calls", PermissionCallWorkload.self, percent: 15),
             WorkloadKind("hold-calls", HoldWorkload.self, percent: 25),
+            WorkloadKind("mixed-locks", MixedLockWorkload.self, percent: 25),
             WorkloadKind("group-calls", GroupWorkload.self, percent: 16),
             WorkloadKind("recipe-calls", RecipeCallWorkload.self, percent: 18),
             WorkloadKind("commands", CommandWorkload.self, percent: 45),

@@ -34,7 +34,8 @@ import Testing
             case .transaction(let transaction): allows(.transaction(transaction))
             case .grantLease: true
             case .pledgeVote: false
-            case .compact, .publish, .raiseFeatureLevel, .auth, .authorised, .revokeLease, .renewLeases, .expireLeases,
+            case .compact, .publish, .raiseFeatureLevel, .auth, .authorised, .revokeLease, .breakLease, .renewLeases,
+                .expireLeases,
                 .deferLeases, .stamp, .timeOfDay, .alarm, .checkpoint, .compareStates, .compactByItself,
                 .operation, .registry, .conditional, .migration, .policy, .attributed:
                 false

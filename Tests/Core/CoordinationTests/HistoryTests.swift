@@ -148,7 +148,8 @@ import Testing
         arguments: [(100, 149, false), (149, 150, true), (150, 200, false)] as [(UInt64, UInt64, Bool)])
     func endOfReservation(earlier: UInt64, later: UInt64, isFound: Bool) throws {
         let view = try holding().log.state.view
-        #expect(ClaimName.anyEnds(after: earlier * 1_000_000_000, by: later * 1_000_000_000, in: view) == isFound)
+        let end = ClaimName.nextEnd(in: Array("n".utf8), after: earlier * 1_000_000_000, view)
+        #expect((end ?? .max <= later * 1_000_000_000) == isFound)
     }
 
     private func expectFree(from second: UInt64, _ claims: ClaimLog) throws {

@@ -68,7 +68,9 @@ import Testing
         }
     }
 
-    private let (a, b, election) = (Cluster.lock("a"), Cluster.lock("b"), Cluster.election("a"))
+    private let a = Cluster.lock("a")
+    private let b = Cluster.lock("b")
+    private let election = Cluster.election("a")
 
     @Test func `our clients and those of etcd get a name in the order in which they asked`() throws {
         var cluster = try Cluster()

@@ -11,28 +11,30 @@ extension CoordinationState {
     @inline(never)
     mutating func admitHolds(of command: Command, at place: Place) -> RegistryError? {
         var (names, isRejected) = ([[UInt8]](), false)
-        func admit(_ put: PutOperation, isOfRecipe: Bool) {
+        func admit(_ put: PutOperation, isInTransaction: Bool) {
             guard put.lease != .none, let lease = leases[put.lease] else { return }
             if let queue = EtcdLockQueue(key: put.key, of: put.lease) {
                 guard view.get(put.key) == nil else { return }
-                if isOfRecipe || put.value.isEmpty { noteHold(for: lease.timeToLive.milliseconds) }
+                // Services and barriers have keys of this form too. Those of etcd's clients are plain puts, and ours have a request ID.
+                let isOfRecipe = isInTransaction && underWay == nil
+                if isInTransaction || put.value.isEmpty { noteHold(for: lease.timeToLive.milliseconds) }
                 let locks = locks(at: time(at: place))
                 if locks.needsStandIn(below: queue, isOfLock: put.value.isEmpty, isOfRecipe: isOfRecipe) {
                     names.append(queue.name)
                 }
-            } else if isOfRecipe, QueueKey.marksTaken(put.key, in: view), view.get(put.key) == nil {
+            } else if isInTransaction, QueueKey.marksTaken(put.key, in: view), view.get(put.key) == nil {
                 noteHold(for: lease.timeToLive.milliseconds)
                 isRejected = lockTable.recoveryEnd != nil
             }
         }
         func admit(_ transaction: Transaction) {
             for operation in [transaction.success, transaction.failure].joined() {
-                if case .put(let put) = operation { admit(put, isOfRecipe: true) }
+                if case .put(let put) = operation { admit(put, isInTransaction: true) }
                 if case .transaction(let nested) = operation { admit(nested) }
             }
         }
         switch command {
-        case .put(let put): admit(put, isOfRecipe: false)
+        case .put(let put): admit(put, isInTransaction: false)
         case .registry(.hold(.take), _): break
         case .transaction(let transaction), .registry(_, let transaction?): admit(transaction)
         default: break
@@ -53,10 +55,12 @@ extension CoordinationState {
     /// The lock delay of the hold, or of the request for one, that a key of a lease stands for; nil for other keys.
     static func delayOfHold(_ key: [UInt8], of lease: LeaseID, in view: StoreView) -> UInt64? {
         if LockName.entry(ofKey: key) != nil { return view.get(key).flatMap(FencedLockEntry.init)?.delayMilliseconds }
-        let isHold =
-            EtcdLockQueue.isEntry(key, of: lease) || PartitionKeys.member(in: key) != nil
-            || QueueKey.marksTaken(key, in: view)
-        return isHold ? 0 : nil
+        if PartitionKeys.member(in: key) != nil {
+            return view.get(key).flatMap { PartitionMember($0.value) }?.isAway == false ? 0 : nil
+        }
+        // An item that waits for its next attempt has no worker.
+        let isOfItem = QueueKey.marksTaken(key, in: view) && view.get(key)?.value != Array("retry".utf8)
+        return isOfItem || EtcdLockQueue.isEntry(key, of: lease) ? 0 : nil
     }
 
     /// Applies ``Command/breakLease(_:)``.
@@ -75,5 +79,17 @@ extension CoordinationState {
     mutating func markBroken(_ id: LeaseID) {
         leases.markBroken(id)
         lockTable.noteBreak(of: leases.attached.keys(of: id), id, in: store.view)
+    }
+}
+
+extension Command {
+    /// False for most writes that attach no key to a lease, at the cost of a few instructions.
+    @inline(__always)
+    var mayAttachKeys: Bool {
+        switch self {
+        case .put(let put): put.lease != .none
+        case .transaction, .registry(_, .some): true
+        default: false
+        }
     }
 }

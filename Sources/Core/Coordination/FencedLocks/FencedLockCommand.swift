@@ -14,7 +14,7 @@ public enum FencedLockCommand: Hashable, Sendable {
     /// Ends the delay of an election.
     case clearElection(EtcdLockQueue)
 
-    var names: [LockName] {
+    public var names: [LockName] {
         switch self {
         case .acquire(let request): [.lock(request.queue)]
         case .release(let queue, _), .keep(let queue, _, _): [.lock(queue)]

@@ -36,6 +36,7 @@ public struct StandIn: Hashable, Sendable {
             let token = Int64(String(decoding: key.suffix(Self.digitCount), as: UTF8.self), radix: 16), token > 0
         else { return nil }
         self.init(Array(start.dropLast(Self.middle.count)), token: token)
+        guard self.key == key else { return nil }
     }
 
     init?(recordKey key: [UInt8]) {
@@ -49,7 +50,7 @@ extension LockView {
     ///
     /// - Parameters:
     ///   - isOfLock: whether it has no value.
-    ///   - isOfRecipe: whether it is in a transaction, as in etcd's recipes. Services register under such keys too, with a put.
+    ///   - isOfRecipe: whether it is known to be that of a lock or an election, which a recovery delays.
     func needsStandIn(below queue: EtcdLockQueue, isOfLock: Bool, isOfRecipe: Bool) -> Bool {
         let record = table.records[queue.name] ?? LockRecord()
         let last = record.standIns.last?.token ?? 0

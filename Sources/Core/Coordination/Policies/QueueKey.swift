@@ -107,6 +107,7 @@ extension CoordinationState {
                 && view.get(topic.recordKey) != nil
         case .registry(.topic(.update(let topic, let update)), nil):
             TopicRecord(of: topic, in: view).map { update.retention(after: $0).isBounded } == true
+        case .registry(.hold(.take), _) where leases.count >= Self.leasesBeyondNoSpaceMax: false
         case .registry(let command, let transaction):
             allows(.consumersInFullStore) && transaction?.putCount ?? 0 == 0 && command.isOfConsumer(in: view)
         case .conditional(let conditions, let inner): passesNoSpace(inner, hasID: conditions.operation != nil)

@@ -173,7 +173,9 @@ public struct CoordinationState: Sendable {
         if !alarms.raised.isEmpty || !quotas.isEmpty, let rejection = rejectionByLimits(of: envelope.command) {
             return forget(finish(rejection, at: place, about: payload))
         }
-        if leases.count > 0, allows(.oneLock), let rejection = admitHolds(of: envelope.command, at: place) {
+        if leases.count > 0, envelope.command.mayAttachKeys, allows(.oneLock),
+            let rejection = admitHolds(of: envelope.command, at: place)
+        {
             return forget(finish(.rejected(rejection), at: place, about: payload))
         }
         if case .put(let put) = envelope.command { return execute(put, at: place) }

@@ -36,7 +36,7 @@ final class MixedLockWorkload: ModelWorkload {
                 try await occupy(name, session, worker)
                 if worker.happens(oneIn: 3) { session.keepLockDelay() }
             }
-            switch worker.draw(below: 7) {
+            switch worker.draw(below: 8) {
             case 0, 1: try await session.withLock(Self.lock) { _ in try await work(Self.lock) }
             case 2:
                 try await session.withLeadership(of: Key(Self.election), announcing: Value("")) { _ in
@@ -45,6 +45,7 @@ final class MixedLockWorkload: ModelWorkload {
             case 3, 4: if try await followRecipe(Self.lock, "", session.lease, worker) { try await work(Self.lock) }
             case 5:
                 if try await followRecipe(Self.election, "go", session.lease, worker) { try await work(Self.election) }
+            case 6: try await session.withKeyLock(Self.lock) { _, _ in try await work(Self.lock) }
             default:
                 var request = EtcdAPI.LockRequest()
                 (request.name, request.lease) = (Array(Self.lock.utf8), session.lease.number)
@@ -59,11 +60,12 @@ final class MixedLockWorkload: ModelWorkload {
         -> Bool
     {
         let (client, key) = (worker.client, Key("\(name)/\(lease)"))
-        let entry = try await client.transaction {
-            $0.when(.missing(key))
-            $0.then { $0.put(key, Value(value), lease: lease) }
-        }
-        guard case .succeeded(let created, _) = entry else { return false }
+        var entry = TxnRequest()
+        entry.success = [
+            RequestOp(request: .put(PutRequest(key: key.bytes, value: Array(value.utf8), lease: lease.number)))
+        ]
+        let entered: TxnResponse = try await client.changeWithoutID(.kvTxn, entry)
+        let created = Holdfast.Revision(entered.header?.revision ?? 0)
         var earlier = RangeRequest(key: Array("\(name)/".utf8), rangeEnd: Array("\(name)0".utf8))
         earlier.maxCreateRevision = created.number - 1
         while try await !(client.ask(.kvRange, earlier) as RangeResponse).kvs.isEmpty {

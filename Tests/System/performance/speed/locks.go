@@ -43,7 +43,7 @@ func (c *connection) must(method string, request []byte) []byte {
 
 func (c *connection) takeLock(name string, lease uint64) {
 	var place, held uint64
-	each(c.must("/holdfast.v1.Locks/Acquire", join(text(1, []byte(name)), number(2, lease))), func(field int, value uint64, _ []byte) {
+	each(c.must("/holdfast.v1.Locks/Take", join(text(1, []byte(name)), number(2, lease), number(9, 1000))), func(field int, value uint64, _ []byte) {
 		switch field {
 		case 2:
 			place = value

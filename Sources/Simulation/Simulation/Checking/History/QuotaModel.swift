@@ -36,7 +36,9 @@ struct QuotaModel {
         for quota in quotas where !quota.isOfUser && grown.contains(where: { $0.current.key.starts(with: quota.name) })
         {
             let (before, after) = (Self.usage(quota, keys, at: keys.last - 1), Self.usage(quota, keys, at: keys.last))
-            let marks = outcome.changes.filter { $0.kind == .put && Self.isMark($0.current.key) }.map(\.current)
+            let marks =
+                outcome.changes.filter { $0.kind == .put && Self.isMark($0.current.key) }.map(\.current)
+                + standIns(below: quota.name, keys)
             let (keyCount, bytes) = (
                 after.keys - marks.count, after.bytes - marks.reduce(0) { $0 + $1.key.count + $1.value.count }
             )
@@ -47,6 +49,12 @@ struct QuotaModel {
             }
         }
         return nil
+    }
+
+    /// Those that the entry has created after its quotas were checked. They pass, because a lock must not be held twice.
+    private func standIns(below prefix: [UInt8], _ keys: KeyVersions) -> [KeyValue] {
+        keys.changes(at: keys.last - 1).filter { $0.kind == .put }.map(\.current)
+            .filter { $0.key.starts(with: prefix) && StandIn(key: $0.key) != nil }
     }
 
     static func usage(_ quota: Quota, _ keys: KeyVersions, at revision: Int64) -> (keys: Int, bytes: Int) {

@@ -33,7 +33,7 @@ extension LockModel {
     }
 
     /// Follows the changes of a command.
-    mutating func follow(_ changes: [Change], ofTransaction isTransaction: Bool) {
+    mutating func follow(_ changes: [Change], ofRecipe isOfRecipe: Bool) {
         for change in changes {
             if let old = change.previous, let name = Self.name(of: old) {
                 let isSame = change.kind == .put && change.current.lease == old.lease
@@ -49,7 +49,7 @@ extension LockModel {
             else { continue }
             var key = LockQueueModel.Key(token: change.current.created.number, lease: change.current.lease)
             key.isOfLock = change.current.value.isEmpty && change.previous == nil
-            (key.isPromised, key.isOfRecipe) = (isOneLock && change.previous == nil, isTransaction)
+            (key.isPromised, key.isOfRecipe) = (isOneLock && change.previous == nil, isOfRecipe)
             self[name].keys = (self[name].keys + [key]).sorted { $0.token < $1.token }
         }
     }

@@ -30,7 +30,7 @@ struct LockQueueModel {
         var isInherited = false
         /// Whether its client sees only keys, and has been promised one for all that is ahead of it.
         var isPromised = false
-        /// Whether a transaction has created it.
+        /// Whether a transaction without a request ID has created it, as in etcd's recipes.
         var isOfRecipe = false
     }
 

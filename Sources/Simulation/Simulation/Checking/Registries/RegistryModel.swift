@@ -43,11 +43,8 @@ struct RegistryModel {
             finding = (found.invariant, "entry \(index) \(found.text)")
         }
         if case .raiseFeatureLevel(let level) = parts.command, level >= Feature.oneLock.level { locks.isOneLock = true }
-        if case .put = parts.command {
-            locks.follow(outcome.changes, ofTransaction: false)
-        } else {
-            locks.follow(outcome.changes, ofTransaction: true)
-        }
+        let isPut = if case .put = parts.command { true } else { false }
+        locks.follow(outcome.changes, ofRecipe: !isPut && parts.conditions.operation == nil)
     }
 
     /// Follows a revision that an entry has made beside that of its command.
