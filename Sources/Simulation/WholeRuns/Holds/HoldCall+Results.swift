@@ -194,7 +194,7 @@ extension HoldCall {
         guard calls == [AnyMethod.locksTake.path, AnyMethod.locksRelease.path] else { return "has called \(calls)" }
         let entries = start.window.moments.dropFirst().map { history.moments[$0] }.filter { moment in
             // The client's thread repeats a request for which it needs a new client ID, or another member.
-            guard let outcome = moment.outcome, outcome.replay == .none, case .success = outcome.result else {
+            guard let outcome = moment.outcome, outcome.replay == .none, outcome.rejection == nil else {
                 return false
             }
             return switch moment.command {
