@@ -362,7 +362,6 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case repeatsWriteWithoutID = 621
     case cancelBetweenAttemptsIsNotApplied = 640
     case releasesAfterLoss = 641
-    case candidateWinsAtResume = 643
     case releaseIsNotRepeated = 644
     case retryReplacesNewItem = 645
     case feedForgetsEarlierParts = 646

@@ -117,7 +117,7 @@ import Testing
         let keep = Command.registry(.hold(.keep(queue, token: fence.token, milliseconds: 1)), nil)
         #expect(state.rejection(of: [fence], at: 0)?.code == .staleToken)
         #expect(rejection(of: keep) == .staleToken)
-        #expect(state.locks.holders(of: .lock(queue)).isEmpty)
+        #expect(state.locks.holders(of: .lock(queue)) == [2])
         apply(.revokeLease(lease.id))
         #expect(state.rejection(of: [fence], at: 0) == nil)
         #expect(rejection(of: keep) == nil)

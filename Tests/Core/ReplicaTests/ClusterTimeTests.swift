@@ -79,6 +79,7 @@ import Testing
             let time = UInt64.random(in: 0...20_000_000, using: &random)
             (passed, led) = (passed + time, led + time)
             last = clocks[leader].reading(at: reading(of: leader))
+            clocks[leader].follow(at: reading(of: leader))
             #expect(last.nanoseconds <= led)
             for other in 0..<3 where other != leader {
                 clocks[other].observe(last, in: Term(term))

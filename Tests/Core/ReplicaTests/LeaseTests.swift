@@ -198,7 +198,7 @@ import Testing
         _ = try ending(7, within: 2_500, &cluster)
     }
 
-    @Test("while there are leases the log gets a stamp every second, and otherwise none")
+    @Test("while there are leases the log gets a stamp twice a second, and otherwise none")
     func stamps() throws {
         var (cluster, leader, _) = try SimulatedCluster.led()
         cluster.run(milliseconds: 1_000)
@@ -208,7 +208,7 @@ import Testing
         try outcome(grant(7, seconds: 60), at: leader, &cluster)
         cluster.run(milliseconds: 5_000)
         let stamped = try #require(cluster[leader]).raft.lastIndex.position - quiet
-        #expect((5...6).contains(stamped))
+        #expect((9...11).contains(stamped))
     }
 
     @Test("after all members were down, cluster time continues from the last stamp")

@@ -91,7 +91,7 @@ import Testing
         try SampleRequests.prepare(member)
         let token = try member.logIn("root")
         #expect(try codes(send([put("x"), put("y")], token: token)) == [.ok, .ok])
-        for _ in 0..<130 { try member.pass(.seconds(1)) }
+        try member.run(seconds: 130)
         #expect(try member.request(.kvPut, PutRequest(key: [1], value: []), token: token).status == .unauthenticated)
     }
 

@@ -134,6 +134,11 @@ final class MemberInMemory {
         settle()
     }
 
+    /// Lets time pass with the member at work. Of one long ``pass(_:)``, cluster time counts a second at most.
+    func run(seconds: Int) throws {
+        for _ in 0..<seconds * 20 { try pass(.milliseconds(50)) }
+    }
+
     /// Runs turns until the call has ended, or for so many that it must wait for something else.
     func finish(_ call: RecordedCall, turns: Int = 200) {
         for _ in 0..<turns where call.status == nil { settle() }

@@ -64,7 +64,7 @@ import Testing
         #expect(entries("request-ids") == 1)
         #expect(try delete(0, as: ann).error?.outcome == .unknown && delete(refused, as: ann).status == .ok)
         // Expired ones go without a further request.
-        try member.pass(.seconds(45))
+        try member.run(seconds: 45)
         #expect(entries("request-ids") == 0)
     }
 

@@ -123,6 +123,12 @@ enum ApplicationSnippets {
         }
     }
 
+    static func resultWithRelease(_ client: HoldfastClient) async throws {
+        try await client.withLock("jobs/report", maxHold: .seconds(600)) { lock in
+            lock.writeOnRelease { $0.put("reports/last", "done") }
+        }
+    }
+
     static func lockTimeout(_ client: HoldfastClient) async throws {
         do {
             try await client.withLocks(["accounts/ann", "accounts/bob"], timeout: .seconds(5)) { _ in

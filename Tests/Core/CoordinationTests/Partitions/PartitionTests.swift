@@ -194,6 +194,8 @@ import Testing
         log.log.state = try log.log.state.restored(from: SHA256.of([1]), raisedBy: 0)
         #expect(try !log.mayWrite(0, before.epoch))
         _ = try log.join(1)
+        #expect(log.partitions.allSatisfy { $0.owner == .zero })
+        _ = try log.log.add(.registry(.deadline(.finishRecovery), nil))
         #expect(log.partitions.allSatisfy { $0.epoch.number > before.epoch.number + CoordinationState.restoreRaiseMin })
         #expect(try log.mayWrite(0, log.partitions[0].epoch))
     }
