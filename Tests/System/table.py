@@ -93,9 +93,9 @@ PARTS = [
     Part("relay", tests("applications/relay.py"), GATE, after=RELEASE, short=["copy", "opposite", "stops"]),
     Part("roles", tests("applications/roles.py"), GATE, after=RELEASE),
     *(Part(f"promises-{area}", tests(f"promises/{area}.py"), GATE, after=RELEASE, needs=needs)
-      for area, needs in {"locks": ["etcdctl"], "registries": ["curl"], "members": ["etcdctl"], "copies": [*ETCD, "strace"],
-                          "users": ["openssl"], "topics": ["curl"], "moves": ETCD, "backups": [], "clients": [],
-                          "positions": [], "relays": [], "turns": []}.items()),
+      for area, needs in {"locks": ["etcdctl"], "registries": ["curl"], "members": ["etcdctl"],
+                          "copies": [*ETCD, "strace"], "users": ["openssl"], "topics": ["curl"], "moves": ETCD,
+                          "backups": [], "clients": [], "positions": [], "relays": [], "turns": []}.items()),
     Part("command-line", tests("promises/command_line.py"), GATE, after=RELEASE, needs=["etcd-3.5"]),
     Part("make-mirror", tests("promises/make_mirror.py"), GATE, after=RELEASE, needs=ETCD),
     Part("streams", tests("applications/streams/suite.py"), after=RELEASE, needs=GO),

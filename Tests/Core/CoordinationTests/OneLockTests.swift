@@ -107,6 +107,44 @@ import Testing
         #expect(cluster.holds(next, a))
     }
 
+    @Test func `a stand-in that is deleted alone stays until the broken holder has left`() throws {
+        var cluster = try Cluster()
+        let holder = try cluster.take(a, by: 1)
+        try cluster.enter("a", by: 2)
+        let standIns = KeyRange.prefix(Array("a/holdfast/".utf8))
+        try cluster.log.add(.deleteRange(DeleteRangeOperation(standIns)))
+        #expect(cluster.state.rejection(of: [a.fence(holder)], at: 0)?.code == .staleToken)
+        #expect(cluster.state.view.count(standIns) == 1)
+        try cluster.log.add(.revokeLease(LeaseID(1)))
+        #expect(cluster.state.view.count(standIns) == 0)
+    }
+
+    @Test func `only a user that may break the holder deletes its stand-in`() {
+        let below = KeyRange.prefix(Array("a/".utf8))
+        var story = AuthStory.with("app", [KeyPermission(.readWrite, below)])
+        story.apply(.raiseFeatureLevel(Command.featureLevel))
+        story.send(Cluster.taking([a], 1), as: "root")
+        story.send(.grantLease(LeaseID(2), TimeToLive(seconds: 9)), as: "app")
+        let entry = EtcdLockAcquisition(.lock, of: EtcdLockQueue([97]), lease: LeaseID(2))
+        story.send(.transaction(entry.transaction), as: "app")
+        let deletion = DeleteRangeOperation(below)
+        for command in [Command.deleteRange(deletion), .transaction(Transaction(success: [.deleteRange(deletion)]))] {
+            #expect(story.send(command, as: "app") == .denied(.permissionDenied))
+        }
+        #expect(story.state.leases[LeaseID(1)]?.isBroken == false)
+        story.send(.deleteRange(deletion), as: "root")
+        #expect(story.state.leases[LeaseID(1)]?.isBroken == true)
+    }
+
+    @Test func `a request that still waits for one of its locks leaves no delay`() throws {
+        var cluster = try Cluster()
+        try cluster.take(b, by: 1)
+        try cluster.take(a, b, by: 2, delay: 300)
+        try cluster.log.add(.revokeLease(LeaseID(2)))
+        let next = try cluster.take(a, by: 3)
+        #expect(cluster.holds(next, a))
+    }
+
     @Test func `a release writes and ends its lease, unless the lease is broken or has other keys`() throws {
         var cluster = try Cluster()
         func writing(lease: Int64) -> Transaction {

@@ -31,7 +31,8 @@ def test_beside_etcdctl(lab: Lab) -> None:
     for number, line in enumerate([LOCK, etcdctl, LOCK, etcdctl]):
         takers.append(sh.start(f"taker{number}", f"{line} a -- {program} {number}"))
         sh.until(f"test $(holdfast lock --who a | grep -cE 'holds|waits') = {number + 1}")
-    expect("it is listed as one lock", [lock["length"] for lock in json.loads(sh("holdfast lock --list -w json"))["locks"]], [4])
+    listed = json.loads(sh("holdfast lock --list -w json"))["locks"]
+    expect("it is listed as one lock", [lock["length"] for lock in listed], [4])
     Path("end").touch()
     expect("all get it", [taker.exit_code() for taker in takers], [0] * 4)
     expect("one after the other", sh("cat order").split(), list("00112233"))

@@ -119,10 +119,13 @@ extension RegistryView {
         let isPerHolder = allows(.delayPerHolder)
         var changed: [FencedLockQueue: LockDelays] = [:]
         var queues: [FencedLockQueue] = []
-        for key in keys {
-            guard let (name, token) = LockName.entry(ofKey: key), let holder = locks.entry(token, in: name),
-                holder.delayMilliseconds > 0, locks.place(of: token, in: name).standing == .holds
-            else { continue }
+        let asking = keys.compactMap(LockName.entry(ofKey:)).compactMap { name, token in
+            locks.entry(token, in: name).flatMap { $0.delayMilliseconds > 0 ? (name: name, holder: $0) : nil }
+        }
+        // A request for several locks has not begun its work while it waits for one of them.
+        let waiting = Set(
+            asking.filter { locks.place(of: $1.token, in: $0).standing != .holds }.map(\.holder.token))
+        for (name, holder) in asking where !waiting.contains(holder.token) {
             let queue = name.delayed
             if changed[queue] == nil { queues.append(queue) }
             changed[queue, default: queue.delays(in: store)]

@@ -112,18 +112,58 @@ extension CoordinationState {
     @inline(never)
     mutating func settleStandIns(at place: Place) {
         let (names, deleted) = lockTable.takeUnsettled()
-        for lease in deleted.flatMap({ locks.leases(representedBy: $0) }) {
-            #if Mutations
-                if hasMutation(.deletedStandInBreaksNothing) { continue }
-            #endif
-            markBroken(lease)
-        }
+        breakEntries(of: deleted)
         let ended = Set(deleted + names.flatMap { locks.endedStandIns(of: $0) })
         guard !ended.isEmpty else { return }
         let keys = ended.flatMap { [$0.key, $0.recordKey] }.sorted(by: KeyRange.precedes)
         changeStandIns(keys.map { .deleteRange(DeleteRangeOperation(KeyRange(key: $0))) }, at: place)
         // With one deleted in the middle, the next may be the first now.
         settleStandIns(at: place)
+    }
+
+    /// A deletion of nothing but stand-ins is a break. They stay, so that etcd's clients wait for the former holder as ours do.
+    ///
+    /// - Returns: false if the range has other keys, or none.
+    @inline(never)
+    mutating func breakStandIns(in range: KeyRange) -> Bool {
+        func standIns(atMost limit: Int) -> [StandIn] {
+            let keys = (try? view.range(RangeQuery(range, limit: Int64(limit), keysOnly: true)))?.keyValues ?? []
+            let found = keys.compactMap { StandIn(key: $0.key) }.filter { view.get($0.recordKey) != nil }
+            return found.count == keys.count ? found : []
+        }
+        guard !standIns(atMost: 1).isEmpty else { return false }
+        let all = standIns(atMost: lockTable.standInCount + 1)
+        breakEntries(of: all)
+        return !all.isEmpty
+    }
+
+    /// The leases that a command may break by deleting stand-ins, in whichever branch of a transaction.
+    func leasesBroken(byDeletionsOf command: Command) -> [LeaseID] {
+        guard lockTable.standInCount > 0 else { return [] }
+        func deletions(in operation: MVCC.Operation) -> [KeyRange] {
+            switch operation {
+            case .deleteRange(let delete): [delete.range]
+            case .transaction(let nested): (nested.success + nested.failure).flatMap(deletions)
+            case .put, .range: []
+            }
+        }
+        let ranges: [KeyRange] =
+            switch command {
+            case .deleteRange(let delete): [delete.range]
+            case .transaction(let transaction), .registry(_, let transaction?): deletions(in: .transaction(transaction))
+            default: []
+            }
+        guard !ranges.isEmpty else { return [] }
+        let records = (try? view.range(RangeQuery(.prefix(StandIn.records), keysOnly: true)))?.keyValues ?? []
+        return records.compactMap { StandIn(recordKey: $0.key) }
+            .filter { standIn in ranges.contains { $0.contains(standIn.key) } }.flatMap(locks.leases(representedBy:))
+    }
+
+    private mutating func breakEntries(of standIns: [StandIn]) {
+        #if Mutations
+            if hasMutation(.deletedStandInBreaksNothing) { return }
+        #endif
+        for lease in standIns.flatMap({ locks.leases(representedBy: $0) }) { markBroken(lease) }
     }
 
     private mutating func changeStandIns(_ changes: [MVCC.Operation], at place: Place) {

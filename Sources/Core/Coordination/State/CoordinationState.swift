@@ -203,7 +203,11 @@ public struct CoordinationState: Sendable {
     ) -> ApplyProgress {
         switch command {
         case .put(let put): return execute(put, at: place)
-        case .deleteRange(let delete): return execute(write: .deleteRange(delete), at: place, &budget)
+        case .deleteRange(let delete):
+            if lockTable.standInCount > 0, breakStandIns(in: delete.range) {
+                return finish(.deleteRange(DeleteResult()), at: place, about: payload)
+            }
+            return execute(write: .deleteRange(delete), at: place, &budget)
         case .transaction(let transaction): return execute(write: .transaction(transaction), at: place, &budget)
         case .compact(let compaction): return write(.compact(compaction), at: place, &budget)
         case .compactByItself(let compaction): return write(.compact(compaction), at: place, &budget)

@@ -15,7 +15,6 @@ final class MixedLockWorkload: ModelWorkload {
 
     /// For each name, the number of holders that have begun.
     private let begun = Guarded<[String: Int]>([:])
-    /// etcd's clients begin at once then, as on etcd.
     private let deletesStandIns: Bool
 
     init(_ host: WorkloadHost) { deletesStandIns = host.choose(below: 3) == 0 }
@@ -87,7 +86,7 @@ final class MixedLockWorkload: ModelWorkload {
         for _ in 0...worker.draw(below: 3) {
             try await worker.pause(upTo: .milliseconds(300))
             guard session.remaining > .zero, !host.isCallerDead, window.history != nil else { return }
-            if begun.value[name] != number, !deletesStandIns { host.violate(.oneHolder, "two clients have \(name)") }
+            if begun.value[name] != number { host.violate(.oneHolder, "two clients have \(name)") }
         }
     }
 

@@ -174,7 +174,8 @@ import TimeTestKit
         try ServedMember.with { member in
             var caller = try Caller(member.address)
             try Self.grant(7, &caller)
-            let put = try caller.begin(.kvPut, PutRequest(key: Array("l/5".utf8), value: []))
+            try Self.grant(5, &caller)
+            let put = try caller.begin(.kvPut, PutRequest(key: Array("l/5".utf8), value: [], lease: 5))
             #expect(try caller.end(of: put).status?.code == .ok)
             let waits = try Self.lock("l", lease: 7, &caller)
             _ = try Self.awaitKeys(2, "l/", &caller)

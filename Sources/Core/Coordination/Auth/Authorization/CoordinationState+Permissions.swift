@@ -9,7 +9,7 @@ extension CoordinationState {
     /// Nil if the command may be applied. Authentication must be on. The envelope is `inout` only to prevent a copy.
     mutating func denial(of envelope: inout CommandEnvelope) -> AuthError? {
         guard envelope.conditions.fences.isEmpty, let principal = envelope.principal,
-            principal.revision >= auth.revision, principal.revision != .none
+            principal.revision >= auth.revision, principal.revision != .none, lockTable.standInCount == 0
         else { return checkPermissions(&envelope) }
         if checkedPermissions.allows(envelope.command, by: principal.user) { return nil }
         if let denial = checkPermissions(&envelope) { return denial }
@@ -44,10 +44,18 @@ extension CoordinationState {
     private mutating func checkPermissions(_ envelope: inout CommandEnvelope) -> AuthError? {
         let command = envelope.conditions.fences.isEmpty ? envelope.command : envelope.nested
         let user = envelope.principal?.user
-        return auth.rejection(of: command, by: envelope.principal) { lease in
+        func attachedKeys(_ lease: LeaseID) -> [[UInt8]] {
             let keys = leases.attached.keys(of: lease).filter { !ClaimName.isFollower($0) && !LockName.isCandidate($0) }
             return allows(.leasesOfOwners) ? keys + keys.compactMap { rulesKey(protecting: $0, from: user) } : keys
         }
+        if let rejection = auth.rejection(of: command, by: envelope.principal, attachedKeys: attachedKeys) {
+            return rejection
+        }
+        for lease in leasesBroken(byDeletionsOf: envelope.command) {
+            let rejection = auth.rejection(of: .breakLease(lease), by: envelope.principal, attachedKeys: attachedKeys)
+            if rejection != nil { return rejection }
+        }
+        return nil
     }
 
     /// Only those who may change a namespace's rules may end the claim of another user by its lease.

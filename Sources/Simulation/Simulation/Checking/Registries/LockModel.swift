@@ -200,9 +200,7 @@ struct LockModel {
             )
         }
         guard outcome.registryOutput != nil, !request.sparesHolder || !isHeld else { return nil }
-        for name in request.names {
-            remove(from: name, beginsDelay: request.beginsDelay, at: time) { $0.token == token }
-        }
+        remove(from: request.names, beginsDelay: request.beginsDelay, at: time) { $0.token == token }
         return nil
     }
 
@@ -210,24 +208,28 @@ struct LockModel {
         if case .lock = name { self[name.bytes].places } else { self[name.bytes].candidates }
     }
 
-    private mutating func remove(from name: LockName, beginsDelay: Bool, at time: UInt64, where isGone: (Place) -> Bool)
-    {
-        let holders = first(in: name, at: time)
-        for place in entries(in: name)
-        where beginsDelay && isGone(place) && place.delay > 0 && holders.contains(place.token) {
-            self[delayed(name)].delay(place, until: time + place.delay * 1_000_000, at: time)
-            if case .election = name { self[name.bytes].hasOwnDelay = true }
-        }
-        if case .lock = name {
-            self[name.bytes].places.removeAll(where: isGone)
-        } else {
-            self[name.bytes].candidates.removeAll(where: isGone)
+    /// Only a request that was first in all its queues leaves delays behind.
+    private mutating func remove(
+        from names: [LockName], beginsDelay: Bool, at time: UInt64, where isGone: (Place) -> Bool
+    ) {
+        let waiting = names.flatMap { Set(entries(in: $0).map(\.token)).subtracting(first(in: $0, at: time)) }
+        for name in names {
+            for place in entries(in: name)
+            where beginsDelay && isGone(place) && place.delay > 0 && !waiting.contains(place.token) {
+                self[delayed(name)].delay(place, until: time + place.delay * 1_000_000, at: time)
+                if case .election = name { self[name.bytes].hasOwnDelay = true }
+            }
+            if case .lock = name {
+                self[name.bytes].places.removeAll(where: isGone)
+            } else {
+                self[name.bytes].candidates.removeAll(where: isGone)
+            }
         }
     }
 
     /// Removes all entries of the leases. A holder may leave a delay behind.
     mutating func end(_ leases: [LeaseID], at time: UInt64) {
-        for name in names { remove(from: name, beginsDelay: true, at: time) { leases.contains($0.lease) } }
+        remove(from: names, beginsDelay: true, at: time) { leases.contains($0.lease) }
         broken.subtract(leases)
     }
 

@@ -43,6 +43,11 @@ struct RegistryModel {
             finding = (found.invariant, "entry \(index) \(found.text)")
         }
         if case .raiseFeatureLevel(let level) = parts.command, level >= Feature.oneLock.level { locks.isOneLock = true }
+        if case .deleteRange(let delete) = parts.command, case .success(.deleteRange) = outcome.result,
+            !outcome.isDecidedByID, !locks.follow(kept: view.list(delete.range)), finding == nil
+        {
+            finding = (.k2, "entry \(index) leaves keys in the range that it deletes")
+        }
         let isPut = if case .put = parts.command { true } else { false }
         locks.follow(outcome.changes, ofRecipe: !isPut && parts.conditions.operation == nil)
     }
