@@ -1,3 +1,4 @@
+internal import Coordination
 package import EtcdAPI
 package import MVCC
 internal import Simulation
@@ -26,11 +27,19 @@ struct PlainStore {
     }
 
     mutating func execute(_ operation: RequestOp) -> PlainResult {
-        let response = run(operation)
+        let response =
+            isBreak(operation) ? ResponseOp(response: .deleteRange(DeleteRangeResponse())) : run(operation)
         if !errors.isEmpty { changes = [] }
         return PlainResult(
             revision: changes.isEmpty ? base : base + 1, response: errors.isEmpty && !isUnknown ? response : nil,
             errors: errors)
+    }
+
+    /// A deletion of nothing but stand-ins leaves them.
+    private func isBreak(_ operation: RequestOp) -> Bool {
+        guard case .deleteRange(let request) = operation.request else { return false }
+        let found = current(KeyRange(key: request.key, end: request.rangeEnd))
+        return !found.isEmpty && found.allSatisfy { history.keys[StandIn.records + $0.key, at: base] != nil }
     }
 
     private mutating func run(_ operation: RequestOp) -> ResponseOp {
