@@ -381,7 +381,8 @@ def test_events_after_the_end(lab: Lab) -> None:
     hanging = f"kill -STOP {member.process.pid}"
     done = attempt(*command(member, "lock job", "sh", "-c", hanging))
     member.process.send_signal(signal.SIGCONT)
-    expect("an outage during the release does not change it", (done.returncode, done.stderr), (0, ""))
+    said = [line.partition(":")[0] for line in done.stderr.splitlines()]
+    expect("an outage during the release does not change it", (done.returncode, said), (0, ["not released yet"]))
 
 
 def test_delay_of_an_election(lab: Lab) -> None:
