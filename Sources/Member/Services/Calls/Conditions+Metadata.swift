@@ -123,13 +123,18 @@ public enum ConditionsText {
     /// The reverse of ``fence(_:)``.
     static func text(_ kind: String, _ name: [UInt8], token: Int64) -> String {
         // With both, a name could look like a list of tokens.
-        let special = Array((name.contains(UInt8(ascii: "=")) ? "%," : "%").utf8)
-        var text = Array(kind.utf8) + [UInt8(ascii: "/")]
+        let special = UInt8(ascii: name.contains(UInt8(ascii: "=")) ? "," : "%")
+        var text: [UInt8] = []
+        text.reserveCapacity(name.count + 32)
+        text += kind.utf8
+        text.append(UInt8(ascii: "/"))
         for byte in name {
-            let isPlain = (0x21..<0x7F).contains(byte) && !special.contains(byte)
+            let isPlain = (0x21..<0x7F).contains(byte) && byte != UInt8(ascii: "%") && byte != special
             if isPlain { text.append(byte) } else { text += "%\(byte < 16 ? "0" : "")\(String(byte, radix: 16))".utf8 }
         }
-        return "\(String(decoding: text, as: UTF8.self))=\(token)"
+        text.append(UInt8(ascii: "="))
+        text += String(token).utf8
+        return String(decoding: text, as: UTF8.self)
     }
 
     static func text(of name: LockName, token: Int64) -> String {

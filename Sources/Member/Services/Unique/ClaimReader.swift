@@ -250,8 +250,12 @@ extension ClaimMessage {
         namespace = String(decoding: claim.name.namespace, as: UTF8.self)
         value = String(decoding: claim.name.value, as: UTF8.self)
         token = claim.record.token.number
-        fence = ConditionsText.text(
-            "claim", claim.name.namespace + [UInt8(ascii: "/")] + claim.name.value, token: token)
+        var name: [UInt8] = []
+        name.reserveCapacity(claim.name.namespace.count + 1 + claim.name.value.count)
+        name += claim.name.namespace
+        name.append(UInt8(ascii: "/"))
+        name += claim.name.value
+        fence = ConditionsText.text("claim", name, token: token)
         endsMilliseconds = claim.record.expires / 1_000_000
         original = String(decoding: claim.record.original, as: UTF8.self)
         owner = String(decoding: claim.record.owner, as: UTF8.self)
