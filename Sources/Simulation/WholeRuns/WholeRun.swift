@@ -27,6 +27,7 @@ package final class WholeRun: WorkloadSite {
     private let releaseClients = Guarded<(@Sendable () -> Void)?>(nil)
     /// From the moment at which clients begin to wait at points of their calls.
     private let areClientsHeld = Guarded(false)
+    package let lastClearOfWaits: Guarded<Duration>? = Guarded(.zero)
     private let stopping = Guarded(false)
     private let random: Guarded<SplitMix64>
 

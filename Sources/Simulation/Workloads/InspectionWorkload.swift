@@ -39,6 +39,9 @@ package final class InspectionWorkload: Workload {
         case 1:
             var request = ClearTableRequest()
             request.table = worker.pick(["waiting-calls", "waiting-calls", "tokens", "client-ids"])
+            let last = request.table == "waiting-calls" ? host.lastClearOfWaits : nil
+            last?.change { $0 = host.now }
+            defer { last?.change { $0 = host.now } }
             _ = try await client.change(.quotasClear, request)
             host.log("emptied \(request.table)")
         case 2:

@@ -31,6 +31,8 @@ package protocol WorkloadSite: Sendable {
     var lastChangeOfUsers: Duration? { get }
     /// When an operator last removed the login tokens; nil if that is not known.
     var lastClearOfTokens: Duration? { get }
+    /// When a workload last ended the calls that wait at a member; nil if no check depends on that.
+    var lastClearOfWaits: Guarded<Duration>? { get }
     /// A user who may use all keys and registries, and nothing else; nil if there is none.
     var restrictedUser: HoldfastClient.Configuration.User? { get }
     /// Nil unless `chaos` runs one workload alone.
@@ -57,6 +59,7 @@ extension WorkloadSite {
     package var lastChangeOfUsers: Duration? { nil }
 
     package var lastClearOfTokens: Duration? { nil }
+    package var lastClearOfWaits: Guarded<Duration>? { nil }
     package var restrictedUser: HoldfastClient.Configuration.User? { nil }
     package var stress: Stress? { nil }
     package var hasNewestLevel: Bool { false }

@@ -189,7 +189,8 @@ extension HoldCall {
         // The member's clock may be fast too.
         let hasWaited = run.waited >= min(request.limit ?? .seconds(1), .seconds(1), timeToLive / 4) * 0.9
         var reads: [AnyMethod] = elapsed - run.waited > .milliseconds(90) ? [.kvRange] : []
-        if hasWaited || !conflicts.isEmpty { reads += [.locksWait, .locksDescribe] }
+        let wasEnded = observed.host.lastClearOfWaits.map { start.time < $0.value + .milliseconds(200) } == true
+        if hasWaited || wasEnded || !conflicts.isEmpty { reads += [.locksWait, .locksDescribe] }
         let calls = reports.map(\.method).filter { path in !reads.contains { $0.path == path } }
         guard calls == [AnyMethod.locksTake.path, AnyMethod.locksRelease.path] else { return "has called \(calls)" }
         let entries = start.window.moments.dropFirst().map { history.moments[$0] }.filter { moment in
