@@ -194,10 +194,9 @@ extension HoldCall {
         let calls = reports.map(\.method).filter { path in !reads.contains { $0.path == path } }
         guard calls == [AnyMethod.locksTake.path, AnyMethod.locksRelease.path] else { return "has called \(calls)" }
         let entries = start.window.moments.dropFirst().map { history.moments[$0] }.filter { moment in
-            // The client's thread repeats a request for which it needs a new client ID, or another member.
-            guard let outcome = moment.outcome, outcome.replay == .none, outcome.rejection == nil else {
-                return false
-            }
+            // The client's thread repeats a request for which it needs a new client ID, a new login, or another member.
+            guard let outcome = moment.outcome, outcome.isFinal, outcome.replay == .none, outcome.rejection == nil
+            else { return false }
             return switch moment.command {
             case .grantLease(entry.lease, _)?, .revokeLease(entry.lease)?: isOwn
             case .registry(.hold(.take(let take)), _)?:

@@ -211,7 +211,7 @@ struct RegistryModel {
 
 extension Outcome {
     /// Whether the result is final. A request that an alarm blocked may be retried.
-    var isFinal: Bool {
+    package var isFinal: Bool {
         switch result {
         case .failure(.noSpace), .failure(.corrupt), .success(.denied): false
         case .success, .failure: true
