@@ -191,6 +191,8 @@ extension Session {
                 response = try await client.write(
                     method, request, within: cleanupTime, grants: FencingContext(), isFinal: true)
             } catch {
+                // A cluster that lacks the call has not applied its first attempt either.
+                if error.lacksUpdates { return }
                 if error.outcome == .unknown { last.withLock { $0 = error.request } }
                 throw error
             }
