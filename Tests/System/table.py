@@ -103,9 +103,12 @@ PARTS = [
     Part("neighbours", tests("applications/neighbours.py"), after=RELEASE, needs=["neighbours", "etcdctl", "curl"]),
 
     Part("python-core", tests("python/simulated.py"), GATE),
+    Part("python-tokens", tests("python/tokens.py"), GATE, after=RELEASE, needs=["etcd-3.5"]),
     Part("python-client", tests("python/client.py"), GATE, after=RELEASE, needs=["openssl"]),
     Part("python-deployed", tests("python/deployed.py"), GATE, after=RELEASE, needs=["python"],
          short=["fork", "stall", "fixtures", "examples"]),
+    *(Part(name, [f".build/tools/{name}/bin/python", "Tests/System/python/versions.py"], after=RELEASE,
+           needs=[name, "openssl", "etcd-3.5"]) for name in ["python-oldest", "python-newest", "python-free-threaded"]),
     Part("python-chaos", tests("python/chaos.py"), after=RELEASE, needs=["python", "postgresql"], minutes=40),
 
     Part("package", script("packaging/package-check"), after=RELEASE,

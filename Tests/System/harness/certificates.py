@@ -42,6 +42,8 @@ class Authority:
     def client_context(self, certificate: Certificate | None = None) -> ssl.SSLContext:
         """For a client that trusts this authority."""
         context = ssl.create_default_context(cafile=self.file)
+        # Since Python 3.13 it would require extensions that these certificates lack.
+        context.verify_flags &= ~ssl.VERIFY_X509_STRICT
         if certificate:
             context.load_cert_chain(certificate.file, certificate.key)
         return context

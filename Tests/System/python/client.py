@@ -9,6 +9,8 @@ import json
 import pickle
 import queue
 import sqlite3
+import ssl
+import sys
 import threading
 import time
 import types
@@ -40,12 +42,6 @@ def stopped_clock() -> Iterator[Callable[[float], None]]:
 
 def wait_for_waiter(member: Member, name: str) -> None:
     wait_until("a client waits", lambda: len(member.call("/holdfast/v1/locks/describe", name=name)["places"]) == 2)
-
-
-async def renewals_begin() -> None:
-    while not any(task.get_name().startswith("holdfast session") for task in asyncio.all_tasks()):
-        await asyncio.sleep(0.01)
-    await asyncio.sleep(0.01)
 
 
 def connect(member: Member, **settings: str) -> Client:
@@ -223,7 +219,7 @@ def test_enclosing_holds(lab: Lab) -> None:
     hanging = threading.Event()
     with (
         stopped_clock() as advance,
-        mock.patch.object(client._holds.Lease, "_keep", mock.AsyncMock(side_effect=hanging.wait)),
+        mock.patch.object(client._holds.Lease, "_keep", mock.AsyncMock(side_effect=lambda _: hanging.wait())),
         raises("its block raises", client.LockLost),
         holdfast.lock("job", ttl=0.2) as lock,
     ):
@@ -392,7 +388,7 @@ def test_lost_response_in_a_session(lab: Lab) -> None:
     holdfast = connect(lab.member().start())
     call = holdfast._core._cluster.call
 
-    async def lose_response(request: client._cluster.Call) -> object:
+    async def lose_response(request: client._calls.Call) -> object:
         patch.stop()
         await call(request)
         raise client.Unavailable("the test has dropped the response", Outcome.UNKNOWN)
@@ -449,19 +445,39 @@ def test_deadlock(lab: Lab) -> None:
     expect("one job ends, and the other goes on", errors, [client.LockLost, type(None)])
 
 
-def test_short_locks_start_no_threads(lab: Lab) -> None:
-    holdfast, start, names = connect(lab.member().start()), threading.Thread.start, list[str]()
+def test_locks_start_no_threads(lab: Lab) -> None:
+    member = lab.member(LONG_LEASES).start()
+    holdfast, start, names = connect(member), threading.Thread.start, list[str]()
     with (
+        stopped_clock() as advance,
         mock.patch.object(threading.Thread, "start", lambda thread: (names.append(thread.name), start(thread))),
-        mock.patch.object(client._locks, "_WATCH_DELAY", TTL),
-        holdfast.session(ttl=TTL) as session,
+        contextlib.ExitStack() as blocks,
     ):
-        for given in [None, session] * 10:
-            with holdfast.lock("job", ttl=TTL, max_hold=TTL, session=given):
-                pass
-    expect("they share one timer", names, ["holdfast timer"])
+        locks = [blocks.enter_context(holdfast.lock(f"job/{number}", ttl=1, max_hold=TTL)) for number in range(10)]
+        first = max(lock._valid_until() for lock in locks)
+        advance(0.5)
+        wait_until("all are renewed", lambda: all(lock._valid_until() > first for lock in locks))
+        wait_until("and watched", lambda: member.metrics()["etcd_debugging_mvcc_watcher_total"] == 10)
+    expect("one timer does that", names, ["holdfast timer"])
     timer = next(iter(holdfast._core._runtime._timers.values()))
-    wait_until("which ends by itself", lambda: not timer._running.locked())
+    wait_until("which ends by itself", lambda: not timer._bell)
+    with stopped_clock() as advance, Client(f"localhost:{member.port}").session(ttl=1) as session:
+        first = session._deadline
+        session._cluster.state.idle.clear()
+        advance(0.5)
+        wait_until("a timer can look up a name", lambda: session._deadline > first)
+
+
+def test_log_handler_in_the_timer(lab: Lab) -> None:
+    member = lab.member().start()
+    holdfast, other = connect(member), connect(member)
+    with (
+        mock.patch.object(client._cluster.log, "warning", lambda *_: other.put("log", "lost")),
+        raises("the lock is lost", client.LockLost),
+        holdfast.lock("job", ttl=TTL) as lock,
+    ):
+        member.call("/holdfast/v1/locks/release", name="job", token=lock.token)
+        wait_until("it can use a client", lambda: member.get("log") == "lost")
 
 
 def test_member_in_an_outage(lab: Lab) -> None:
@@ -548,12 +564,6 @@ def test_asyncio_habits(lab: Lab) -> None:
     async def main() -> None:
         await asyncio.gather(job(), job(), job())
         expect("each call of a decorated function has a token of its own", len(set(tokens)), 3)
-        with stopped_clock(), raises("a block whose renewals are cancelled loses its lock", client.LockLost):
-            async with holdfast.lock("job", ttl=0.2):
-                await renewals_begin()
-                for task in asyncio.all_tasks() - {asyncio.current_task()}:
-                    task.cancel()
-                await asyncio.sleep(600)
         has_gone_on = False
         with raises("the outer block raises", client.LockLost):
             async with holdfast.session(ttl=TTL) as session:
@@ -606,7 +616,8 @@ def test_cancelled_cleanup(lab: Lab) -> None:
         ]
         cases.append((["loss", "outer loss"], lambda work: work))
         for kind, (causes, through) in itertools.product([asyncio.Task, UncountedTask], cases):
-            error = asyncio.CancelledError if "cancel" in causes else client.LockLost
+            seen = causes if kind is asyncio.Task and sys.version_info[:2] != (3, 10) else causes[:1]
+            error = asyncio.CancelledError if "cancel" in seen else client.LockLost
             with raises(f"{kind.__name__}: {', then '.join(causes)}, through {through.__name__}", error):
                 await kind(block(causes, through))
 
@@ -618,7 +629,7 @@ def before_fenced_write(holdfast: AsyncClient, action: Callable[[], Awaitable[ob
     """Runs the action in another task, when a write has its tokens and is not sent yet."""
     send = holdfast._cluster.call
 
-    async def call(request: client._cluster.Call) -> object:
+    async def call(request: client._calls.Call) -> object:
         if any("Fence" in header for header in request.headers):
             await asyncio.ensure_future(action())
         return await send(request)
@@ -650,8 +661,7 @@ def test_entered_in_another_task(lab: Lab) -> None:
         member.call("/holdfast/v1/locks/release", name="job", token=lock.token)
         with raises("a write carries the token of such a block", client.LockLost):
             await holdfast.put("k", "late")
-        with raises("also with another client", client.LockLost):
-            await asyncio.to_thread(connect(member).put, "k", "late")
+        expect("another client does not", await asyncio.to_thread(connect(member).delete, "none"), 0)
         other = await enter(holdfast.lock("other", ttl=TTL))
         expect("another lock does not depend on it", await holdfast.under(other).compare_and_set("k", "1", "2"))
         await blocks.aclose()
@@ -691,24 +701,6 @@ def test_blocking_block_in_other_threads(lab: Lab) -> None:
         expect("the entering thread writes after another has ended the block", member.get("key"), "free")
 
 
-def test_thread_ends_during_a_write(lab: Lab) -> None:
-    holdfast, steps = connect(lab.member().start()), threading.Barrier(2, timeout=DEADLINE_SECONDS)
-
-    def hold() -> None:
-        with holdfast.lock("job", ttl=TTL):
-            steps.wait()
-            steps.wait()
-
-    def end_thread(_: object) -> None:
-        steps.wait()
-        thread.join()
-
-    (thread := threading.Thread(target=hold)).start()
-    steps.wait()
-    with mock.patch.object(client._threads._Interrupter, "has_task_ended", end_thread):
-        expect("its block has not outlived it", holdfast._core._orphans(), [])
-
-
 def test_blocks_do_not_end_unnoticed(lab: Lab) -> None:
     member = lab.member().start()
     with connect(member) as holdfast, contextlib.ExitStack() as stack:
@@ -725,17 +717,6 @@ def test_blocks_do_not_end_unnoticed(lab: Lab) -> None:
         with raises("a decorated context manager", TypeError):
             holdfast.lock("other", ttl=TTL)(contextlib.contextmanager(steps.__wrapped__))()
 
-        def callback(_: object) -> None:
-            with holdfast.lock("other", ttl=TTL):
-                holdfast.put("key", "in a callback")
-                started.append(contextvars.copy_context())
-
-        started, added = list[contextvars.Context](), threading.Event()
-        with ThreadPoolExecutor(1) as pool:
-            pool.submit(added.wait).add_done_callback(callback)
-            added.set()
-        with raises("a task that a block in a job's callback has started", client.LockLost):
-            started[0].run(holdfast.put, "key", "stale")
         with holdfast.lock("job", ttl=TTL):
             outliving = contextvars.copy_context()
         expect("a blocking lock outlasts the event loop in which it was entered", asyncio.run(enter()).valid)
@@ -805,47 +786,80 @@ def test_blocked_loop(lab: Lab) -> None:
     member = lab.member(LONG_LEASES).start()
     holdfast = AsyncClient(Settings(member.url, timeout=DEADLINE_SECONDS))
 
-    async def block(seconds: float) -> None:
-        """One turn of the loop, during which threads go on. No connection survives it for another request."""
-        for thread in threading.enumerate():
-            if thread.name == "holdfast renewal":
-                thread.join(DEADLINE_SECONDS)
-        for connection in holdfast._cluster.state.idle.pop(0, []):
-            connection.close()
-        advance(seconds)
-        await asyncio.sleep(0)
-
     async def main() -> None:
-        asyncio.get_running_loop().time = client._runtime.clock
-        turns = 0
+        loop, turns = asyncio.get_running_loop(), queue.Queue[object]()
+        schedule, loop.time = loop.call_soon_threadsafe, client._runtime.clock
+
+        async def block(seconds: float) -> None:
+            """One turn of the loop, which lasts until the timer waits for the next one."""
+            for _ in range(2):
+                turns.get(timeout=DEADLINE_SECONDS)
+            advance(seconds)
+            await asyncio.sleep(0)
+            await asyncio.sleep(0)
+
+        loop.call_soon_threadsafe = lambda *call: turns.put(schedule(*call))
+        count = 0
         with raises("a loop that hangs loses its lock", client.LockLost):
-            async with holdfast.lock("job", ttl=10):
+            async with holdfast.lock("job", ttl=10) as lock:
                 connecting = asyncio.create_task(holdfast._cluster._dial(0, "", 1))
-                while turns < 40:
+                while count < 40:
                     await block(1)
-                    turns += 1
+                    count += 1
+                wait_until("a renewal is due", lambda: turns.qsize() == 2)
+                deadline = lock._valid_until()
+                time.sleep(0.2)
+                expect("it waits for the loop", (lock._valid_until(), turns.qsize()), (deadline, 2))
                 await block(10)
-        expect("one that is blocked for a second in each turn keeps it", turns, 40)
+                await loop.create_future()
+        expect("one that is blocked for a second in each turn keeps it", count, 40)
         expect("and can connect", connecting.exception(), None)
+
+    with stopped_clock() as advance, mock.patch.object(client._holds.Lease, "_due", lambda _: 0):
+        asyncio.run(main())
+
+
+def test_end_of_the_loop(lab: Lab) -> None:
+    member = lab.member(LONG_LEASES).start()
+    holdfast = AsyncClient(Settings(member.url, timeout=DEADLINE_SECONDS))
+
+    async def serve(held: asyncio.Event) -> None:
+        async with holdfast.lock("job", ttl=0.2) as lock:
+            try:
+                held.set()
+                await asyncio.sleep(DEADLINE_SECONDS)
+            finally:
+                for _ in range(5):
+                    before, until = lock._valid_until(), time.monotonic() + DEADLINE_SECONDS
+                    advance(0.1)
+                    while lock._valid_until() == before and time.monotonic() < until:
+                        await asyncio.sleep(0.01)
+                await holdfast.put("state", "saved")
+
+    async def main() -> object:
+        task = asyncio.create_task(serve(held := asyncio.Event()))
+        await held.wait()
+        return task
 
     with stopped_clock() as advance:
         asyncio.run(main())
+        expect("cleanup that takes longer than the TTL keeps its lock", member.get("state"), "saved")
+        block = holdfast.session(ttl=0.2)
+        with contextlib.closing(asyncio.new_event_loop()) as loop:
+            session = loop.run_until_complete(block.__aenter__())
+        wait_until("the renewals end with a loop that is closed", lambda: "closed" in session._lease._end)
+        asyncio.run(block.__aexit__(None, None, None))
 
 
 def test_thread_limit(lab: Lab) -> None:
-    holdfast = AsyncClient(Settings(lab.member(LONG_LEASES).start().url, timeout=DEADLINE_SECONDS))
-
-    async def main() -> None:
-        async with holdfast.session(ttl=0.2) as session:
-            first = session._deadline
-            with mock.patch.object(threading.Thread, "start", side_effect=RuntimeError("can't start new thread")):
-                advance(0.1)
-                while session._deadline == first:
-                    await asyncio.sleep(0.01)
-            expect("the loop renews a lease if no thread can start", session.valid)
-
-    with stopped_clock() as advance:
-        asyncio.run(main())
+    member = lab.member().start()
+    with (
+        mock.patch.object(threading.Thread, "start", side_effect=RuntimeError("can't start new thread")),
+        raises("a lock that nothing could renew", RuntimeError),
+        connect(member).lock("job", ttl=TTL),
+    ):
+        pass
+    expect("is released", member.call("lease/leases").get("leases"), None)
 
 
 def test_names_and_topics(lab: Lab) -> None:
@@ -1010,8 +1024,9 @@ def test_ends_of_work(lab: Lab) -> None:
             holdfast.join("single", "a", fail, stop=stop, ttl=TTL)
     with mock.patch.object(threading.Thread, "start", start_no_work), raises("no thread for the work", RuntimeError):
         holdfast.join("single", "a", fail, ttl=TTL)
-    with raises("the errors of a TaskGroup", client.Unavailable), holdfast.session(ttl=TTL) as session:
-        raise ExceptionGroup("tasks", [client.Unavailable("one"), ExceptionGroup("more", [client.LockLost("two")])])
+    if sys.version_info[:2] != (3, 10):
+        with raises("the errors of a TaskGroup", client.Unavailable), holdfast.session(ttl=TTL):
+            raise ExceptionGroup("tasks", [client.Unavailable("one"), ExceptionGroup("more", [client.LockLost("two")])])
     with raises("a write with a session that was revoked", client.LockLost), holdfast.session(ttl=TTL) as session:
         member.call("lease/revoke", ID=session.lease)
         holdfast.put("key", "value", session=session)
@@ -1131,21 +1146,21 @@ def test_blocks_around_work(lab: Lab) -> None:
         began = asyncio.Event()
         steps.append(asyncio.create_task(holdfast.join("single", "a", work, ttl=TTL)))
         await began.wait()
-        await renewals_begin()
 
     with mock.patch.object(client._holds.Lease, "_due", lambda lease: lease._runtime.now() + 0.05):
         asyncio.run(end_the_loop())
     expect("work keeps its session at the end of the loop", steps[-1], "renewed")
-    spawn = holdfast._runtime.spawn
+    start = holdfast._runtime.start_work
 
-    def cancel_at_once(work: object, name: str) -> object:
-        task = spawn(work, name)
-        if "partition" in name:
-            for each in asyncio.all_tasks():
-                each.cancel()
-        return task
+    def cancel_at_once(work: object, name: str) -> None:
+        start(work, name)
+        for each in asyncio.all_tasks():
+            each.cancel()
 
-    with mock.patch.object(holdfast._runtime, "spawn", cancel_at_once), raises("no first step", asyncio.CancelledError):
+    with (
+        mock.patch.object(holdfast._runtime, "start_work", cancel_at_once),
+        raises("no first step", asyncio.CancelledError),
+    ):
         asyncio.run(holdfast.join("single", "a", in_a_lock, ttl=TTL))
 
 
@@ -1323,6 +1338,22 @@ def test_one_https_endpoint_secures_the_others(_: Lab) -> None:
     expect("no password goes in plain text", [endpoint.tls is not None for endpoint in endpoints], [True, True])
 
 
+def test_intermediate_authority(lab: Lab) -> None:
+    root, team = Authority(lab.folder, "root"), Authority(lab.folder, "team")
+    signer = ["-CA", root.file, "-CAkey", root.key]
+    run("openssl", "req", "-x509", "-key", team.key, *signer, "-subj", "/CN=team", "-out", team.file)
+    team.issue("member")
+    trust = team.client_context()
+    trust.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
+    member = lab.cluster(1, tls=trust, flags=["--cert-file", "member.crt", "--key-file", "member.key"]).start()[0]
+    holdfast = connect(member, cacert="team.crt")
+    holdfast.put("k", "v" * 1_000_000)
+    expect("it is trusted without its root", len(holdfast.get("k").value), 1_000_000)
+    with raises("the timer has TLS too", client.LockLost), holdfast.lock("job", ttl=TTL) as lock:
+        member.call("/holdfast/v1/locks/release", name="job", token=lock.token)
+        lock.lost.wait(DEADLINE_SECONDS)
+
+
 def test_renewed_files_are_loaded(lab: Lab) -> None:
     authority = Authority(lab.folder, "ca")
     own = authority.issue("own")
@@ -1418,7 +1449,7 @@ def test_prefix_during_a_compaction(lab: Lab) -> None:
             holdfast.put(f"keys/{number}", "")
         call = holdfast._core._cluster.call
 
-        async def call_and_compact(request: client._cluster.Call) -> object:
+        async def call_and_compact(request: client._calls.Call) -> object:
             patch.stop()
             page = await call(request)
             member.call("kv/compaction", revision=member.put("other"))

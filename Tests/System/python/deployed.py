@@ -39,6 +39,70 @@ with holdfast.lock("job") as lock:
             holdfast.put("child", "1")
 holdfast.close()
 """
+CHILDREN = """
+import contextlib, multiprocessing, subprocess, sys
+from holdfast_client import Client, LockLost
+
+holdfast = Client()
+
+def serve(pipe):
+    while pipe.recv():
+        try:
+            pipe.send(holdfast.put("key", "") and "written")
+        except LockLost:
+            pipe.send("rejected")
+
+def write():
+    pipe.send(True)
+    print(pipe.recv(), flush=True)
+
+for is_lost in [False, True]:
+    pipe, other_end = multiprocessing.Pipe()
+    with contextlib.suppress(LockLost), holdfast.lock("job") as lock:
+        multiprocessing.get_context("fork").Process(target=serve, args=[other_end], daemon=True).start()
+        write()
+        if is_lost:
+            subprocess.run([sys.argv[1], "lock", "--break", "job"], stdout=subprocess.DEVNULL, check=True)
+            write()
+            lock.lost.wait()
+    write()
+"""
+GEVENT = """
+from gevent import monkey
+monkey.patch_all()
+import os, queue, threading
+from holdfast_client import Client
+
+holdfast, seen = Client(), queue.Queue()
+
+def follow():
+    with holdfast.watch("key", after=1) as events:
+        for event in events:
+            seen.put(int(event.value))
+
+threading.Thread(target=follow, daemon=True).start()
+with holdfast.lock("job") as lock:
+    holdfast.put("key", "0")
+    seen.get()
+    lock.lost.wait(0.1)
+    is_parent = os.fork() and os.fork()
+    for number in range(1, 21) if is_parent else []:
+        holdfast.put("key", str(number))
+    os.write(1, b"%r " % ([seen.get(timeout=60) for _ in range(20)] == list(range(1, 21))))
+    if is_parent:
+        os.wait(), os.wait()
+"""
+WITHOUT_UNIX = """
+import asyncio, os, random, select, selectors, sys
+sys.modules.update(resource=None, fcntl=None)
+del os.fork, os.register_at_fork, select.poll
+selectors.DefaultSelector = selectors.SelectSelector
+from holdfast_client import Client
+
+with Client() as holdfast, holdfast.watch("key") as events, holdfast.lock("job"):
+    holdfast.put("key", "works")
+    print(next(events).value.decode())
+"""
 SERVICE = """
 import os
 from holdfast_client import Client
@@ -93,6 +157,24 @@ def test_fork(lab: Lab) -> None:
     expect(
         "a child neither has its parent's lock nor releases it", (member.get("parent"), member.get("child")), ("2", "1")
     )
+
+
+def output_of(lab: Lab, program: str) -> list[str]:
+    variables = cluster_variables(lab.member(LONG_LEASES).start().endpoint)
+    return run(sys.executable, "-c", program, lab.holdfast, environment=variables).split()
+
+
+def test_fork_in_a_block(lab: Lab) -> None:
+    expected = ["written", "written", "written", "rejected", "rejected"]
+    expect("a child sends the token, until an orderly release", output_of(lab, SLOW_CLOCK + CHILDREN), expected)
+
+
+def test_gevent(lab: Lab) -> None:
+    expect("a waiting watch gets all events in each process", output_of(lab, SLOW_CLOCK + GEVENT), ["True"] * 3)
+
+
+def test_without_unix(lab: Lab) -> None:
+    expect("it needs nothing that Windows lacks", output_of(lab, SLOW_CLOCK + WITHOUT_UNIX), ["works"])
 
 
 def test_gunicorn(lab: Lab) -> None:

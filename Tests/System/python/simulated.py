@@ -55,7 +55,7 @@ class Run:
             client = self.new_client(runtime)
             for work in [self.write(client), self.write(client), self.watch(client), self.take_locks(client),
                          self.write_with_new_clients(runtime)]:
-                runtime.spawn(work)
+                runtime.start(work)
         self.disturb()
 
     @staticmethod
@@ -236,7 +236,7 @@ def delay_of_inner_wait(kind: str, fault: str, outage_at: float) -> float:
                     await waits[kind]()
                 delays.append(runtime.now() - outer._deadline)
 
-    runtime.spawn(wait())
+    runtime.start(wait())
     world.after(outage_at, lambda: [model.set_fault(member, fault) for member in [1, 2, 3]])
     world.run(300, lambda: None)
     return delays[0]
@@ -270,7 +270,7 @@ class Scene:
             except HoldfastError as error:
                 results.append(type(error))
 
-        self.runtime.spawn(run())
+        self.runtime.start(run())
         self.world.run(self.world.time + 300, lambda: None)
         return results[0] if results else "no end"
 

@@ -118,12 +118,6 @@ class Interrupter:
             self.has_fired = True
             self.task.cancel()
 
-    def run_in_context(self, action: Callable[[], None]) -> None:
-        pass
-
-    def has_task_ended(self) -> bool:
-        return False
-
     def end(self, error: BaseException | None = None) -> bool:
         self.task = None
         return self.has_fired
@@ -149,15 +143,14 @@ class Runtime:
     def signal(self) -> Signal:
         return Signal(self.world)
 
-    def spawn(self, work: Coroutine[Any, Any, None], name: str = "") -> Task:
+    def start(self, work: Coroutine[Any, Any, None]) -> Task:
         self.tasks.append(Task(self, work))
         return self.tasks[-1]
 
-    def spawn_later(self, seconds: float, work: Callable[[], Coroutine[Any, Any, None]], name: str) -> LateTask:
-        return LateTask(self.world, seconds / self.speed, lambda: self.spawn(work()))
+    def spawn(self, work: Callable[[], Coroutine[Any, Any, None]], name: str, after: float = 0) -> LateTask:
+        return LateTask(self.world, after / self.speed, lambda: self.start(work()))
 
-    def call_later(self, seconds: float, action: Callable[[], None]) -> None:
-        self.world.after(seconds, action)
+    start_work = spawn
 
     def interrupter(self) -> Interrupter:
         return Interrupter(self.world.current)

@@ -8,7 +8,7 @@
 `AsyncClient` has the same methods for asyncio.
 
 The modules with a leading underscore are the core. It is written as coroutines that use only a `_runtime.Runtime`
-for sockets, time and tasks. `aio` and `_threads` each provide one.
+for sockets, time and tasks. `aio` and `_threads` each provide one. `_blocks` decides which tokens a write carries.
 """
 
 from ._holds import Hold, Session

@@ -3,10 +3,12 @@
 import contextlib
 import logging
 import math
-from collections.abc import Awaitable, Callable, Coroutine, Sequence
+import weakref
+from collections.abc import Awaitable, Callable, Coroutine
 from dataclasses import dataclass, field
 
 from . import _wire
+from ._calls import SILENCE_SECONDS, Call, Check, seconds_left
 from ._majority import Majority
 from ._runtime import Backoff, Cancelled, Connection, Runtime, Signal
 from ._settings import Configuration
@@ -16,55 +18,13 @@ from .errors import HoldfastError, InvalidRequest, Outcome, PermissionDenied, Un
 
 log = logging.getLogger("holdfast_client")
 
-#: After so much silence a call goes to another member, and a stream asks whether its member is healthy.
-SILENCE_SECONDS = 1.0
 # How long a new connection waits for each other endpoint to name its cluster.
 _VOTE_SECONDS = 0.5
 _IDLE_CONNECTIONS_MAX = 32
 _LOGINS_MAX = 10
 # The cluster rejects a number that is more than 1,024 behind the newest. The rest is for writes that cannot wait.
 _SEQUENCE_SPAN_MAX = 896
-_LOGIN = "/v3/auth/authenticate"
-
-#: Raises if a wait must not go on. Otherwise it returns the seconds after which it will, unless a lease is renewed.
-Check = Callable[[], float]
-
-
-def unchecked() -> float:
-    return math.inf
-
-
-def seconds_left(check: Check) -> float:
-    try:
-        return check()
-    except HoldfastError:
-        return 0
-
-
-@dataclass
-class Call:
-    path: str
-    message: JSON
-    is_write: bool = False
-    #: With a request ID the cluster executes a write once. One without must be harmless to repeat.
-    takes_id: bool = True
-    headers: Sequence[str] = ()
-    #: Runs before each attempt and while the call waits.
-    check: Check = unchecked
-    #: By default the timeout of the client, from the start of the call.
-    deadline: float | None = None
-    #: How long a member may be silent. With infinity it must only be healthy.
-    silence: float = SILENCE_SECONDS
-    #: The login to use while the cluster accepts it, and afterwards the one that was used.
-    login: str | None = None
-    #: Whether older members lack its path. Otherwise the status 404 is from something that is no member.
-    is_new: bool = False
-    request_id: str = ""
-    #: When the attempt that has succeeded was sent.
-    sent_at: float = 0
-    may_be_applied: bool = False
-    #: Why the last attempt has failed.
-    trouble: str = ""
+_LOGIN, _OWN_PATHS = "/v3/auth/authenticate", "/holdfast/"
 
 
 @dataclass
@@ -73,6 +33,8 @@ class _State:
 
     member: int
     idle: dict[int, list[Connection]] = field(default_factory=dict)
+    #: The connections on which a member of Holdfast has responded. Other servers, such as etcd, ignore tokens.
+    checking_tokens: weakref.WeakSet[Connection] = field(default_factory=weakref.WeakSet)
     #: When each member last served a call.
     heard: dict[int, float] = field(default_factory=dict)
     #: The login and the client ID, and the requests for them that are under way.
@@ -126,6 +88,8 @@ class Cluster:
     def __init__(self, configuration: Configuration, runtime: Runtime) -> None:
         self.configuration, self.runtime, self.size = configuration, runtime, len(configuration.endpoints)
         self._local, self.majority = runtime.local(), Majority(self.size, runtime.now)
+        #: Renews the leases, where the application can neither delay nor cancel that.
+        self.renewer = self
 
     @property
     def state(self) -> _State:
@@ -188,9 +152,14 @@ class Cluster:
         finally:
             turns.leave(sequence)
 
-    async def run_urgent(self, work: Callable[["Cluster"], Awaitable[object]], seconds: float) -> None:
-        """Runs work where the application cannot delay it. If that is another thread, it waits only for `seconds`."""
-        await work(self)
+    def in_application(self, action: Callable[[], None]) -> Callable[[], Awaitable[bool]]:
+        """Lets a task of `renewer` run the action in the caller's event loop. It returns False if that is closed."""
+
+        async def run() -> bool:
+            action()
+            return True
+
+        return run
 
     async def _log_in_again(self, call: Call, retries: Retries, deadline: float) -> None:
         try:
@@ -211,6 +180,8 @@ class Cluster:
         exchange = await self.connect(retries.member, call.login or "", seconds, call.check)
         response = exchange.response
         try:
+            if call.is_fenced and not call.path.startswith(_OWN_PATHS):
+                await self._require_member(exchange, min(deadline, self.runtime.now() + seconds), call.check)
             # Connecting may have taken long.
             call.check()
             call.may_be_applied = call.is_write
@@ -241,7 +212,10 @@ class Cluster:
             elif failure.outcome is Outcome.NOT_APPLIED:
                 call.may_be_applied = was_in_doubt
             raise failure
-        self.state.heard[exchange.member] = self.runtime.now()
+        state = self.state
+        state.heard[exchange.member] = self.runtime.now()
+        if call.path.startswith(_OWN_PATHS):
+            state.checking_tokens.add(exchange.connection)
         return message
 
     # Connections
@@ -280,10 +254,24 @@ class Cluster:
             status = exchange.response.message() if exchange.response.status == 200 else {}
         except ValueError as error:
             raise Unavailable(str(error)) from None
+        if status:
+            self.state.checking_tokens.add(exchange.connection)
         if status.get("state") == "COPYING" or not _wire.cluster_id(status):
             return ""
         # A first member that has lost its disk starts a cluster with the same ID, but not with the same history.
         return f"{_wire.cluster_id(status)}/{_wire.number(status, 'history')}"
+
+    async def _require_member(self, exchange: Exchange, until: float, check: Check) -> None:
+        """The server at an address can change, as in a move back to etcd, so this is for each connection."""
+        if exchange.connection in self.state.checking_tokens:
+            return
+        asking = Exchange(exchange.member, exchange.connection, "", exchange.is_reused)
+        await self._identify(asking, until, check)
+        if exchange.connection not in self.state.checking_tokens:
+            raise Unavailable("it does not respond as a member of Holdfast, and could ignore the fencing token")
+        if asking.response.headers.get("connection") == "close":
+            exchange.connection.close()
+            exchange.connection = (await self._dial(exchange.member, "", until - self.runtime.now())).connection
 
     async def _vote_of(self, member: int, until: float, check: Check) -> str:
         until = min(until, self.runtime.now() + _VOTE_SECONDS)

@@ -7,7 +7,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from . import _holds, _wire
-from ._cluster import SILENCE_SECONDS, Call, Check, log, seconds_left
+from ._calls import SILENCE_SECONDS, Call, Check, seconds_left
+from ._cluster import log
 from ._holds import Hold, Lease, Session, check_of
 from ._keys import Delete, Keys, Put
 from ._runtime import Backoff
@@ -129,7 +130,7 @@ class Entry:
         waiting = Call(f"{LOCKS}/wait", {**self._target, "token": self.token}, check=self._check)
         waiting.deadline, waiting.silence = until, math.inf
         begin_lasting(self)
-        report = self._runtime.spawn_later(_FIRST_REPORT_SECONDS, self._report, f"holdfast {self.terms.title}")
+        report = self._runtime.spawn(self._report, f"holdfast {self.terms.title}", _FIRST_REPORT_SECONDS)
         try:
             with contextlib.suppress(Unavailable):
                 await self.client._cluster.call(waiting)
@@ -177,7 +178,7 @@ class Entry:
         message["transaction"] = _wire.transaction(write._encoded() for write in writes)
         if self._is_own:
             self.lease.suspend()
-        self._released(await self.client._write(path, message))
+        self._released(await self.client._write_for_blocks(path, message))
 
     async def leave(self) -> None:
         """Only once: a second cleanup could remove the session's next entry."""

@@ -1,7 +1,7 @@
 """Locks and elections on a cluster below feature level 7, which has no Take."""
 
 from . import _wire
-from ._cluster import Check, unchecked
+from ._calls import Check, unchecked
 from ._entries import LOCKS, Entry
 from ._holds import PASSING
 from ._keys import Keys, KeyValue, key_values

@@ -1,14 +1,14 @@
 """What a process holds, and the leases on which that depends."""
 
 import contextlib
-import functools
 import math
 import threading
 from collections.abc import Awaitable, Callable, Iterator, Sequence
 
 from . import _wire
-from ._cluster import SILENCE_SECONDS, Call, Check, Cluster, log, seconds_left, unchecked
-from ._origin import Origin
+from ._blocks import Block
+from ._calls import SILENCE_SECONDS, Call, Check, seconds_left, unchecked
+from ._cluster import Cluster, log
 from ._runtime import Backoff, Cancelled, Task
 from ._wire import JSON
 from .errors import HoldfastError, LimitReached, LockLost, NotFound, PermissionDenied, Unavailable
@@ -71,8 +71,11 @@ class Hold:
         self._cluster_id: str = parent._cluster_id if parent else ""
         self._deadline = math.inf
         self._reason = ""
-        self._has_left_block, self._was_valid_at_exit = False, False
-        self._origin: Origin | None = None
+        self._block: Block[Hold | None] | None = None
+        #: Holds with one group are lost together.
+        self._group: object = self
+        #: After a fork in its block: one byte that all these processes share, which is 1 after an orderly release.
+        self._shared_release: memoryview | None = None
         self._listeners: list[Callable[[], None]] = []
         #: The work that relies on it, each with the time at which `max_hold` ends that.
         self._work: dict[object, float] = {}
@@ -97,6 +100,14 @@ class Hold:
     @property
     def _is_inherited(self) -> bool:
         return self._cluster.runtime.process() != self._process
+
+    @property
+    def _has_left_block(self) -> bool:
+        return bool(self._block and self._block.has_ended)
+
+    @property
+    def _was_valid_at_exit(self) -> bool:
+        return bool((self._block and self._block.is_released) or (self._shared_release and self._shared_release[0]))
 
     def _has_work(self) -> bool:
         return any(self._cluster.runtime.now() < until for until in list(self._work.values()))
@@ -203,7 +214,8 @@ class Lease:
         """It counts from the first attempt, which may be the one that has granted it."""
         self.is_granted, self._cluster_id = True, _wire.cluster_id(response)
         self._renewed(began, grant.login)
-        self._keeper = self._runtime.spawn_later(self._due() - self._runtime.now(), self._keep, f"holdfast {self.name}")
+        report, seconds = self._cluster.in_application(self._report_loss), self._due() - self._runtime.now()
+        self._keeper = self._cluster.renewer.runtime.spawn(lambda: self._keep(report), f"holdfast {self.name}", seconds)
 
     async def confirmed(self, check: Check, until: float = math.inf) -> Session:
         """A new session, once more than half of the TTL is certain to be left."""
@@ -270,7 +282,7 @@ class Lease:
             log.info("cannot release the %s now: %r", title, error)
         finally:
             if not is_done:
-                runtime.spawn(later(), f"holdfast {title}")
+                runtime.spawn(later, f"holdfast {title}")
 
     def _renewed(self, sent_at: float, login: str | None) -> None:
         """The lease lasts for its TTL from when the request was sent. A session that was in doubt stays lost."""
@@ -306,38 +318,25 @@ class Lease:
         due = max(self._deadline - 0.6 * self.ttl, now + min(self.ttl / 20, SILENCE_SECONDS))
         return min(due, self._deadline) if now < self._deadline else due
 
-    async def _keep_while(self, is_needed: Callable[[], bool], poll_seconds: float, due: float) -> None:
-        runtime = self._runtime
-        while is_needed() and seconds_left(self.check):
-            if (left := due - runtime.now()) > 0:
-                await runtime.signal().wait(min(left, poll_seconds))
-            self._report_loss()
-            if left <= poll_seconds and seconds_left(self.check):
-                # It ends in time to report the loss of a session, also of one that begins meanwhile.
-                until = self._deadline if runtime.now() < self._deadline else runtime.now() + self.ttl / 2
-                await self._cluster.run_urgent(functools.partial(self._renew, deadline=until), until - runtime.now())
-                self._report_loss()
-                due = self._due()
-
     def _report_loss(self) -> None:
         if (session := self.session) and (reason := session._why_lost() or self._end):
             session._lose(reason)
 
-    async def _keep(self) -> None:
+    async def _keep(self, report: Callable[[], Awaitable[bool]]) -> None:
+        """Each report waits for a turn of the application's event loop, so a loop that hangs renews nothing."""
+        renewer = self._cluster.renewer
+        now = renewer.runtime.now
         try:
-            await self._keep_while(lambda: True, math.inf, -math.inf)
-        except Cancelled:
-            # The end of `asyncio.run` waits for the work.
-            with contextlib.suppress(Cancelled):
-                await self._keep_while(lambda: bool(self.session and self.session._has_work()), _WORK_POLL_SECONDS, 0)
-            # Not at once: asyncio cancels all tasks at its end, and the application's must stay cancelled.
-            if not self._end:
-                seconds = max(self._deadline - self._runtime.now(), 0)
-                self._runtime.call_later(seconds, lambda: self.stop("its renewals were cancelled"))
-            raise
+            while await report() and not self._end:
+                # It ends in time to report the loss of a session, also of one that begins meanwhile.
+                await self._renew(renewer, self._deadline if now() < self._deadline else now() + self.ttl / 2)
+                due = self._due()
+                await report()
+                await renewer.runtime.signal().wait(due - now())
         except Exception as error:
-            self.stop(f"its renewals have failed: {error!r}")
-        self._report_loss()
+            self._end = self._end or f"its renewals have failed: {error!r}"
+        self._end = self._end or "its event loop is closed"
+        await report()
 
 
 @contextlib.contextmanager

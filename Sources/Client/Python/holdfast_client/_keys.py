@@ -8,7 +8,8 @@ from dataclasses import dataclass
 from typing import Generic, TypeVar
 
 from . import _wire
-from ._cluster import Call, Check, Cluster
+from ._calls import Call, Check
+from ._cluster import Cluster
 from ._holds import Session
 from ._scopes import Sessions
 from ._streams import Stream

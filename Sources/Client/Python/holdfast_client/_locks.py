@@ -8,12 +8,13 @@ import socket
 from collections.abc import AsyncIterator, Sequence
 
 from . import _fallback, _wire
-from ._cluster import Check, log
+from ._calls import Check
+from ._cluster import log
 from ._entries import LOCKS, Entry, Terms
 from ._holds import Hold, Session, check_of
 from ._keys import Delete, Keys, KeyValue, Put
 from ._runtime import Backoff, Task
-from ._scopes import SCOPE
+from ._scopes import SCOPE, current_caller
 from ._wire import Bytes
 from .errors import HoldfastError, InvalidRequest, LockLost, PermissionDenied, Unavailable
 
@@ -153,10 +154,11 @@ class Locks(Keys):
             raise ValueError("lock_delay must be at least 0 seconds")
         self._reject_held(terms, is_endless=wait is None and terms.fields.get("mode", "EXCLUSIVE") == "EXCLUSIVE")
         # A task that has outlived the block of this lock does not depend on that hold while it has the lock again.
-        earlier = [hold for hold in SCOPE.get() if hold._has_left_block and _resources(hold._fences) & terms.resources]
-        SCOPE.set(tuple(hold for hold in SCOPE.get() if hold not in earlier))
+        ended = [block for block in SCOPE.get() if block.has_ended]
+        earlier = [block for block in ended if block.hold and _resources(block.hold._fences) & terms.resources]
+        SCOPE.set(tuple(block for block in SCOPE.get() if block not in earlier))
         async with contextlib.AsyncExitStack() as afterwards:
-            afterwards.callback(lambda: SCOPE.set((*SCOPE.get(), *earlier)))
+            afterwards.callback(lambda: SCOPE.set((*earlier, *SCOPE.get())))
             entry, session = await self._acquire(terms, self._until(wait), self._check())
             afterwards.push_async_callback(entry.leave)
             hold = entry.hold = HeldLock(entry, session)
@@ -164,9 +166,9 @@ class Locks(Keys):
             try:
                 for key in entry.keys:
                     watch = functools.partial(self._watch_entry, hold, key)
-                    tasks.append(self._runtime.spawn_later(_WATCH_DELAY, watch, name))
+                    tasks.append(self._runtime.spawn(watch, name, _WATCH_DELAY))
                 if max_hold is not None:
-                    tasks.append(self._runtime.spawn_later(max_hold, lambda: self._limit(hold, entry), name))
+                    tasks.append(self._runtime.spawn(lambda: self._limit(hold, entry), name, max_hold))
                 async with self._inside(hold):
                     yield hold
                     # The release has to wait for work that relies on the lock, and the writes do not.
@@ -186,7 +188,8 @@ class Locks(Keys):
             for hold in self._holds()
             if hold.valid and self._cluster.shares_endpoint_with(hold._cluster)
             # With a second client, a wait with a limit or in another task can end.
-            if hold._cluster is self._cluster or (is_endless and hold._origin and hold._origin.is_this_context())
+            if hold._cluster is self._cluster
+            or (is_endless and hold._block and hold._block.entered_by == current_caller())
             for fence in hold._fences
         ]
         if _resources([*held, *self._cluster.configuration.fences]) & terms.resources:

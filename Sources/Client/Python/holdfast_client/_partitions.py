@@ -7,12 +7,13 @@ import threading
 from collections.abc import Awaitable, Callable, Mapping
 
 from . import _wire
-from ._cluster import Call, Check, Cluster, log, seconds_left
+from ._calls import Call, Check, seconds_left
+from ._cluster import Cluster, log
 from ._holds import PASSING, RESTARTING, Hold, Lease, LossEvent, Session, check_of, relying_on
 from ._keys import Keys, _Watch
 from ._routing import PartitionTable
 from ._runtime import Backoff, Cancelled, Interrupter
-from ._scopes import SCOPE
+from ._scopes import work_for
 from ._wire import JSON, Bytes
 from .errors import Conflict, HistoryGone, HoldfastError, LockLost, NotFound, Outcome, Unavailable
 
@@ -30,7 +31,7 @@ class Partition(Hold):
         epoch = table._assignments[number].epoch
         fence = f"partition/{_wire.escape(group)}/{number}={epoch}"
         super().__init__(cluster, f"partition {number} of {group}", session, epoch, [fence])
-        self.number = number
+        self.number, self._group = number, session
         #: Set when the work has to return: the partition is to move, or is lost. Its writes count until the loss.
         self.stopped: threading.Event = LossEvent(self)
         self._table, self._has_begun, self._has_ended = table, False, False
@@ -158,7 +159,7 @@ class _Member:
                 self._are_all_cancelled = True
                 raise
 
-        follower = self._client._runtime.spawn(follow(), f"holdfast group {self._group}")
+        follower = self._client._runtime.spawn(follow, f"holdfast group {self._group}")
         self._goes_on = lambda: self._session.valid and not stop.is_set()
         try:
             while not stop.is_set():
@@ -273,10 +274,10 @@ class _Member:
             partition._has_begun = True
             interrupter = partition._interrupter = self._client._runtime.interrupter()
             try:
-                SCOPE.set(tuple(self._outer))
+                work_for(self._outer)
                 with relying_on(partition, *self._outer):
                     if not partition.stopped.is_set():
-                        async with self._client._inside(partition, can_move=False):
+                        async with self._client._inside(partition):
                             await self._work(partition)
             except BaseException as error:
                 if isinstance(error, Cancelled):
@@ -289,7 +290,7 @@ class _Member:
                 self._wake.set()
 
         self._running[partition.number] = partition
-        self._client._runtime.spawn(work(), f"holdfast {partition.name}")
+        self._client._runtime.start_work(work, f"holdfast {partition.name}")
 
     async def _report(self) -> None:
         client = self._client
@@ -421,12 +422,12 @@ class Partitions(Keys):
     async def _join(self, request: JSON) -> int:
         try:
             try:
-                return int((await self._write(f"{_PARTITIONS}/join", request))["member"])
+                return int((await self._write_for_blocks(f"{_PARTITIONS}/join", request))["member"])
             except Conflict as error:
                 if error.code != "TAKEN":
                     raise
             log.warning("waiting until the other member with the name %s has left", request["member"]["name"])
-            return int((await self._write(f"{_PARTITIONS}/join", {**request, "wait": True}))["member"])
+            return int((await self._write_for_blocks(f"{_PARTITIONS}/join", {**request, "wait": True}))["member"])
         except (Conflict, NotFound) as error:
             # The lease may have expired meanwhile.
             if error.code not in ("EXPIRED", "TAKEN") and error._class != "give-up/lease":

@@ -45,11 +45,6 @@ class Interrupter(Protocol):
 
     def fire(self) -> None: ...
 
-    def run_in_context(self, action: Callable[[], None]) -> None:
-        """Lets the action change the context variables of the task, if that is suspended."""
-
-    def has_task_ended(self) -> bool: ...
-
     def end(self, error: BaseException | None = None) -> bool:
         """Stops it from firing. Returns whether the cancellation `error` is due to it alone."""
 
@@ -71,14 +66,14 @@ class Runtime(Protocol):
 
     def signal(self) -> Signal: ...
 
-    def spawn(self, work: Coroutine[Any, Any, None], name: str) -> Task:
-        """The task inherits no context variables."""
+    def spawn(self, work: Callable[[], Coroutine[Any, Any, None]], name: str, after: float = 0) -> Task:
+        """For the client's own work, which never blocks. It inherits no context variables.
 
-    def spawn_later(self, seconds: float, work: Callable[[], Coroutine[Any, Any, None]], name: str) -> Task:
-        """It costs no thread or task if it is cancelled before it is due."""
+        It begins `after` so many seconds, and costs almost nothing if it is cancelled before.
+        """
 
-    def call_later(self, seconds: float, action: Callable[[], None]) -> None:
-        """No cancellation of tasks prevents it."""
+    def start_work(self, work: Callable[[], Coroutine[Any, Any, None]], name: str) -> None:
+        """For the application's work, which may block where there are threads. It inherits no context variables."""
 
     def interrupter(self) -> Interrupter: ...
 
@@ -100,13 +95,14 @@ def keep_alive(connection: socket.socket) -> None:
             connection.setsockopt(socket.IPPROTO_TCP, getattr(socket, name), options[name])
 
 
-def is_readable(connection: socket.socket) -> bool:
-    # eventlet removes poll, and its own select takes any descriptor.
+def is_ready(connection: socket.socket, to_write: bool = False, seconds: float = 0) -> bool:
+    # Windows has no poll, and eventlet removes it. Their select takes any descriptor.
     if not hasattr(select, "poll"):
-        return bool(select.select([connection], [], [], 0)[0])
+        reading, writing = ([], [connection]) if to_write else ([connection], [])
+        return any(select.select(reading, writing, writing, seconds))
     waiting = select.poll()
-    waiting.register(connection, select.POLLIN)
-    return bool(waiting.poll(0))
+    waiting.register(connection, select.POLLOUT if to_write else select.POLLIN)
+    return bool(waiting.poll(seconds * 1000))
 
 
 class Backoff:

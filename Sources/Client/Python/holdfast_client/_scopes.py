@@ -1,23 +1,106 @@
 """The scopes in which code relies on something that it holds, and the writes that carry their tokens."""
 
+import asyncio
 import contextlib
 import contextvars
 import copy
 import math
-from collections.abc import AsyncIterator
+import mmap
+import os
+import threading
+import weakref
+from collections.abc import AsyncIterator, Iterator, Sequence
 from typing import TypeVar
 
-from ._cluster import Call, Check, Cluster, log, unchecked
-from ._holds import PASSING, RESTARTING, Hold, Lease, Session, check_of
-from ._origin import Origin
-from ._runtime import Backoff, Cancelled, Interrupter
+from ._blocks import Block, Caller, OpenBlocks, one_of_each_group
+from ._calls import Call, Check, unchecked
+from ._cluster import Cluster, log
+from ._holds import PASSING, RESTARTING, Hold, Lease, Session
+from ._runtime import Backoff, Cancelled
 from ._wire import JSON
-from .errors import LockLost, NotFound, Outcome
+from .errors import InvalidRequest, LockLost, NotFound, Outcome
 
-SCOPE = contextvars.ContextVar[tuple[Hold, ...]]("holdfast_scope", default=())
-#: The application's open blocks in this process.
-_BLOCKS: dict[Hold, Interrupter] = {}
+#: The blocks that this context or its ancestors have entered. The block of `independent` has no hold.
+SCOPE = contextvars.ContextVar[tuple[Block[Hold | None], ...]]("holdfast_scope", default=())
+_PROBE = contextvars.ContextVar[object]("holdfast_probe")
+_TOKENS_MAX = 16
+_WAY_OUT = "write with holdfast.under(lock), or inside `with holdfast.independent()` if no lock protects the data"
 _Client = TypeVar("_Client", bound="Sessions")
+
+
+class _Clients:
+    """The open blocks of all clients. A fork waits for `lock`, so that it sees no block half entered or half left."""
+
+    def __init__(self) -> None:
+        # Finalizers and signal handlers can call the client at any point.
+        self.blocks, self.lock = weakref.WeakSet[OpenBlocks[Hold]](), threading.RLock()
+        if hasattr(os, "register_at_fork"):
+            os.register_at_fork(before=self._share, after_in_parent=self._unlock, after_in_child=self._reset)
+
+    def _share(self) -> None:
+        """A child sends the tokens of the open blocks until its parent has released them in order."""
+        self.lock.acquire()
+        if holds := [hold for blocks in self.blocks for hold in blocks.open if not hold._shared_release]:
+            memory = memoryview(mmap.mmap(-1, len(holds)))
+            for place, hold in enumerate(holds):
+                hold._shared_release = memory[place : place + 1]
+
+    def _unlock(self) -> None:
+        self.lock.release()
+
+    def _reset(self) -> None:
+        self.lock = threading.RLock()
+
+
+_CLIENTS = _Clients()
+
+
+def current_caller() -> Caller:
+    try:
+        return Caller(threading.current_thread(), asyncio.current_task())
+    except RuntimeError:
+        return Caller(threading.current_thread(), None)
+
+
+def _all_tasks() -> weakref.WeakSet[object]:
+    with contextlib.suppress(RuntimeError):
+        return weakref.WeakSet(asyncio.all_tasks())
+    return weakref.WeakSet()
+
+
+def _is_first_context() -> bool:
+    """A thread has one since Python 3.14, but no public name for it. Without that name it keeps more tokens."""
+    if (first := getattr(threading.current_thread(), "_context", None)) is None:
+        return False
+    _PROBE.set(probe := object())
+    return isinstance(first, contextvars.Context) and first.get(_PROBE) is probe
+
+
+def _blocks_here() -> list[Block[Hold | None]]:
+    """The child of a fork has no block, like a new thread."""
+    if not (scope := SCOPE.get()):
+        return []
+    caller = current_caller()
+    return [
+        block
+        for block in scope
+        if block.contains(caller, _is_first_context) and not (block.hold and block.hold._is_inherited)
+    ]
+
+
+def _enter(hold: Hold | None) -> Block[Hold | None]:
+    SCOPE.set((*_blocks_here(), block := Block(hold, current_caller())))
+    return block
+
+
+def _leave(block: Block[Hold | None], is_lost: bool) -> None:
+    block.end(current_caller(), is_lost, _all_tasks)
+    SCOPE.set(tuple(other for other in SCOPE.get() if other is not block))
+
+
+def work_for(holds: Sequence[Hold]) -> None:
+    """For a thread or task that the client has started: it is inside these holds until it ends."""
+    SCOPE.set(tuple(Block(hold, current_caller()) for hold in holds))
 
 
 def _leaves(error: BaseException) -> list[BaseException]:
@@ -27,21 +110,18 @@ def _leaves(error: BaseException) -> list[BaseException]:
     return [leaf for inner in getattr(error, "exceptions", ()) for leaf in _leaves(inner)] or [error]
 
 
-def _has_ended_here(hold: Hold) -> bool:
-    """Whether this context has entered its block, and is past it: the block has ended, or the pool's job has."""
-    origin = hold._origin
-    return origin is not None and (hold._has_left_block or origin.has_ended()) and origin.is_this_context()
-
-
 class Sessions:
     """The part of the client on which the others build."""
 
     def __init__(self, cluster: Cluster) -> None:
         self._cluster, self._runtime = cluster, cluster.runtime
         self._bound: tuple[Hold, ...] = ()
+        self._blocks = OpenBlocks[Hold]()
+        with _CLIENTS.lock:
+            _CLIENTS.blocks.add(self._blocks)
 
     def under(self: _Client, hold: Hold) -> _Client:
-        """A client whose writes depend on `hold` in any thread. New threads do not inherit the scope of a lock.
+        """A client whose writes depend on `hold` in any thread, also after its block, and on no other open block.
 
         pool.submit(holdfast.under(lock).put, "jobs/last", "today")
         """
@@ -49,26 +129,33 @@ class Sessions:
         client._bound = (*self._bound, hold)
         return client
 
-    def _holds(self) -> list[Hold]:
-        """The child of a fork forgets the scopes of its parent."""
-        if any(map(_has_ended_here, SCOPE.get())):
-            SCOPE.set(tuple(hold for hold in SCOPE.get() if not _has_ended_here(hold)))
-        scope = list(SCOPE.get())
-        scope += [hold for hold in _BLOCKS.copy() if hold._origin and hold._origin.is_this_generator()]
-        return list(dict.fromkeys([*self._bound, *(hold for hold in scope if not hold._is_inherited)]))
+    @staticmethod
+    @contextlib.contextmanager
+    def independent() -> Iterator[None]:
+        """A block without a token, for work that depends on no lock. Under asyncio it is a plain `with` too.
 
-    def _orphans(self) -> list[Hold]:
-        """The open blocks that have outlived the task or thread that entered them. Any write may come from one."""
-        if any(hold.fence for hold in self._bound):
+        with holdfast.independent():
+            holdfast.put("status/worker-1", "busy")
+        """
+        block = _enter(None)
+        try:
+            yield
+        finally:
+            _leave(block, is_lost=False)
+
+    def _holds(self) -> list[Hold]:
+        """Those of `under`, and of the blocks that this code is inside."""
+        holds: list[Hold] = []
+        for block in _blocks_here():
+            holds = [*holds, block.hold] if block.hold else []
+        return list(dict.fromkeys([*self._bound, *holds]))
+
+    def _holds_without_block(self) -> list[Hold]:
+        """For code that has no block with a token, and has not said that it needs none."""
+        if any(hold.fence for hold in self._bound) or any(not one.hold or one.hold.fence for one in _blocks_here()):
             return []
-        return [
-            hold
-            for hold, entered in _BLOCKS.copy().items()
-            if hold.fence and not hold._is_inherited
-            if entered.has_task_ended() or (hold._origin and hold._origin.has_ended())
-            # Last, because a thread can leave its block and end while this one looks.
-            if not hold._has_left_block
-        ]
+        with _CLIENTS.lock:
+            return self._blocks.of(threading.current_thread())
 
     def _is_free_of(self, hold: Hold) -> bool:
         """Whether its block has ended without a loss, and this code does not depend on it beyond the block."""
@@ -83,7 +170,17 @@ class Sessions:
         return lambda: min(opened(), self._check()())
 
     def _check_needed(self, holds: list[Hold]) -> Check:
-        return lambda: check_of(*(hold for hold in holds if not self._is_free_of(hold)))()
+        def check() -> float:
+            seconds = math.inf
+            for hold in holds:
+                # In this order, because another thread may release it between the two.
+                if hold.valid:
+                    seconds = min(seconds, hold._valid_until() - hold._cluster.runtime.now())
+                elif not self._is_free_of(hold):
+                    hold.check()
+            return seconds
+
+        return check
 
     def _may_write_again(self, error: LockLost, holds: list[Hold]) -> bool:
         """Another task may have ended a block while a write with its token was on the way."""
@@ -91,21 +188,40 @@ class Sessions:
 
     async def _write_call(self, path: str, message: JSON, *others: Hold) -> Call:
         """Another cluster does not know a token, so only the deadline of its lock applies there."""
-        check = self._check(*others)
+        # The child of a fork does not see the renewals of its parent, so only the cluster checks such a token.
+        check = self._check(*(hold for hold in others if not hold._is_inherited))
         own = [
             fence
             for hold in dict.fromkeys([*self._holds(), *others])
             if hold.fence and await self._cluster.knows_tokens_of(hold._cluster, hold._cluster_id, check)
             for fence in hold._fences
         ]
-        headers = [f"Holdfast-Fence: {fence}" for fence in (*self._cluster.configuration.fences, *own)]
-        return Call(path, message, is_write=True, headers=headers, check=check)
+        fences = dict.fromkeys([*self._cluster.configuration.fences, *own])
+        if len(fences) > _TOKENS_MAX:
+            advice = _WAY_OUT if others else "hold fewer locks at a time"
+            raise InvalidRequest(f"a write can carry {_TOKENS_MAX} tokens, and this needs {len(fences)}: {advice}")
+        headers = [f"Holdfast-Fence: {fence}" for fence in fences]
+        return Call(path, message, is_write=True, headers=headers, is_fenced=bool(headers), check=check)
 
     async def _write(self, path: str, message: JSON, takes_id: bool = True) -> JSON:
+        others = self._holds_without_block()
+        try:
+            return await self._write_for_blocks(path, message, takes_id, others)
+        except LockLost as error:
+            if others:
+                error.message += f". This code has no block, so it depends on those of its client: {_WAY_OUT}"
+            raise
+
+    async def _write_for_blocks(
+        self, path: str, message: JSON, takes_id: bool = True, others: Sequence[Hold] = ()
+    ) -> JSON:
+        """A retry has fewer tokens, and none of a block that began after the write. So the retries end."""
         while True:
-            holds = [*self._holds(), *self._orphans()]
+            needed = (hold for hold in others if not hold._was_valid_at_exit)
+            chosen = one_of_each_group(needed, lambda hold: hold._group, lambda hold: bool(hold._reason))
+            holds = [*self._holds(), *chosen]
             try:
-                call = await self._write_call(path, message, *holds)
+                call = await self._write_call(path, message, *chosen)
                 call.takes_id = takes_id
                 return await self._cluster.call(call)
             except NotFound as error:
@@ -149,19 +265,15 @@ class Sessions:
             await lease.clean_up(lease.name, lease.session, around, lease.revoke)
 
     @contextlib.asynccontextmanager
-    async def _inside(self, hold: Hold, can_move: bool = True) -> AsyncIterator[None]:
+    async def _inside(self, hold: Hold) -> AsyncIterator[None]:
         """Writes in the block carry the token. A loss cancels it if the runtime can, and leaving it then raises."""
-
-        def leave_scope() -> None:
-            SCOPE.set(tuple(other for other in SCOPE.get() if other is not hold))
-
         interrupter = self._runtime.interrupter()
-        hold._origin = Origin()
+        block = hold._block = _enter(hold)
+        if hold.fence:
+            with _CLIENTS.lock:
+                self._blocks.enter(hold, threading.enumerate())
         try:
             hold._listeners.append(interrupter.fire)
-            SCOPE.set((*SCOPE.get(), hold))
-            if can_move:
-                _BLOCKS[hold] = interrupter
             hold.check()
             yield
         except Cancelled as error:
@@ -179,7 +291,7 @@ class Sessions:
             raise
         except GeneratorExit as error:
             # The loss has cancelled the task that reads a generator with this block, and that task now closes it.
-            if not (hold._origin.is_this_context() and interrupter.end(error)):
+            if not (block.entered_by == current_caller() and interrupter.end(error)):
                 raise
         except Exception as error:
             # A TaskGroup wraps the errors after which a service starts again.
@@ -190,13 +302,20 @@ class Sessions:
             raise max(passing, key=lambda leaf: leaf.outcome is Outcome.UNKNOWN) from error
         finally:
             interrupter.end()
-            _BLOCKS.pop(hold, None)
-            hold._has_left_block, hold._was_valid_at_exit = True, hold.valid
-            leave_scope()
-            # Another task may end the block, as when asyncio closes an abandoned generator.
-            interrupter.run_in_context(leave_scope)
+            self._end_block(hold, block)
         if not hold._is_inherited:
             hold.check()
+
+    def _end_block(self, hold: Hold, block: Block[Hold | None]) -> None:
+        """The child of a fork that leaves its parent's block is past it, whatever happens to the lock."""
+        with _CLIENTS.lock:
+            _leave(block, is_lost=not hold.valid and not hold._is_inherited)
+            if hold.fence and block.is_released:
+                self._blocks.release(hold)
+            elif hold.fence:
+                self._blocks.lose(hold, threading.enumerate())
+            if hold._shared_release and block.is_released and not hold._is_inherited:
+                hold._shared_release[0] = 1
 
     async def _persist(self, what: str, check: Check, path: str, message: JSON, is_write: bool = False) -> JSON:
         """Repeats a call through outages, until the check raises. It carries no fencing token."""

@@ -136,6 +136,8 @@ def _tls(authorities: str, certificate: str, key: str, skips_verification: bool)
         raise ValueError(f"cannot load the certificates in {files}: {error}") from error
     # Python 3.13 rejects certificates without some extensions, which `holdfast` and etcd accept.
     context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+    # They also trust an intermediate CA without its root, as Python does since 3.13.
+    context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
     if skips_verification:
         context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
     return context

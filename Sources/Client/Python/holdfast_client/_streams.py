@@ -5,7 +5,8 @@ import math
 from collections.abc import Callable
 
 from . import _wire
-from ._cluster import SILENCE_SECONDS, Call, Check, Cluster, Exchange, Retries, log
+from ._calls import SILENCE_SECONDS, Call, Check
+from ._cluster import Cluster, Exchange, Retries, log
 from ._runtime import Cancelled
 from ._turns import begin_lasting
 from ._wire import JSON
@@ -54,9 +55,9 @@ class Stream:
     async def next(self, until: float) -> JSON | None:
         """None if nothing has come in time."""
         cluster = self._cluster
-        if self._process != cluster.runtime.process():
-            self._exchange, self._received, self._process = None, None, cluster.runtime.process()
         while True:
+            if self._process != cluster.runtime.process():
+                self._exchange, self._received, self._process = None, None, cluster.runtime.process()
             self._check()
             try:
                 await self._renew_history()

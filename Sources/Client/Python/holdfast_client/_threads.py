@@ -1,34 +1,36 @@
-"""The runtime for threads. The core's coroutines never suspend here: each of their waits blocks."""
+"""The runtime for threads. A wait blocks the thread of the application, but only suspends a task of the timer."""
 
-import asyncio
 import contextlib
-import contextvars
+import errno
 import functools
-import logging
-import math
+import ipaddress
 import os
 import random
+import selectors
 import socket
 import ssl
 import sys
 import threading
 import time
 import types
-from collections.abc import Awaitable, Callable, Coroutine
+from collections.abc import Awaitable, Callable
 from typing import Any, TypeVar
 
-from ._runtime import Cancelled, clock, is_readable, keep_alive
+from ._runtime import clock, is_ready, keep_alive
+from ._timer import TASK, Task, Timer, Work, start_thread, suspend
 
 _Result = TypeVar("_Result")
 # The longest wait that all systems accept.
 _WAIT_SECONDS_MAX = 86_400
-# The timer looks at all its tasks in each turn, so it makes at most 100 turns in a second.
-_TIMER_TURN_SECONDS, _TIMER_IDLE_SECONDS, _TIMER_RETRY_SECONDS = 0.01, 1.0, 0.1
+_READ, _WRITE = selectors.EVENT_READ, selectors.EVENT_WRITE
 
 
 def run_blocking(work: Awaitable[_Result]) -> _Result:
     # An event loop of this thread would adopt the core's generators, and end their blocks when it ends.
     hooks = sys.get_asyncgen_hooks()
+    # A log handler or a finalizer can call the client in the timer's thread.
+    if task := TASK.get():
+        TASK.set(None)
     try:
         sys.set_asyncgen_hooks(None, None)
         next(work.__await__())
@@ -37,87 +39,102 @@ def run_blocking(work: Awaitable[_Result]) -> _Result:
         return result
     finally:
         sys.set_asyncgen_hooks(*hooks)
+        if task:
+            TASK.set(task)
     raise RuntimeError("a coroutine of the blocking client has suspended")
-
-
-class _Task:
-    """A thread of the client. A cancellation ends its current wait, or its next one."""
-
-    def __init__(self) -> None:
-        self._lock, self._is_cancelled = threading.Lock(), False
-        #: Ends its current wait, or the wait for its start.
-        self._wake: Callable[[], object] | None = None
-
-    def cancel(self) -> None:
-        with self._lock:
-            self._is_cancelled = True
-            wake, self._wake = self._wake, None
-            if wake:
-                wake()
-
-    def wait(self, block: Callable[[], _Result], wake: Callable[[], object]) -> _Result:
-        self._waits_for(wake)
-        try:
-            return block()
-        finally:
-            self._waits_for(None)
-
-    def _waits_for(self, wake: Callable[[], object] | None) -> None:
-        with self._lock:
-            self._wake = None if self._is_cancelled else wake
-            if self._is_cancelled:
-                self._is_cancelled = False
-                raise Cancelled
-
-
-_TASK = contextvars.ContextVar[_Task | None]("holdfast_task", default=None)
-
-
-def _wait(block: Callable[[], _Result], wake: Callable[[], object]) -> _Result:
-    task = _TASK.get()
-    return task.wait(block, wake) if task else block()
 
 
 class _Signal:
     def __init__(self) -> None:
         self._is_set = False
-        self._waiting: list[threading.Event] = []
+        self._waiting: list[Callable[[], None]] = []
 
     def set(self) -> None:
         self._is_set = True
-        for event in list(self._waiting):
-            event.set()
+        for wake in list(self._waiting):
+            wake()
 
     def clear(self) -> None:
         self._is_set = False
 
     async def wait(self, seconds: float) -> bool:
-        self._waiting.append(own := threading.Event())
+        own, task, until = threading.Event(), TASK.get(), time.monotonic() + seconds
+
+        def wake() -> None:
+            own.set()
+            if task:
+                task.wake()
+
+        self._waiting.append(wake)
         try:
-            return _wait(lambda: self._is_set or own.wait(min(max(seconds, 0), _WAIT_SECONDS_MAX)), own.set)
+            if self._is_set:
+                return True
+            if not task:
+                return own.wait(min(max(seconds, 0), _WAIT_SECONDS_MAX))
+            await suspend(until)
+            while not own.is_set() and time.monotonic() < until:
+                await suspend(until)
+            return own.is_set()
         finally:
-            self._waiting.remove(own)
+            self._waiting.remove(wake)
 
 
 class _Connection:
-    def __init__(self, connected: socket.socket) -> None:
-        self._socket = connected
+    """Its socket never blocks. Under gevent a wait survives a fork, and must not then take the parent's bytes."""
+
+    def __init__(self, opened: socket.socket) -> None:
+        self._socket, self._process = opened, os.getpid()
+        opened.setblocking(False)
+
+    async def connect(self, address: Any, host: str, tls: ssl.SSLContext | None, seconds: float) -> None:
+        with contextlib.suppress(BlockingIOError):
+            self._socket.connect(address)
+        await self._wait(_WRITE, time.monotonic() + seconds)
+        if number := self._socket.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR):
+            raise OSError(number, os.strerror(number))
+        self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        keep_alive(self._socket)
+        if tls:
+            self._socket = secure = tls.wrap_socket(self._socket, server_hostname=host, do_handshake_on_connect=False)
+            await self._retry(secure.do_handshake, _READ, time.monotonic() + seconds)
 
     async def send(self, data: bytes, seconds: float) -> None:
-        self._socket.settimeout(min(seconds, _WAIT_SECONDS_MAX))
-        self._socket.sendall(data)
+        rest, until = memoryview(data), time.monotonic() + seconds
+        while rest := rest[await self._retry(functools.partial(self._socket.send, rest), _WRITE, until) :]:
+            await self._wait(_WRITE, until)
 
     async def receive(self, seconds: float) -> bytes:
-        self._socket.settimeout(seconds)
-        return _wait(lambda: self._socket.recv(1 << 16), self._interrupt)
+        # TLS keeps no decrypted bytes back, because this reads more than a record has.
+        await self._wait(_READ, until := time.monotonic() + seconds)
+        return await self._retry(functools.partial(self._socket.recv, 1 << 16), _READ, until)
+
+    async def _retry(self, operation: Callable[[], _Result], events: int, until: float) -> _Result:
+        while self._process == os.getpid():
+            try:
+                return operation()
+            except BlockingIOError:
+                needed = events
+            except ssl.SSLWantReadError:
+                needed = _READ
+            except ssl.SSLWantWriteError:
+                needed = _WRITE
+            await self._wait(needed, until)
+        raise OSError(errno.ENOTCONN, "it belongs to the process before the fork")
+
+    async def _wait(self, events: int, until: float) -> None:
+        while True:
+            if TASK.get():
+                await suspend(until, self._socket, events)
+                seconds = 0.0
+            else:
+                seconds = min(max(until - time.monotonic(), 0), _WAIT_SECONDS_MAX)
+            if is_ready(self._socket, events == _WRITE, seconds) or self._process != os.getpid():
+                return
+            if time.monotonic() >= until:
+                raise TimeoutError
 
     def is_quiet(self) -> bool:
-        return not is_readable(self._socket)
-
-    def _interrupt(self) -> None:
-        # Not the method of a TLS socket, which would free what the reading thread uses.
-        with contextlib.suppress(OSError):
-            socket.socket.shutdown(self._socket, socket.SHUT_RDWR)
+        return not is_ready(self._socket)
 
     def close(self) -> None:
         self._socket.close()
@@ -125,85 +142,45 @@ class _Connection:
     __del__ = close
 
 
+async def _addresses(host: str, port: int, seconds: float) -> list[Any]:
+    """The system looks up a name only by blocking, which in the timer's thread would delay all renewals."""
+    look_up = functools.partial(socket.getaddrinfo, host, port, type=socket.SOCK_STREAM)
+    results, done = list[list[Any] | OSError](), _Signal()
+
+    def run() -> None:
+        try:
+            results.append(look_up())
+        except OSError as error:
+            results.append(error)
+        done.set()
+
+    if not TASK.get() or _is_address(host):
+        return look_up()
+    try:
+        start_thread(run, "holdfast lookup")
+    except RuntimeError:
+        return look_up()
+    if not await done.wait(seconds):
+        raise TimeoutError
+    if isinstance(result := results[0], OSError):
+        raise result
+    return result
+
+
+def _is_address(host: str) -> bool:
+    with contextlib.suppress(ValueError):
+        return bool(ipaddress.ip_address(host))
+    return False
+
+
 class _Interrupter:
     """A thread cannot be stopped from outside."""
-
-    def __init__(self) -> None:
-        self._task = None
-        # Blocking code can run in a task too.
-        with contextlib.suppress(RuntimeError):
-            self._task = asyncio.current_task()
 
     def fire(self) -> None:
         pass
 
-    def run_in_context(self, action: Callable[[], None]) -> None:
-        pass
-
-    def has_task_ended(self) -> bool:
-        return self._task is not None and self._task.done()
-
     def end(self, error: BaseException | None = None) -> bool:
         return False
-
-
-def _start(task: _Task, work: Coroutine[Any, Any, None], name: str) -> None:
-    def run() -> None:
-        _TASK.set(task)
-        with contextlib.suppress(Cancelled):
-            run_blocking(work)
-
-    # Before Python 3.12 the start of a thread would wait for ever.
-    if sys.is_finalizing():
-        return work.close()
-    try:
-        threading.Thread(target=contextvars.Context().run, args=[run], name=name, daemon=True).start()
-    except RuntimeError:
-        work.close()
-        raise
-
-
-class _Timer:
-    """One thread that starts tasks when they are due. It ends when it has had none for a second."""
-
-    def __init__(self) -> None:
-        self._tasks: dict[_Task, tuple[float, Callable[[], Coroutine[Any, Any, None]], str]] = {}
-        self._running, self._wake, self._wakes_at = threading.Lock(), threading.Event(), math.inf
-
-    def add(self, seconds: float, work: Callable[[], Coroutine[Any, Any, None]], name: str) -> _Task:
-        task, due = _Task(), time.monotonic() + seconds
-        task._wake = functools.partial(self._tasks.pop, task, None)
-        self._tasks[task] = due, work, name
-        if self._running.acquire(blocking=False):
-            try:
-                _start(_Task(), self._run(os.getpid()), "holdfast timer")
-            except RuntimeError:
-                self._running.release()
-                task.cancel()
-                raise
-        elif due < self._wakes_at:
-            self._wake.set()
-        return task
-
-    async def _run(self, process: int) -> None:
-        # Under gevent it would survive a fork.
-        while process == os.getpid():
-            self._wakes_at = math.inf
-            self._wake.clear()
-            now, tasks = time.monotonic(), self._tasks.copy()
-            for task, (due, work, name) in tasks.items():
-                if due <= now and self._tasks.pop(task, None) is not None:
-                    try:
-                        _start(task, work(), name)
-                    except RuntimeError as error:
-                        logging.getLogger("holdfast_client").info("cannot start %s yet: %s", name, error)
-                        self._tasks[task] = now + _TIMER_RETRY_SECONDS, work, name
-            self._wakes_at = min([now + _TIMER_IDLE_SECONDS, *(due for due, _, _ in tasks.values())])
-            time.sleep(_TIMER_TURN_SECONDS)
-            if not self._wake.wait(self._wakes_at - time.monotonic()) and not tasks:
-                self._running.release()
-                if not (self._tasks and self._running.acquire(blocking=False)):
-                    return
 
 
 class ThreadRuntime:
@@ -216,23 +193,24 @@ class ThreadRuntime:
 
     def __init__(self) -> None:
         #: By process.
-        self._timers: dict[int, _Timer] = {}
+        self._timers: dict[int, Timer] = {}
 
     async def connect(self, host: str, port: int, tls: ssl.SSLContext | None, seconds: float) -> _Connection:
-        connected = socket.create_connection((host, port), min(seconds, _WAIT_SECONDS_MAX))
-        connected.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        keep_alive(connected)
-        return _Connection(tls.wrap_socket(connected, server_hostname=host) if tls else connected)
+        failure = OSError(f"{host} has no address")
+        for family, kind, protocol, _, address in await _addresses(host, port, seconds):
+            try:
+                with contextlib.ExitStack() as unless_connected:
+                    unless_connected.callback((connection := _Connection(socket.socket(family, kind, protocol))).close)
+                    await connection.connect(address, host, tls, seconds)
+                    unless_connected.pop_all()
+                    return connection
+            except OSError as error:
+                failure = error
+        raise failure
 
-    def call_later(self, seconds: float, action: Callable[[], None]) -> None:
-        timer = threading.Timer(seconds, action)
-        timer.daemon = True
-        timer.start()
+    def spawn(self, work: Callable[[], Work], name: str, after: float = 0) -> Task:
+        timer = self._timers.get(os.getpid()) or self._timers.setdefault(os.getpid(), Timer())
+        return timer.add(after, work, name)
 
-    def spawn(self, work: Coroutine[Any, Any, None], name: str) -> _Task:
-        _start(task := _Task(), work, name)
-        return task
-
-    def spawn_later(self, seconds: float, work: Callable[[], Coroutine[Any, Any, None]], name: str) -> _Task:
-        timer = self._timers.get(os.getpid()) or self._timers.setdefault(os.getpid(), _Timer())
-        return timer.add(seconds, work, name)
+    def start_work(self, work: Callable[[], Work], name: str) -> None:
+        start_thread(lambda: run_blocking(work()), name)

@@ -8,7 +8,8 @@ from dataclasses import dataclass
 from typing import Literal
 
 from . import _wire
-from ._cluster import SILENCE_SECONDS, Call, Check, Cluster, log
+from ._calls import SILENCE_SECONDS, Call, Check
+from ._cluster import Cluster, log
 from ._holds import PASSING
 from ._keys import Reader
 from ._locks import HeldLock, Locks

@@ -1,7 +1,6 @@
 """Limits the calls and streams that are in progress, because each has a connection."""
 
 import math
-import resource
 import threading
 import weakref
 from collections import OrderedDict
@@ -14,9 +13,18 @@ _OPEN_CALLS_MAX = 128
 _LASTING = weakref.WeakSet[object]()
 
 
+def _open_files_max() -> int:
+    """Not above 0 without a limit. Windows has none for sockets."""
+    try:
+        import resource
+    except ImportError:
+        return 0
+    return resource.getrlimit(resource.RLIMIT_NOFILE)[0]
+
+
 def begin_lasting(user: object, is_optional: bool = False) -> None:
     """Counts a connection that may stay open for any time. They must leave file descriptors for renewals."""
-    files = resource.getrlimit(resource.RLIMIT_NOFILE)[0]
+    files = _open_files_max()
     if user not in _LASTING and 0 < files <= (4 if is_optional else 2) * len(_LASTING):
         raise LimitReached(
             f"this process has {len(_LASTING)} watches, subscriptions, and locks that it holds or waits for, "

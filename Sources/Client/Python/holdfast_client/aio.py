@@ -8,22 +8,22 @@ import random
 import socket
 import ssl
 import threading
-import traceback
 from collections import Counter
 from collections.abc import Awaitable, Callable, Coroutine
 from typing import Any, cast
 
 from ._cluster import Cluster, log
 from ._names import Names
-from ._origin import current_context
 from ._partitions import Partitions
-from ._runtime import Cancelled, Task, clock, is_readable, keep_alive
+from ._runtime import Cancelled, Task, clock, is_ready, keep_alive
 from ._settings import Configuration, Settings
 from ._threads import ThreadRuntime, run_blocking
 from ._topics import Topics
 
 _BUFFER_BYTES_MAX = 1 << 20
 _CONNECT_STEPS = 5
+# How often a renewal that waits for a loop looks whether that is closed.
+_CLOSED_POLL_SECONDS = 1.0
 
 
 class Core(Topics, Partitions, Names):
@@ -35,7 +35,7 @@ class Core(Topics, Partitions, Names):
 
 
 class AsyncClient(Core):
-    """The event loop starts each renewal, so code that blocks it for half of the TTL can lose the locks.
+    """Each renewal waits for a turn of the event loop, so code that blocks it for half of the TTL can lose the locks.
 
     async with AsyncClient() as holdfast:
         async with holdfast.lock("jobs/nightly"):
@@ -55,12 +55,12 @@ class AsyncClient(Core):
 
 
 class _Cluster(Cluster):
-    """A request takes up to ten turns of the loop, too many for a renewal if they are slow. So a thread sends it."""
+    """A request takes up to ten turns of the loop, too many for a renewal if they are slow. So the timer renews."""
 
     def __init__(self, configuration: Configuration) -> None:
         super().__init__(configuration, _Runtime())
-        self._blocking = Cluster(configuration, ThreadRuntime())
-        self._blocking.majority = self.majority
+        self.renewer = Cluster(configuration, ThreadRuntime())
+        self.renewer.majority = self.majority
         self._shared: set[asyncio.Task[str]] = set()
 
     async def _outlive_caller(self, work: Coroutine[None, None, str]) -> str:
@@ -71,35 +71,28 @@ class _Cluster(Cluster):
         task.add_done_callback(lambda _: task.cancelled() or task.exception())
         return await asyncio.shield(task)
 
-    async def run_urgent(self, work: Callable[[Cluster], Awaitable[object]], seconds: float) -> None:
-        loop, done, errors = asyncio.get_running_loop(), _Signal(), list[Exception]()
+    def in_application(self, action: Callable[[], None]) -> Callable[[], Awaitable[bool]]:
+        loop = asyncio.get_running_loop()
 
-        async def run() -> None:
-            try:
-                await work(self._blocking)
-            except Exception as error:
-                errors.append(error)
+        async def run() -> bool:
+            done = self.renewer.runtime.signal()
             # The loop may be closed by now.
             with contextlib.suppress(RuntimeError):
+                loop.call_soon_threadsafe(action)
                 loop.call_soon_threadsafe(done.set)
+            while not loop.is_closed():
+                if await done.wait(_CLOSED_POLL_SECONDS):
+                    return True
+            return False
 
-        # Not in the loop's executor, which the application may have filled.
-        try:
-            self._blocking.runtime.spawn(run(), "holdfast renewal")
-        except RuntimeError as error:
-            log.info("renewing on the event loop: %s", error)
-            await work(self)
-            return
-        await done.wait(seconds)
-        if errors:
-            raise errors[0]
+        return run
 
     async def close(self) -> None:
         for task in list(self._shared):
             if task.get_loop() is asyncio.get_running_loop():
                 task.get_loop().call_soon(task.cancel)
         # It has no client ID, so this sends nothing.
-        run_blocking(self._blocking.close())
+        run_blocking(self.renewer.close())
         await super().close()
 
 
@@ -173,7 +166,7 @@ class _Connection(asyncio.Protocol):
     def is_quiet(self) -> bool:
         # A loop that was blocked has not seen the end yet.
         has_ended = self._has_ended or self._transport.is_closing()
-        return not (has_ended or self._received or is_readable(self._transport.get_extra_info("socket")))
+        return not (has_ended or self._received or is_ready(self._transport.get_extra_info("socket")))
 
     def close(self) -> None:
         self._transport.abort()
@@ -184,21 +177,19 @@ _FIRED = Counter[object]()
 _OWN = "cancelled by holdfast_client"
 
 
-def _has_other_cause(error: BaseException | None) -> bool:
-    """Whether one cancellation has interrupted the cleanup after another, and one of them is not the client's."""
-    while isinstance(error, Cancelled) and isinstance(earlier := error.__context__, Cancelled):
-        frames = [{frame for frame, _ in traceback.walk_tb(each.__traceback__)} for each in (error, earlier)]
-        # Without a common frame it is one cancellation, which an awaited task has passed on.
-        if frames[0] & frames[1] and not error.args == earlier.args == (_OWN,):
-            return True
-        error = earlier
-    return False
+def _has_earlier_cause(error: BaseException | None) -> bool:
+    """Whether the client's cancellation has interrupted the cleanup after another one."""
+    messages = []
+    while isinstance(error, Cancelled):
+        messages.append(error.args)
+        error = error.__context__
+    return (_OWN,) in messages and messages[-1] != (_OWN,)
 
 
 class _Interrupter:
     def __init__(self) -> None:
         self._task, self._has_fired = asyncio.current_task(), False
-        self._earlier, self._context = self._cancellations(self._task), current_context()
+        self._earlier = self._cancellations(self._task)
         if self._task:
             self._task.add_done_callback(self._warn)
 
@@ -211,15 +202,6 @@ class _Interrupter:
             "the task that entered a block has ended before it, so a loss cancels nothing. "
             "Use `async with` in the task that does the work, not wait_for or gather; wait= limits the time"
         )
-
-    def run_in_context(self, action: Callable[[], None]) -> None:
-        # A context that is in use cannot be entered.
-        with contextlib.suppress(RuntimeError):
-            self._context.run(action)
-
-    def has_task_ended(self) -> bool:
-        task = self._task
-        return task is not None and task.done()
 
     def fire(self) -> None:
         if self._task and not self._has_fired:
@@ -238,7 +220,7 @@ class _Interrupter:
             del _FIRED[task]
         if hasattr(task, "uncancel"):
             task.uncancel()
-        elif _has_other_cause(error):
+        elif _has_earlier_cause(error):
             return False
         return self._cancellations(task) <= self._earlier
 
@@ -288,13 +270,13 @@ class _Runtime:
             raise TimeoutError
         return connecting.result()[1]
 
-    def call_later(self, seconds: float, action: Callable[[], None]) -> None:
-        asyncio.get_running_loop().call_later(seconds, action)
+    def spawn(self, work: Callable[[], Coroutine[Any, Any, None]], name: str, after: float = 0) -> Task:
+        return _LateTask(after, lambda: self._start(work(), name)) if after > 0 else self._start(work(), name)
 
-    def spawn_later(self, seconds: float, work: Callable[[], Coroutine[Any, Any, None]], name: str) -> _LateTask:
-        return _LateTask(seconds, lambda: self.spawn(work(), name))
+    def start_work(self, work: Callable[[], Coroutine[Any, Any, None]], name: str) -> None:
+        self._start(work(), name)
 
-    def spawn(self, work: Coroutine[Any, Any, None], name: str) -> "asyncio.Task[None]":
+    def _start(self, work: Coroutine[Any, Any, None], name: str) -> "asyncio.Task[None]":
         task: asyncio.Task[None] = contextvars.Context().run(asyncio.create_task, work, name=name)
         self._tasks.add(task)
         task.add_done_callback(self._tasks.discard)

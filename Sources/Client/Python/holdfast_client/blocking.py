@@ -201,3 +201,5 @@ class Client:
         return client
 
     under.__doc__ = Core.under.__doc__
+
+    independent = staticmethod(Core.independent)
