@@ -111,6 +111,8 @@ let linux = inFolder(
     [
         .target(name: "CTaskThreads", dependencies: ["CLinux"]),
         module("LinuxSystem", ["CLinux", "CTaskThreads", "Bytes"]),
+        .target(name: "CGuards", dependencies: ["CLinux"]),
+        module("Guards", ["CGuards", "LinuxSystem"]).optimisedForSize,
         .target(name: "COpenSSL"),
         .target(name: "CZlib"),
         module("TLS", ["COpenSSL", "LinuxSystem", "Bytes"]),
@@ -183,7 +185,7 @@ let member = inFolder(
                 "JSON", "LinuxSystem", "MVCC", "Observability", "Raft", "Reactor", "Replica", "ServerConfiguration",
                 "Services", "Storage", "TLS", "PeerTransport", "WebSocket", "YAML", "EtcdFiles", "HoldfastAPI",
                 "Protobuf",
-                "WebPage", "BackupArchive", "Age", mutations,
+                "WebPage", "BackupArchive", "Age", "Guards", mutations,
             ]),
     ])
 
@@ -224,7 +226,7 @@ let commands = inFolder(
             [
                 "EtcdAPI", "Holdfast", "JSON", "LinuxSystem", "Protobuf", "Bytes", "HoldfastAPI", "Coordination",
                 "EtcdFiles", "LiveMigration", "Mirroring", "MVCC", "Observability", "Arguments", "ChildPrograms",
-                "Determinism", "Age", "ClusterSetup", mutations,
+                "Determinism", "Age", "ClusterSetup", "Guards", mutations,
             ]
         )
         .optimisedForSize,
@@ -327,7 +329,7 @@ let tools: [Target] = [
         [
             "CFaultInjection", "EtcdAPI", "FaultyNetwork", "Holdfast", "LinuxSystem", "LocalCluster", "Server",
             "Arguments", "ChaosCore", "ClientCore", "Determinism", "HoldfastAPI", "Protobuf", "ServerConfiguration",
-            "Workloads", mutations,
+            "Workloads", "Guards", mutations,
         ],
         path: "chaos/Program"),
 ]
@@ -382,7 +384,7 @@ let baseTests = inFolder(
 let linuxTests = inFolder(
     "Tests/Linux",
     [
-        tests("LinuxSystemTests", ["LinuxSystem", "TimeTestKit"]),
+        tests("LinuxSystemTests", ["Guards", "LinuxSystem", "TimeTestKit"]),
         tests("TLSTests", ["TLS", "TLSTestKit", "LinuxSystem"]),
         tests("AgeTests", ["Age", "LinuxSystem"]),
         tests("ReactorTests", ["Reactor", "TLS", "TLSTestKit", "LinuxSystem", "Determinism", "TimeTestKit"]),

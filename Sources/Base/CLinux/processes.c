@@ -108,11 +108,6 @@ int clinux_wait(int32_t pid, int block, int *exit_code, int *signal) {
     return 1;
 }
 
-int32_t clinux_await_end(int32_t pid) {
-    siginfo_t ending;
-    return waitid(pid == 0 ? P_ALL : P_PID, (id_t)pid, &ending, WEXITED | WNOWAIT) == 0 ? ending.si_pid : -1;
-}
-
 static void raise_unblocked(int number) {
     sigset_t one, before;
     sigemptyset(&one);
@@ -131,15 +126,7 @@ void clinux_end_by(int number) {
 
 int clinux_memory_file(void) { return memfd_create("input", MFD_CLOEXEC); }
 
-int clinux_adopt_orphans(void) { return prctl(PR_SET_CHILD_SUBREAPER, 1); }
-
 int clinux_kill(int32_t pid, int signal) { return kill(pid, signal); }
-
-void clinux_kill_on_event(int descriptor, int32_t owner) {
-    if (fcntl(descriptor, F_SETSIG, SIGKILL) == 0 && fcntl(descriptor, F_SETOWN, owner) == 0) {
-        fcntl(descriptor, F_SETFL, O_ASYNC);
-    }
-}
 
 int clinux_become(const char *path, char *const arguments[]) { return execv(path, arguments); }
 

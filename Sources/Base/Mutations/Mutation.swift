@@ -202,6 +202,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case endsSpanOfFailedCallTwice = 344
     case slowBackupLeavesThreads = 345
     case childrenOutliveProgram = 346
+    case keepsDaemonsAfterAnyEnd = 730
     case acceptsTokenOfLostItem = 347
     case searchEndsAtTakenItems = 349
     case largeItemCannotFail = 350

@@ -47,6 +47,14 @@ extension ProgramRunner {
         }
     }
 
+    /// Runs a program that relies on nothing that the command holds, and returns its exit code.
+    package func runWithoutSession(_ command: [String], variables: [String: String]) async throws -> Int32 {
+        let ending = try await runProgram(command, in: nil, variables: variables, input: nil) { true }.ending
+        // After Ctrl-C the program may end before the task is cancelled.
+        guard ending.interruption == nil, stopSignal == nil else { throw CancellationError() }
+        return ending.code
+    }
+
     /// Runs the program until it exits with 0 by itself. Each failure is reported, and followed by a pause that grows while the runs are short.
     ///
     /// - Parameter subject: for messages, such as `partition 3`.

@@ -19,6 +19,8 @@ package final class ProgramRunner: Sendable {
         /// How long a program may go on after a stop signal, before it gets SIGTERM.
         package var finishingTime = Duration.zero
         package var health: HealthCheck?
+        /// Whether the descendants of a program stay if it exits with 0, and the command is not stopping.
+        package var keepsDaemons = false
 
         package init(_ kind: LifeCycle.Kind, _ command: [String]) { (self.kind, self.command) = (kind, command) }
     }
@@ -61,13 +63,17 @@ package final class ProgramRunner: Sendable {
     package let note: @Sendable (String) -> Void
     private let state: Mutex<State>
     private let effects = AsyncStream.makeStream(of: LifeCycle.Effect.self)
+    private let isAtTerminal: Bool
+    /// A start blocks its thread. Thousands of them at once would keep the session from being renewed.
+    private let starts = Turns()
+    private let poll = SharedPoll()
     private let began = HoldfastClock().now
 
     package init(
         _ settings: Settings, isAtTerminal: Bool, _ launcher: any ProgramLauncher,
         note: @escaping @Sendable (String) -> Void
     ) {
-        (self.settings, self.launcher, self.note) = (settings, launcher, note)
+        (self.settings, self.isAtTerminal, self.launcher, self.note) = (settings, isAtTerminal, launcher, note)
         let lifeCycle = LifeCycle(
             settings.kind, hasProgram: !settings.command.isEmpty, isAtTerminal: isAtTerminal,
             grace: settings.grace ?? Supervisor.defaultGrace)
@@ -172,29 +178,30 @@ package final class ProgramRunner: Sendable {
     func beforeStop(_ withdraw: @escaping @Sendable () async -> Void) { state.withLock { $0.withdraw = withdraw } }
 
     private func start(
-        under supervisor: Supervisor, in session: Session?, _ variables: [String: String], _ input: [UInt8]?
-    )
-        async throws -> (Int, any SupervisedProcess)
-    {
+        _ command: [String], under supervisor: Supervisor, in session: Session?, _ variables: [String: String],
+        _ input: [UInt8]?
+    ) async throws -> (Int, any SupervisedProcess) {
         while true {
-            try Task.checkCancellation()
-            try supervisor.checkStart()
             var mayWait = false
             do {
-                // Under the lock, so that a stop signal either prevents the start or reaches the program.
-                return try state.withLock { state -> (Int, any SupervisedProcess) in
-                    guard state.lifeCycle.stop == nil else { throw CancellationError() }
-                    // At the limit on tasks the other programs make room, because those with an input end by themselves.
-                    mayWait = input?.isEmpty == false && !state.programs.isEmpty
-                    var start = ProgramStart(
-                        command: settings.command, variables: variables, input: input,
-                        sharesTerminal: state.lifeCycle.sharesTerminal)
-                    start.capturesOutput = settings.outputKey != nil
-                    let process = settings.command.isEmpty ? NoProgram() : try launcher.start(start)
-                    state.started += 1
-                    state.programs[state.started] = Program(process: process, session: session)
-                    _ = state.lifeCycle.step(.programStarted)
-                    return (state.started, process)
+                return try await starts.take {
+                    try Task.checkCancellation()
+                    try supervisor.checkStart()
+                    // Under the lock, so that a stop signal either prevents the start or reaches the program.
+                    return try state.withLock { state -> (Int, any SupervisedProcess) in
+                        guard state.lifeCycle.stop == nil else { throw CancellationError() }
+                        // At the limit on tasks the other programs make room, because those with an input end by themselves.
+                        mayWait = input?.isEmpty == false && !state.programs.isEmpty
+                        var start = ProgramStart(
+                            command: command, variables: variables, input: input,
+                            sharesTerminal: isAtTerminal && input == nil)
+                        start.capturesOutput = settings.outputKey != nil
+                        let process = command.isEmpty ? NoProgram() : try launcher.start(start)
+                        state.started += 1
+                        state.programs[state.started] = Program(process: process, session: session)
+                        _ = state.lifeCycle.step(.programStarted)
+                        return (state.started, process)
+                    }
                 }
             } catch {
                 guard mayWait else { throw error }
@@ -212,12 +219,16 @@ package final class ProgramRunner: Sendable {
         try await runProgram(in: session, variables: variables, input: input) { true }.ending
     }
 
-    /// - Parameter isWanted: whether a program whose task is cancelled gets its finishing time.
+    /// - Parameters:
+    ///   - command: instead of that of the settings.
+    ///   - isWanted: whether a program whose task is cancelled gets its finishing time.
     func runProgram(
-        in session: Session?, variables: [String: String], input: [UInt8]?, isWanted: @escaping @Sendable () -> Bool
+        _ command: [String]? = nil, in session: Session?, variables: [String: String], input: [UInt8]?,
+        isWanted: @escaping @Sendable () -> Bool
     ) async throws -> Run {
-        let supervisor = Supervisor(settings.command.isEmpty ? nil : session, grace: settings.grace)
-        let (number, process) = try await start(under: supervisor, in: session, variables, input)
+        let command = command ?? settings.command
+        let supervisor = Supervisor(command.isEmpty ? nil : session, grace: settings.grace, poll: poll)
+        let (number, process) = try await start(command, under: supervisor, in: session, variables, input)
         let startedAt = HoldfastClock().now
         defer {
             state.withLock { state in
@@ -231,6 +242,8 @@ package final class ProgramRunner: Sendable {
                 ? max(settings.finishingTime, settings.grace ?? Supervisor.defaultGrace) : settings.finishingTime
         } isWanted: {
             isWanted()
+        } keepsDaemons: { [self] in
+            settings.keepsDaemons && stopSignal == nil
         } onShortage: { [self] shortage in
             if settings.kind == .once { note("\(shortage.message), stopping \(settings.command[0])") }
             report(.shortage)
@@ -251,10 +264,8 @@ package final class ProgramRunner: Sendable {
 }
 
 /// Stands in for the program of a command that only holds its resource. It ends at the first signal that it gets.
-private struct NoProgram: SupervisedProcess {
+private struct NoProgram: ChildlessProcess {
     private let end = AsyncStream.makeStream(of: Never.self)
-
-    var hasChildren: Bool { false }
 
     func handles(_ signal: Signal) -> Bool { true }
 

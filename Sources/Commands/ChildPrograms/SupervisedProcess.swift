@@ -10,8 +10,14 @@ package protocol SupervisedProcess: Sendable {
     /// Waits for the end of the program itself, also in a cancelled task, and returns the exit code that a shell would report.
     func exitCode() async throws -> Int32
 
-    /// After that: whether a process that it has started still runs.
+    /// After that: whether one of its descendants still runs.
     var hasChildren: Bool { get }
+
+    /// Waits until ``hasChildren`` is false, also in a cancelled task.
+    func waitForChildren() async
+
+    /// Lets its descendants run on as daemons, which no longer count for ``hasChildren`` and get no signal.
+    func releaseChildren()
 
     /// Whether the program itself may survive the signal and choose its exit code: now, or after its end when it ended.
     func handles(_ signal: Signal) -> Bool
@@ -22,6 +28,15 @@ package protocol SupervisedProcess: Sendable {
 
 extension SupervisedProcess {
     package func output() -> [UInt8] { [] }
+}
+
+/// A stand-in for a program that starts no process.
+package protocol ChildlessProcess: SupervisedProcess {}
+
+extension ChildlessProcess {
+    package var hasChildren: Bool { false }
+    package func waitForChildren() {}
+    package func releaseChildren() {}
 }
 
 /// Whether a signal was sent to all processes of the command, as by systemd, or to all with the words of the program, as by `pkill -f`.

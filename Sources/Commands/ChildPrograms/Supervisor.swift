@@ -30,11 +30,16 @@ package struct Supervisor: Sendable {
 
     private let session: Session?
     private let grace: Duration?
+    private let poll: SharedPoll
 
     /// - Parameters:
     ///   - session: nil for a program that goes on through an outage.
     ///   - grace: the longest time between SIGTERM and SIGKILL. With nil it is ``defaultGrace``, and in an outage at least a quarter of the TTL.
-    package init(_ session: Session?, grace: Duration?) { (self.session, self.grace) = (session, grace) }
+    package init(_ session: Session?, grace: Duration?) { self.init(session, grace: grace, poll: SharedPoll()) }
+
+    init(_ session: Session?, grace: Duration?, poll: SharedPoll) {
+        (self.session, self.grace, self.poll) = (session, grace, poll)
+    }
 
     /// Whether the session has enough time left to start a program.
     package var mayStart: Bool { session.map { $0.remaining > $0.timeToLive / 4 } ?? true }
@@ -52,11 +57,12 @@ package struct Supervisor: Sendable {
     /// - Parameters:
     ///   - finishingTime: how long the program may go on after a cancellation, before it gets SIGTERM.
     ///   - isWanted: false ends that time.
+    ///   - keepsDaemons: whether the children of a program that has succeeded by itself stay.
     ///   - onShortage: is called before the program is stopped for a lack of renewals.
     ///   - onExit: is called when the program itself has ended.
     package func supervise(
         _ process: any SupervisedProcess, finishingTime: @escaping @Sendable () -> Duration = { .zero },
-        isWanted: @escaping @Sendable () -> Bool = { true },
+        isWanted: @escaping @Sendable () -> Bool = { true }, keepsDaemons: @escaping @Sendable () -> Bool = { false },
         onShortage: @escaping @Sendable (HoldfastError) -> Void = { _ in }, onExit: @escaping @Sendable () -> Void = {}
     ) async throws -> Ending {
         let end = End()
@@ -67,7 +73,13 @@ package struct Supervisor: Sendable {
                 end.exitedAt.withLock { $0 = .now }
                 end.hasExited.store(true, ordering: .releasing)
                 onExit()
-                await withoutCancellation { await endChildren(of: process, end) }
+                guard process.hasChildren else { return (code, nil) }
+                if isOrderlyEnd(end, code: code), keepsDaemons() {
+                    process.releaseChildren()
+                    await process.waitForChildren()
+                } else {
+                    await withoutCancellation { await endChildren(of: process, end) }
+                }
                 return (code, nil)
             }
             group.addTask {
@@ -113,12 +125,10 @@ package struct Supervisor: Sendable {
     private func letFinish(within time: Duration, while isWanted: @escaping @Sendable () -> Bool, _ end: End) async {
         guard time > .zero else { return }
         let (holding, deadline) = (Holding.current, HoldfastClock().now + time)
-        await withoutCancellation {
-            while !end.hasExited.load(ordering: .acquiring), holding?.isLost != true, mayStart, .now < deadline {
-                try? await HoldfastClock().sleep(for: .milliseconds(20))
-                guard isWanted() else { return }
-            }
+        let isOver: @Sendable () -> Bool = {
+            end.hasExited.load(ordering: .acquiring) || holding?.isLost == true || !mayStart || .now >= deadline
         }
+        if !isOver() { await withoutCancellation { await poll.wait { isOver() || !isWanted() } } }
     }
 
     private func stop(_ process: any SupervisedProcess, within grace: Duration, _ end: End) async {
@@ -135,9 +145,8 @@ package struct Supervisor: Sendable {
                     race.addTask { try? await HoldfastClock().sleep(for: grace) }
                     // A task is cancelled only once, and the resource may be lost after that.
                     race.addTask {
-                        while holding?.isLost != true, session?.remaining != .zero, !Task.isCancelled {
-                            try? await HoldfastClock().sleep(for: .milliseconds(50))
-                        }
+                        let isLost: @Sendable () -> Bool = { holding?.isLost == true || session?.remaining == .zero }
+                        if !isLost() { await poll.wait(until: isLost) }
                     }
                     await race.next()
                     race.cancelAll()
@@ -149,22 +158,29 @@ package struct Supervisor: Sendable {
         }
     }
 
-    /// The kernel reports the end of a group to no process, so this polls.
+    /// Otherwise the work may go to another process, and nothing of this run may be left beside that.
+    private func isOrderlyEnd(_ end: End, code: Int32) -> Bool {
+        #if Mutations
+            if hasMutation(.keepsDaemonsAfterAnyEnd) { return true }
+        #endif
+        return code == 0 && !end.wasSignalled.load(ordering: .acquiring) && !Task.isCancelled && mayStart
+            && Holding.current?.isLost != true
+    }
+
     private func endChildren(of process: any SupervisedProcess, _ end: End) async {
+        #if Mutations
+            if hasMutation(.childrenOutliveProgram) { return }
+        #endif
         let (clock, grace) = (HoldfastClock(), grace ?? Self.defaultGrace)
-        let dismissal = clock.now + min(Self.lingering, grace)
-        var pause = Duration.milliseconds(1)
-        while process.hasChildren {
-            #if Mutations
-                if hasMutation(.childrenOutliveProgram) { return }
-            #endif
-            if end.wasKilled.load(ordering: .acquiring) || clock.now >= dismissal + grace {
-                kill(process, end)
-            } else if clock.now >= dismissal {
+        await withThrowingTaskGroup(of: Void.self) { timers in
+            timers.addTask {
+                try await clock.sleep(for: min(Self.lingering, grace))
                 process.dismiss()
+                try await clock.sleep(for: grace)
+                kill(process, end)
             }
-            try? await clock.sleep(for: pause)
-            pause = min(pause * 2, .milliseconds(50))
+            await process.waitForChildren()
+            timers.cancelAll()
         }
     }
 

@@ -157,6 +157,8 @@
                     seeds: 500)
             case .childrenOutliveProgram:
                 Row("a lock is released while children of its program still run", whole: "program", seeds: 40)
+            case .keepsDaemonsAfterAnyEnd:
+                Row("the daemons of a program that has failed or was stopped stay", whole: "program", seeds: 40)
             case .acceptsTokenOfLostItem:
                 Row(
                     "a write with the token of a queue item is applied after another worker has taken the item",

@@ -43,19 +43,6 @@ import TimeTestKit
         try child.send(.kill)
     }
 
-    @Test(
-        "a child is killed when the descriptors of KillOnExit close, unless that was cancelled",
-        arguments: [false, true])
-    func killOnExit(isCancelled: Bool) throws {
-        let killOnExit = try KillOnExit()
-        let child = try ChildProcess(
-            path: "/bin/sleep", arguments: ["sleep", isCancelled ? "1" : "300"], environment: [], ownGroup: true)
-        killOnExit.apply(to: child.pid, toGroup: true)
-        if isCancelled { killOnExit.cancel() }
-        _ = consume killOnExit
-        #expect(try child.wait() == (isCancelled ? .exited(code: 0) : .killed(by: .kill)))
-    }
-
     @Test("a program that is not there is an error here, not in the child")
     func missingProgram() {
         do {

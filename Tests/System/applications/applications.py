@@ -41,12 +41,12 @@ class Program:
         self.process = self.lab.start(self.name, self.lab.holdfast, *self.words)
 
     def kill(self):
-        """Kills the command and its children. SIGSTOP comes first, so that it starts no more children and their PIDs are not reused."""
+        """Kills the command and its guards. SIGSTOP comes first, so that it starts no more guards and their PIDs are not reused."""
         self.process.send_signal(signal.SIGSTOP)
         for path in glob.glob(f"/proc/{self.process.pid}/task/*/children") if self.process.poll() is None else []:
             with contextlib.suppress(OSError), open(path, encoding="utf-8") as children:
                 for child in children.read().split():
-                    os.killpg(int(child), signal.SIGKILL)
+                    os.kill(int(child), signal.SIGKILL)
         self.process.kill()
         self.process.wait()
 
@@ -210,9 +210,9 @@ def test_killed_commands(lab):
         finally:
             program.kill()
         expect(f"SIGKILL to `{words}` ends its program", program.process.returncode, -signal.SIGKILL)
-    holdfast(cluster, "lock", "daemon", "--", "sh", "-c", "setsid sh -c 'until [ -e ended ]; do sleep 0.1; done; echo done > daemon' >/dev/null 2>&1 &")
+    holdfast(cluster, "lock", "daemon", "--keep-daemons", "--", "sh", "-c", "setsid sh -c 'until [ -e ended ]; do sleep 0.1; done; echo done > daemon' >/dev/null 2>&1 &")
     run("touch", "ended")
-    wait_until("a daemon that has left the process group goes on", lambda: lines("daemon"))
+    wait_until("a daemon that is to be kept goes on", lambda: lines("daemon"))
 
 
 def check_takeover(lab, first, second, seed):

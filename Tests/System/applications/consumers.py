@@ -200,7 +200,8 @@ def test_stop(lab: Lab) -> None:
             # The command waits longer for its own signal after a longer program.
             time.sleep(0.8)
             if receivers == "text":
-                children = run("pgrep", "-P", str(worker.pid), "-f", "echo >>done").split()
+                parents = ",".join([str(worker.pid), *run("pgrep", "-P", str(worker.pid), "program-guard").split()])
+                children = run("pgrep", "-P", parents, "-f", "echo >>done").split()
                 receivers = " ".join(["command", *(name for name, pid in pids.items() if str(pid) in children)])
             for name in receivers.split():
                 os.kill(pids[name], signal.SIGTERM)

@@ -31,6 +31,10 @@ def children(pid: int) -> list[str]:
     return found
 
 
+def descendants(pid: int) -> list[str]:
+    return [found for child in children(pid) for found in [child, *descendants(int(child))]]
+
+
 def name_of(pid: str) -> bytes:
     with contextlib.suppress(FileNotFoundError, ProcessLookupError):
         return Path(f"/proc/{pid}/cmdline").read_bytes().partition(b"\0")[0]
@@ -72,6 +76,7 @@ def test_wrappers(lab: Lab) -> None:
     """These jobs are in another session, or in another group and without their environment."""
     member = lab.member().start()
     wrappers = [["sh", "-c", f"timeout 600 env -i sh -c '{JOB}'; true"], ["script", "-qc", JOB, "/dev/null"]]
+    wrappers += [["sh", "-c", f"(setsid env -i sh -c '{JOB}' &); sleep 600"]]
     if os.geteuid() == 0:
         wrappers += [["su", "root", "-c", job] for job in [JOB, f"(timeout 600 sh -c '{JOB}' &); sleep 600"]]
     for wrapper in wrappers:
@@ -159,9 +164,9 @@ def test_limit_on_tasks_with_blocked_errors(lab: Lab) -> None:
     os.write(pipe, bytes(1 << 20))
     worker = lab.start("worker", *limited, "sh", "-c", 'exec "$@" 2>errors', "-",
                        *command(member, "partition join work one", "sleep", "600"))
-    wait_until("it reaches the limit",
-               lambda: len(children(worker.pid)) + len(os.listdir(f"/proc/{worker.pid}/task")) == 30)
-    jobs = [int(pid) for pid in children(worker.pid) if name_of(pid) == b"sleep"]
+    wait_until("it has no room for another program with its guard",
+               lambda: len(descendants(worker.pid)) + len(os.listdir(f"/proc/{worker.pid}/task")) >= 29)
+    jobs = [int(pid) for pid in descendants(worker.pid) if name_of(pid) == b"sleep"]
     expect("some programs run", jobs != [])
     revoke_all(member)
     for job in jobs:
@@ -182,7 +187,6 @@ def test_limit_on_tasks_in_a_consumer_group(lab: Lab) -> None:
 
 
 def test_limit_on_tasks(lab: Lab) -> None:
-    """Some programs start although the thread that would wait for them cannot."""
     if not (limited := with_few_tasks(54321)):
         return
     member = lab.member().start()
@@ -194,7 +198,7 @@ def test_limit_on_tasks(lab: Lab) -> None:
     run(*command(member, "partition configure work --drain one"))
     lab.start("other", *command(member, "partition join work two", "true"))
     wait_until("it has released its partitions", lambda: "one, 0," in run(*command(member, "partition members work")))
-    expect("none of its programs runs", [pid for pid in children(worker.pid) if name_of(pid) == b"sleep"], [])
+    expect("none of its programs runs", [pid for pid in descendants(worker.pid) if name_of(pid) == b"sleep"], [])
 
 
 def test_script_ends_before_its_step(lab: Lab) -> None:
@@ -258,18 +262,92 @@ def test_check_that_cannot_be_killed(lab: Lab) -> None:
             os.kill(check, signal.SIGKILL)
 
 
-def test_daemon_stays(lab: Lab) -> None:
+def test_daemon_stays_only_after_an_orderly_end(lab: Lab) -> None:
     member = lab.member().start()
-    for number in [signal.SIGTERM, signal.SIGKILL]:
-        holder = lab.start("holder", *command(member, f"lock job{number}", "sh", "-c", f"setsid sh -c '{JOB}' & wait"))
+    daemon_then = f"(setsid sh -c '{JOB}' &); trap 'exit 0' TERM; until [ -e go ]; do sleep 0.05; done; exit $0"
+    for flag, event, stays in [("", "0", False), ("--keep-daemons", "0", True), ("--keep-daemons", "3", False),
+                               ("--keep-daemons", "SIGTERM", False), ("--keep-daemons", "SIGKILL", False),
+                               ("--keep-daemons", "a loss", False)]:
+        holder = lab.start("holder", *command(member, f"lock job {flag}", "sh", "-c", daemon_then, event))
         daemon = take_pid()
-        holder.stop(number)
-        run(*command(member, "put time passes"))
-        wait_for_state(daemon, "S", f"a daemon outlives {number.name}")
-        os.kill(daemon, signal.SIGKILL)
+        if event.isdigit():
+            Path("go").touch()
+        elif event == "a loss":
+            revoke_all(member)
+        else:
+            holder.send_signal(signal.Signals[event])
+        holder.exit_code()
+        Path("go").unlink(missing_ok=True)
+        if event == "SIGKILL":
+            wait_for_state(daemon, "Z", "the guard kills the daemon")
+            revoke_all(member)
+        run(*command(member, "lock job", "true"))
+        expect(f"`lock {flag}` after {event}: the daemon {'stays' if stays else 'has ended'}", state(daemon) != "Z", stays)
+        if stays:
+            os.kill(daemon, signal.SIGKILL)
 
 
-def test_forked_worker_is_no_daemon(lab: Lab) -> None:
+def test_killed_guard(lab: Lab) -> None:
+    """The command kills the family, but not the daemon of an earlier item, before the item can go to another worker."""
+    member = lab.member().start()
+    for item in ["daemon", "hang"]:
+        run(*command(member, f"queue put mail {item}"))
+    script = f"""item=$(cat); (setsid sh -c "echo \\$$ >$item; exec sleep 600" &)
+        [ $item = daemon ] || {{ echo $PPID >guard; {JOB}; }}"""
+    words = "queue work mail --keep-daemons --attempts 1 --limit 2"
+    worker = lab.start("worker", *command(member, words, "sh", "-c", script))
+    daemon, orphan, guard, job = map(take_pid, ["daemon", "hang", "guard", "pid"])
+    os.kill(guard, signal.SIGKILL)
+    worker.exit_code()
+    expect("only the daemon is left", [state(pid) != "Z" for pid in [daemon, orphan, job]], [True, False, False])
+    os.kill(daemon, signal.SIGKILL)
+    expect("the item has failed", run(*command(member, "queue status mail")).startswith("0 waiting, 0 taken, 1 failed"))
+
+
+def test_killed_command_and_guard(lab: Lab) -> None:
+    script = f"echo $PPID >guard; sh -c '{JOB}'; true"
+    holder = lab.start("holder", *command(lab.member().start(), "lock job", "sh", "-c", script))
+    guard, job = take_pid("guard"), take_pid()
+    wait_for_state(guard, "S", "the guard has completed the start")
+    holder.send_signal(signal.SIGSTOP)
+    os.kill(guard, signal.SIGKILL)
+    holder.stop(signal.SIGKILL)
+    wait_for_state(job, "Z", "the kernel kills the program's group")
+
+
+def test_stopped_guard(lab: Lab) -> None:
+    member = lab.member().start()
+    lab.start("holder", *command(member, "lock job", "sh", "-c", f"kill -STOP $PPID; {JOB}"))
+    job = take_pid()
+    revoke_all(member)
+    wait_for_state(job, "Z", "the program ends at a loss")
+
+
+def test_watch_and_health_check_have_guards(lab: Lab) -> None:
+    member = lab.member().start()
+    run(*command(member, "put key value"))
+    script = f"(setsid sh -c '{JOB}' &); sleep 600"
+    for words in [command(member, "watch key --rev 1", "sh", "-c", script),
+                  [*command(member, "elect boss one --health-interval 1h"), "--health", script, "--", "sleep", "600"]]:
+        for number in [signal.SIGTERM, signal.SIGKILL]:
+            process = lab.start("command", *words)
+            job = take_pid()
+            process.stop(number)
+            wait_for_state(job, "Z", f"the orphan under `{words[1]}` ends at {number.name}")
+
+
+def test_backup_command_has_a_guard(lab: Lab) -> None:
+    Path("store").write_text(f"#!/bin/sh\ncd {Path.cwd()}; (setsid sh -c '{JOB}' &); sleep 600\n", encoding="utf-8")
+    Path("store").chmod(0o755)
+    member = lab.member("--backup-directory", "backups", "--backup-interval", "1s",
+                        "--backup-command", Path("store").absolute())
+    member.start()
+    job = take_pid()
+    member.kill()
+    wait_for_state(job, "Z", "its orphan ends with the member")
+
+
+def test_forked_worker(lab: Lab) -> None:
     member = lab.member().start()
     Path("server.py").write_text("""import os, time
 if os.fork() == 0:
@@ -310,6 +388,15 @@ def test_suspension(lab: Lab) -> None:
             wait_for_state(job, "T", "the job stops with its command")
             os.write(keyboard, b"kill -9 %1\n")
             wait_for_state(job, "Z", "and ends with it")
+
+
+def test_control_z_without_a_shell(lab: Lab) -> None:
+    """Nothing would continue a command that leads its session, as under `ssh -t`."""
+    holder = command(lab.member().start(), "lock job", "sh", "-c", "echo $$ >pid; head -n1 >answer")
+    with typed(f"exec {shlex.join(holder)}") as keyboard:
+        take_pid()
+        os.write(keyboard, b"\x1a17\n")
+        expect("the program goes on", take_pid("answer"), 17)
 
 
 def test_control_c_ends_a_script(lab: Lab) -> None:

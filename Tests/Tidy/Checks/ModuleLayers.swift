@@ -22,6 +22,8 @@ enum ModuleLayers {
         "Identifiers": [],
         "CTaskThreads": ["CLinux"],
         "LinuxSystem": ["CLinux", "CTaskThreads", "Bytes"],
+        "CGuards": ["CLinux"],
+        "Guards": ["CGuards", "LinuxSystem"],
         "Raft": ["Identifiers", "Determinism", "Bytes", "Mutations"],
         "MVCC": ["Bytes", "Mutations"],
         "CUnicode": [],

@@ -187,7 +187,6 @@ final class ProgramCopies: WorkloadRunner {
             for copy in copies { copy.process?.kill() }
             history.remarks.append("\(error)")
         }
-        UserProcess.killAll(withVariable: "CHAOS_DIRECTORY=\(Self.shared(in: directory))")
         proxy.stop()
         history.programEvents = events
     }
@@ -198,13 +197,13 @@ final class ProgramCopies: WorkloadRunner {
             let launch = commands.launch(
                 command, endpoints: layout.members.map(\.clientAddress), copy: 0, shared: Self.shared(in: directory),
                 logPath: "\(directory)/check.log")
-            checker = (try UserProcess("check", launch), time(after: Self.checkTimeout))
+            checker = (try UserProcess(launch), time(after: Self.checkTimeout))
             return false
         }
-        let code = try process.poll()
+        let code = process.poll()
         _ = try process.read()
         if let code {
-            history.programCheck = ProgramCheck(exitCode: code, lines: process.child.lastLogLines())
+            history.programCheck = ProgramCheck(exitCode: code, lines: process.lastLogLines)
             return true
         }
         guard now >= deadline else { return false }

@@ -1,4 +1,5 @@
 internal import ChaosCore
+internal import Guards
 internal import LinuxSystem
 internal import LocalCluster
 
@@ -35,7 +36,7 @@ final class ProgramCopy {
     var lastLogLines: [String] { LogTail.lines(of: launch.logPath, linesMax: 10) }
 
     func start() throws(SystemError) {
-        (process, restartAt) = (try UserProcess("c\(number)", launch), nil)
+        (process, restartAt) = (try UserProcess(launch), nil)
     }
 
     /// Returns what has happened since the last look.
@@ -45,7 +46,7 @@ final class ProgramCopy {
         if restarts, let restartAt, now >= restartAt { try start() }
         guard let process else { return [] }
         let began = now
-        let code = try process.poll()
+        let code = process.poll()
         let hasLostProcess = witnesses.contains { !$0.isAlive }
         let counts = began >= written.nextCount ? Self.bytesWritten(by: process) : nil
         let (bytes, isAll) = try process.read()
@@ -98,7 +99,8 @@ final class ProgramCopy {
     /// See proc_pid_io(5). A process whose count cannot be read may have written anything.
     private static func bytesWritten(by process: UserProcess) -> [ProcessIdentity: Int] {
         var counts: [ProcessIdentity: Int] = [:]
-        for (pid, statistics) in ProcessFamily.descendants(of: process.child.pid) where statistics.isRunning {
+        for pid in process.program.family {
+            guard let statistics = try? ProcessStatistics(pid: pid), statistics.isRunning else { continue }
             let bytes = (try? File.open("/proc/\(pid)/io", .read).readAll(bytesMax: 4_096)) ?? []
             let words = String(decoding: bytes, as: UTF8.self).split(whereSeparator: \.isWhitespace)
             let count = words.drop { $0 != "wchar:" }.dropFirst().first.flatMap { Int($0) }

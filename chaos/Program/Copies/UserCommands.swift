@@ -42,6 +42,8 @@ struct UserCommands {
             "PYTHONUNBUFFERED": "1",
         ]
         return ChildProgram.Launch(
-            ChaosCommand.becomeCommand, command, environment: environment.merging(variables) { $1 }, logPath: logPath)
+            program: command[0], arguments: Array(command.dropFirst()),
+            environment: environment.merging(variables) { $1 },
+            logPath: logPath)
     }
 }

@@ -1,3 +1,4 @@
+internal import Guards
 internal import LinuxSystem
 internal import LocalCluster
 
@@ -9,44 +10,37 @@ final class UserProcess {
     private static let readBytesMax = 1 << 20
     /// Later output is checked, but not stored.
     private static let logBytesMax = 1 << 30
-    /// In nanoseconds.
-    private static let surveyInterval: UInt64 = 200_000_000
+    /// A process of another user cannot be killed.
+    private static let killNanosecondsMax: UInt64 = 5_000_000_000
 
-    let child: ChildProgram
-    private var nextSurvey: UInt64 = 0
-    private var family: ProcessFamily
-    private let killer: KillOnExit
+    let program: GuardedProgram
+    private let logPath: String
+    private let logStart: Int
     private let output: Pipe
     private let log: File
     private var buffer = [UInt8](repeating: 0, count: 65_536)
 
-    init(_ name: String, _ launch: ChildProgram.Launch) throws(SystemError) {
-        let killer = try KillOnExit()
+    init(_ launch: ChildProgram.Launch) throws(SystemError) {
         let log = try File.open(launch.logPath, .append)
+        let nothing = try File.open("/dev/null", .read)
+        (logPath, logStart) = (launch.logPath, try log.size())
         var output = try Pipe()
-        let child = try output.withWriteEnd { (stream) throws(SystemError) in
-            try ChildProgram(name: name, launch, writingTo: stream)
+        program = try nothing.withRaw { (input) throws(SystemError) in
+            try output.withWriteEnd { (stream) throws(SystemError) in
+                try GuardedProgram(
+                    path: launch.program, arguments: [launch.program] + launch.arguments,
+                    environment: launch.environment.map { "\($0)=\($1)" }.sorted(),
+                    streams: .init(input: input, output: stream, error: stream))
+            }
         }
         output.closeWriteEnd()
-        killer.apply(to: child.pid, toGroup: true)
-        self.child = child
-        self.killer = killer
         self.output = output
         self.log = log
-        family = ProcessFamily(ofLeader: child.pid)
     }
 
     deinit { kill() }
 
-    /// Kills the processes that have this variable. So it finds daemons, which have left their copy's session and parent.
-    static func killAll(withVariable variable: String) {
-        let wanted = Array("\0\(variable)\0".utf8)
-        for pid in ((try? Directory.open("/proc").items()) ?? []).compactMap({ Int32($0.name) }) {
-            let process = ProcessIdentity(of: pid)
-            let variables = (try? File.open("/proc/\(pid)/environ", .read).readAll(bytesMax: 1 << 20)) ?? []
-            if ([0] + variables).contains(wanted) { process?.kill() }
-        }
-    }
+    var lastLogLines: [String] { LogTail.lines(of: logPath, from: logStart, linesMax: 10) }
 
     /// Returns the new output, and appends it to the log.
     func read() throws(SystemError) -> (bytes: [UInt8], isAll: Bool) {
@@ -62,27 +56,20 @@ final class UserProcess {
         return (bytes, bytes.count < Self.readBytesMax)
     }
 
-    func send(_ signal: Signal) {
-        family.send(signal)
-        // A process may have made a new group just before it was stopped.
-        if signal == .stop { family.send(signal) }
-    }
+    func send(_ signal: Signal) { program.send(signal) }
 
     /// Returns the exit code once the first process has ended, and then kills the others.
-    func poll() throws(SystemError) -> Int? {
-        if Clocks.monotonic() >= nextSurvey {
-            nextSurvey = Clocks.monotonic() + Self.surveyInterval
-            // Sends nothing, but records the processes while their parent still leads to them.
-            send(Signal(rawValue: 0))
-        }
-        guard let ending = try child.poll() else { return nil }
+    func poll() -> Int? {
+        guard let code = program.exitCode else { return nil }
         send(.kill)
-        return ChaosCluster.exitCode(ending)
+        return Int(code)
     }
 
     func kill() {
+        // So that no process reacts to the end of another.
         send(.stop)
         send(.kill)
-        _ = try? child.kill()
+        let deadline = Clocks.monotonic() + Self.killNanosecondsMax
+        while program.hasFamily, Clocks.monotonic() < deadline { Clocks.sleep(.milliseconds(1)) }
     }
 }

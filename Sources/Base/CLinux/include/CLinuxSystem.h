@@ -183,33 +183,13 @@ int clinux_pipe(int *reader, int *writer);
 int64_t clinux_read(int descriptor, void *bytes, size_t count);
 // 1 when the child has ended (with its exit code or, if that is -1, its signal), 0 while it runs, -1 on failure.
 int clinux_wait(int32_t pid, int block, int *exit_code, int *signal);
-// Waits until the child has exited, without reaping it: its PID is not reused until clinux_wait is called.
-// With a PID of 0 it waits for any child. Returns the PID of the child.
-int32_t clinux_await_end(int32_t pid);
-// Finds the processes of a session that have a variable whose `NAME=value` begins with `mark`, except those in the `skipped` groups.
-// Returns their number, at most `found_max`. It allocates nothing, so a child may call it after fork.
-int clinux_marked_processes(
-    int32_t session, const char *mark, const int32_t *skipped, int skipped_count, int32_t *found, int found_max);
-// Whether a child in a new session is no daemon: its parent waits for it, as `su -c` does, or has only forked it, as PostgreSQL does.
-int clinux_keeps_other_session(const char *parent_name, const char *child_name, int is_fork);
-// Forks a process that waits until `socket` is closed. It then kills the processes of this session that have the mark, the owners of the
-// descriptors that it has got, and what those have started.
-int32_t clinux_start_guard(const char *mark, int *socket);
-// Forks a process that blocks all signals, and only waits until `socket` is closed.
-int32_t clinux_start_witness(const char *command_line, int *socket);
-// For descriptors that have had clinux_kill_on_event. The guard closes them some time after they have lost their owner.
-int clinux_send_to_guard(int socket, int first, int second);
 // A file in memory, without a name. Child processes do not inherit it.
 int clinux_memory_file(void);
 // Ends this process by the default action of the signal. Returns if that is impossible, as for process 1.
 void clinux_end_by(int signal);
 // Stops this process as SIGTSTP does by default, and returns when it continues.
 void clinux_suspend(void);
-// Descendants whose parent ends become children of this process.
-int clinux_adopt_orphans(void);
 int clinux_kill(int32_t pid, int signal);
-// Any I/O event on the descriptor sends SIGKILL to `owner`: a process, a process group if it is negative, or none if it is 0.
-void clinux_kill_on_event(int descriptor, int32_t owner);
 // Runs another program in this process. Returns only when that fails.
 int clinux_become(const char *path, char *const arguments[]);
 int32_t clinux_pid(void);

@@ -2,13 +2,13 @@ internal import Bytes
 internal import LinuxSystem
 internal import Synchronization
 
-/// Counts the running programs against the limit on open files.
+/// Counts the running programs against the limit on open files. Each needs one, for the socket of its guard.
 final class ProgramSlots: Sendable {
     /// For connections, and for the programs that are being started: one on each thread.
     private let reserve = 48 + 4 * ThisProcess.processorCount
     private let running = Mutex(0)
 
-    private func descriptors(for programs: Int) -> UInt64 { UInt64(reserve + programs * RunningChild.descriptors) }
+    private func descriptors(for programs: Int) -> UInt64 { UInt64(reserve + programs) }
 
     /// Raises the limit only as far as necessary, because the programs inherit it.
     func take() throws -> Bool {

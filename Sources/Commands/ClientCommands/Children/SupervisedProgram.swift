@@ -6,6 +6,9 @@ internal import LinuxSystem
 struct SupervisedProgram: Sendable {
     static let graceFlag = Flag(
         "grace", .timeLimit, "time between SIGTERM and SIGKILL when the program has to stop (default: 10s)")
+    static let daemonsFlag = Flag(
+        "keep-daemons",
+        "if the program exits with 0 and nothing has stopped it, do not stop the processes that it leaves")
     static let timeToLiveFlag = Flag(
         "ttl", .durationOrSeconds, "time until another process continues after this one has failed (default: 10s)")
     static let finishFlag = Flag(
@@ -45,6 +48,7 @@ struct SupervisedProgram: Sendable {
         settings.grace = try line.value(of: Self.graceFlag) ?? (kind == .once ? nil : Supervisor.defaultGrace)
         settings.lockDelay = try line.value(of: Self.lockDelayFlag) ?? .zero
         guard settings.lockDelay <= Session.lockDelayMax else { throw line.problem("--lock-delay can be at most 10m") }
+        settings.keepsDaemons = try line.has(Self.daemonsFlag)
         settings.maxHold = try line.value(of: Self.maxHoldFlag)
         if let key = try line.bytes(of: Self.outputFlag) {
             guard !key.isEmpty else { throw line.problem("--output is empty") }
@@ -68,6 +72,12 @@ struct SupervisedProgram: Sendable {
     init(worker line: ParsedArguments) throws(UsageError) {
         try self.init(line, .repeated)
         settings.finishingTime = try line.value(of: Self.finishFlag) ?? Self.finishingTime
+    }
+
+    /// For a command that holds nothing, so that no other process waits for the end of a daemon.
+    init(holdingNothing command: [String]) {
+        settings = ProgramRunner.Settings(.repeated, command)
+        settings.keepsDaemons = true
     }
 
     func checkExists(in context: CommandContext) throws(CommandError) {

@@ -21,6 +21,7 @@ struct ElectCommand: SupervisingCommand {
             """,
         flags: [
             isObserver, isListener, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag,
+            SupervisedProgram.daemonsFlag,
             SupervisedProgram.lockDelayFlag, SupervisedProgram.maxHoldFlag,
         ] + SupervisedProgram.healthFlags,
         examples: [

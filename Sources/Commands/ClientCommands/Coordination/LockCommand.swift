@@ -47,13 +47,14 @@ struct LockCommand: SupervisingCommand {
             Without a program, prints the token and holds the lock until Ctrl-C. Every word after the name of the program belongs to it.
             The exit code is the program's, or 75 if other processes held the lock until the end of --wait. If the cluster did not respond by then, it is 1. If the cluster does not respond for three quarters of --ttl, the program receives SIGTERM.
             It is killed before another process can get the lock, and the exit code is then 1.
-            The lock is released when the program and all that it has started have ended. Processes that outlive the program get SIGTERM after a second.
+            The lock is released when the program and all that it has started have ended. Processes that outlive the program get SIGTERM after a second, also daemons, unless --keep-daemons is set.
             The program gets the signals that this command gets. If it fails --health or reaches --max-hold, it is stopped, the lock is released, and the exit code is 1.
             With --and, one request enters all queues, so it cannot deadlock with others like it. A nested command that is in a deadlock says so.
             `etcdctl lock NAME` takes the same lock. Below feature level 7 it takes a different one, which --etcd uses.
             """,
         flags: [
-            isShared, permits, others, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag, timeLimit, label,
+            isShared, permits, others, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag,
+            SupervisedProgram.daemonsFlag, timeLimit, label,
             minimum, SupervisedProgram.maxHoldFlag, SupervisedProgram.lockDelayFlag, SupervisedProgram.outputFlag,
         ] + SupervisedProgram.healthFlags + [isCompatible, showsHolders, showsAll, clears, breaks],
         examples: [

@@ -21,7 +21,10 @@ enum ServiceCommands {
                     With --health the address is listed only while the check passes. While another process has registered the address, this one waits for the key.
                     Clients find the addresses with `holdfast service list`, or follow them with `holdfast watch services/NAME/ --prefix`.
                     """,
-                flags: [metadata, keepsRunning, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag]
+                flags: [
+                    metadata, keepsRunning, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag,
+                    SupervisedProgram.daemonsFlag,
+                ]
                     + SupervisedProgram.healthFlags,
                 examples: [.init("service register web 10.0.0.7:8080 -- ./server", "listed as long as the server runs")]
             ) { line throws(UsageError) in

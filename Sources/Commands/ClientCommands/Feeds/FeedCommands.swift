@@ -69,6 +69,7 @@ private struct FeedFollowCommand: SupervisingCommand {
             """,
         flags: [
             KeySelection.prefix, KeySelection.fromKey, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag,
+            SupervisedProgram.daemonsFlag,
             SupervisedProgram.finishFlag,
         ],
         examples: [.init("feed follow search documents/ --prefix -- ./index.py", "keep a search index up to date")]

@@ -1,9 +1,10 @@
 internal import Glibc
 internal import Holdfast
 internal import LinuxSystem
+internal import Synchronization
 
 /// The files to which the programs of `partition join` write their loads, in a temporary directory.
-struct LoadFiles: Sendable {
+final class LoadFiles: Sendable {
     /// A line with a number is the load of the partition. A line with a number and a key is that of the key.
     struct Report: Equatable {
         var load = 0.0
@@ -29,6 +30,8 @@ struct LoadFiles: Sendable {
 
     private let directory: String
     private let context: CommandContext
+    /// By the names of their files.
+    private let partitions = Mutex<[String: Partition]>([:])
 
     init(_ context: CommandContext) throws(CommandError) {
         let parent = context.environment["TMPDIR"].flatMap { $0.isEmpty ? nil : $0 }
@@ -44,27 +47,45 @@ struct LoadFiles: Sendable {
 
     func remove() { rmdir(directory) }
 
-    func path(of partition: Partition) -> String { "\(directory)/\(partition.number)-\(partition.token.number)" }
+    private static func name(of partition: Partition) -> String { "\(partition.number)-\(partition.token.number)" }
 
-    /// Reports what the file contains, until the task is cancelled. Then deletes it.
-    func report(for partition: Partition) async {
-        let path = path(of: partition)
-        defer { unlink(path) }
-        var (last, hasWarned) = ([UInt8](), false)
+    /// Makes ``report()`` follow the file of the partition, and returns its path.
+    func add(_ partition: Partition) -> String {
+        let name = Self.name(of: partition)
+        partitions.withLock { $0[name] = partition }
+        return "\(directory)/\(name)"
+    }
+
+    func remove(_ partition: Partition) {
+        let name = Self.name(of: partition)
+        partitions.withLock { $0[name] = nil }
+        unlink("\(directory)/\(name)")
+    }
+
+    /// Reports what the files contain, until the task is cancelled.
+    func report() async {
+        var files: [String: (bytes: [UInt8], hasWarned: Bool)] = [:]
         while (try? await HoldfastClock().sleep(for: .milliseconds(500))) != nil {
-            var status = stat()
-            // Reading a pipe would block. An empty file is being written.
-            guard stat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG, status.st_size > 0 else { continue }
-            let bytes = try? File.contents(of: path, bytesMax: Self.bytesMax)
-            guard bytes?.isEmpty != true, bytes != last else { continue }
-            last = bytes ?? []
-            if let report = bytes.flatMap(Report.init) {
-                partition.report(load: report.load, keys: report.keys)
-            } else if !hasWarned {
-                context.note(
-                    "partition \(partition.number): HOLDFAST_LOAD_FILE is ignored. It can have 1 MiB, and each line must begin with a number such as 12.5"
-                )
-                hasWarned = true
+            let partitions = partitions.withLock { $0 }
+            files = files.filter { partitions[$0.key] != nil }
+            for item in (try? Directory.open(directory).items()) ?? [] {
+                let path = "\(directory)/\(item.name)"
+                var status = stat()
+                // Reading a pipe would block. An empty file is being written.
+                guard let partition = partitions[item.name], stat(path, &status) == 0,
+                    status.st_mode & S_IFMT == S_IFREG, status.st_size > 0
+                else { continue }
+                let (bytes, last) = (try? File.contents(of: path, bytesMax: Self.bytesMax), files[item.name])
+                guard bytes?.isEmpty != true, bytes != last?.bytes ?? [] else { continue }
+                let report = bytes.flatMap(Report.init)
+                files[item.name] = (bytes ?? [], report == nil || last?.hasWarned == true)
+                if let report {
+                    partition.report(load: report.load, keys: report.keys)
+                } else if last?.hasWarned != true {
+                    context.note(
+                        "partition \(partition.number): HOLDFAST_LOAD_FILE is ignored. It can have 1 MiB, and each line must begin with a number such as 12.5"
+                    )
+                }
             }
         }
     }

@@ -30,9 +30,12 @@ struct PartitionJoinCommand: SupervisingCommand {
             When a partition has to move, its program gets SIGTERM, and the next owner starts after it has ended. If the cluster does not respond for three quarters
             of --ttl, all programs get SIGTERM, and are killed before others can get their partitions; the member joins again when the cluster is back.
             A program that exits with 0 is not started again while the partition stays. After any other code it is started again, with pauses from 1 to 30 seconds.
-            Each running program needs two of this command's open files (ulimit -n).
+            Each running program needs one of this command's open files (ulimit -n), and one further process.
             """,
-        flags: [zone, weight, metadata, rejoin, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag],
+        flags: [
+            zone, weight, metadata, rejoin, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag,
+            SupervisedProgram.daemonsFlag,
+        ],
         examples: [
             .init("partition join orders worker-1 -- ./process.sh", "work on a share of the partitions until Ctrl-C")
         ]
@@ -59,6 +62,7 @@ struct PartitionJoinCommand: SupervisingCommand {
         let (slots, files) = (ProgramSlots(), context.launcher == nil ? try LoadFiles(context) : nil)
         defer { files?.remove() }
         return try await program.serve(in: context) { runner, client in
+            async let _ = files?.report()
             let group = client.partitions(of: group)
             try await group.joinWithSessions(as: member, timeToLive: program.timeToLive, rejoinWithin: rejoinTime) {
                 partition, session in
@@ -70,12 +74,12 @@ struct PartitionJoinCommand: SupervisingCommand {
                     "HOLDFAST_PARTITION": "\(partition.number)",
                     "HOLDFAST_PARTITION_EPOCH": "\(partition.token.number)",
                     CommandContext.fenceVariable: context.fenceText(adding: partition.token),
-                    "HOLDFAST_LOAD_FILE": files?.path(of: partition) ?? "",
+                    "HOLDFAST_LOAD_FILE": files?.add(partition) ?? "",
                     "HOLDFAST_PARTITION_BASE": "\(partition.range.base)",
                     "HOLDFAST_PARTITION_START": ByteNotation.hex.text(partition.range.start.bytes),
                     "HOLDFAST_PARTITION_END": ByteNotation.hex.text(partition.range.end?.bytes ?? []),
                 ]
-                async let _ = files?.report(for: partition)
+                defer { files?.remove(partition) }
                 try await runner.runUntilDone("partition \(partition.number)", in: session, variables: variables)
             }
         }

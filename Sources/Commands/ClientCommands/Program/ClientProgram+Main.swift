@@ -1,4 +1,5 @@
 internal import ChildPrograms
+internal import Guards
 internal import LinuxSystem
 internal import Synchronization
 
@@ -14,9 +15,11 @@ extension ClientProgram {
             switch start(arguments, interruption) {
             case .ended(let code): return code.rawValue
             case .pending(let work, let runsPrograms):
-                guard !runsPrograms || Self.hasProcessFiles else {
-                    let text =
-                        "holdfast: mount /proc, in which the processes of the program are found. It was not started.\n"
+                guard !runsPrograms || ProcessTree.isReadable else {
+                    let remedy =
+                        Self.hasProcessFiles
+                        ? "use a kernel with CONFIG_PROC_CHILDREN, by which" : "mount /proc, in which"
+                    let text = "holdfast: \(remedy) the processes of the program are found. It was not started.\n"
                     _ = Console.standard.write(Array(text.utf8), .error)
                     return ExitCode.failed.rawValue
                 }
@@ -37,9 +40,10 @@ extension ClientProgram {
     ) throws(SystemError) -> Int32 {
         let handled =
             runsPrograms
-            ? LifeCycle.stopSignals + LifeCycle.passedSignals + LifeCycle.suspendSignals
+            ? LifeCycle.stopSignals + LifeCycle.passedSignals + LifeCycle.suspendSignals + [.child]
             : [.interrupt, .terminate, .hangup]
-        // Must be first, because new threads inherit the mask that blocks these signals.
+        if runsPrograms { try GuardPool.shared.adoptOrphans() }
+        // Before any other thread, because new threads inherit the mask that blocks these signals.
         let signals = try SignalDescriptor(handled.filter { $0 != .hangup || !Signal.ignoresHangup })
         let end = CommandEnd(bell: try EventCounter(.nonBlocking))
         let poll = try EventPoll(eventsMax: 2)
@@ -59,7 +63,9 @@ extension ClientProgram {
             if end.bell.take() { code = end.code.load(ordering: .acquiring) }
             if let (signal, isFromTerminal) = try signals.nextWithOrigin() {
                 hadControlC = hadControlC || (signal == .interrupt && isFromTerminal)
-                if code == nil, !interruption.report(signal, isFromTerminal: isFromTerminal) {
+                if signal == .child {
+                    GuardPool.shared.reapChildren()
+                } else if code == nil, !interruption.report(signal, isFromTerminal: isFromTerminal) {
                     code = 128 + signal.rawValue
                 }
             }

@@ -183,6 +183,7 @@ private struct QueueWorkCommand: SupervisingCommand {
             """,
         flags: [
             attempts, delay, limit, QueueCommands.ownIDs, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag,
+            SupervisedProgram.daemonsFlag,
             SupervisedProgram.finishFlag,
         ],
         examples: [.init("queue work mail -- ./send.sh", "start as many workers as you need")]
@@ -206,7 +207,7 @@ private struct QueueWorkCommand: SupervisingCommand {
 
     func run(in context: CommandContext) async throws -> ExitCode {
         try await program.serve(in: context) { runner, client in
-            var (left, knowsTokens) = (limit, false)
+            var left = limit
             #if Mutations
                 let retries =
                     self.retries.attempts < 5 && hasMutation(.workerIgnoresAttempts)
@@ -219,17 +220,15 @@ private struct QueueWorkCommand: SupervisingCommand {
                     "HOLDFAST_ITEM_TOKEN": "\(item.token.number)",
                 ]
                 do {
-                    // etcd has no such tokens.
-                    if !knowsTokens { knowsTokens = try await client.history() != nil }
                     try Supervisor(session, grace: nil).checkStart()
                 } catch {
                     throw WorkQueue.UnfitWorker(error)
                 }
                 invariant(left > 0, "no attempt begins after --limit is reached")
                 left -= 1
-                if knowsTokens { variables[CommandContext.fenceVariable] = context.fenceText(adding: item.token) }
+                variables[CommandContext.fenceVariable] = context.fenceText(adding: item.token)
                 #if Mutations
-                    if knowsTokens, left < limit - 1, hasMutation(.laterItemsLackToken) {
+                    if left < limit - 1, hasMutation(.laterItemsLackToken) {
                         variables[CommandContext.fenceVariable] = nil
                     }
                 #endif

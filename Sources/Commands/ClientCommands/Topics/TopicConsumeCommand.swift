@@ -37,7 +37,7 @@ struct TopicConsumeCommand: SupervisingCommand {
             """,
         flags: [
             batch, isGroup, partitions, key, isKeyOptional, SupervisedProgram.timeToLiveFlag,
-            SupervisedProgram.graceFlag,
+            SupervisedProgram.graceFlag, SupervisedProgram.daemonsFlag,
             SupervisedProgram.finishFlag,
         ],
         examples: [

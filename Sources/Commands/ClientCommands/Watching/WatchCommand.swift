@@ -6,7 +6,7 @@ internal import LinuxSystem
 internal import Synchronization
 
 /// `watch`: prints changes of keys, or runs a program for each.
-struct WatchCommand: ResponseCommand {
+struct WatchCommand: ResponseCommand, SupervisingCommand {
     private static let revision = Flag(
         "rev", .number(in: 0...Int.max), "start with the changes of this revision (default: only new changes)")
     private static let isInteractive = Flag(
@@ -72,15 +72,22 @@ struct WatchCommand: ResponseCommand {
         }
     }
 
+    /// A line of the interactive mode may name a program.
+    var runsPrograms: Bool { isInteractive || !watch.child.isEmpty }
+
     func run(in context: CommandContext) async throws -> ExitCode {
-        try await context.withClient { client in
-            guard !isInteractive else { return try await ask(client, context) }
-            return try await follow(watch, client, context, as: RunningWatch())
+        guard runsPrograms else {
+            return try await context.withClient { try await follow(watch, nil, $0, context, as: RunningWatch()) }
+        }
+        return try await SupervisedProgram(holdingNothing: watch.child).run(in: context) { runner, client in
+            guard !isInteractive else { return try await ask(runner, client, context).rawValue }
+            return try await follow(watch, runner, client, context, as: RunningWatch()).rawValue
         }
     }
 
     private func follow(
-        _ watch: Watch, _ client: HoldfastClient, _ context: CommandContext, as running: RunningWatch
+        _ watch: Watch, _ runner: ProgramRunner?, _ client: HoldfastClient, _ context: CommandContext,
+        as running: RunningWatch
     ) async throws -> ExitCode {
         let range = try watch.range ?? rangeOfEnvironment(context)
         return try await client.withWatch(of: range, after: watch.after, withPrevious: watch.wantsPrevious) {
@@ -95,9 +102,12 @@ struct WatchCommand: ResponseCommand {
                 }
                 let header = changes.header
                 if watch.child.isEmpty || context.dialect == .etcdctl { try show(batch, header, context) }
-                for change in batch.events where !watch.child.isEmpty {
+                guard let runner, !watch.child.isEmpty else { continue }
+                for change in batch.events {
                     let revision = Revision(header?.revision ?? batch.revision.number)
-                    if let failure = try await run(watch.child, for: change, at: revision, context) { return failure }
+                    if let failure = try await run(watch.child, for: change, at: revision, runner, context) {
+                        return failure
+                    }
                 }
             }
             return .done
@@ -136,13 +146,11 @@ struct WatchCommand: ResponseCommand {
 
     /// Runs the program for one event. Returns its exit code if it failed, otherwise nil.
     private func run(
-        _ child: [String], for change: WatchEvent, at revision: Revision, _ context: CommandContext
+        _ child: [String], for change: WatchEvent, at revision: Revision, _ runner: ProgramRunner,
+        _ context: CommandContext
     ) async throws -> ExitCode? {
         let variables = ChangeText(change, context.options.notation).variables(at: revision)
-        let process: any SupervisedProcess =
-            try context.launcher?.start(ProgramStart(command: child, variables: variables))
-            ?? RunningChild(child, adding: variables, in: context)
-        let code = ExitCode(rawValue: try await process.exitCode())
+        let code = ExitCode(rawValue: try await runner.runWithoutSession(child, variables: variables))
         guard code != .done else { return nil }
         context.note(
             "holdfast watch: \(child[0]) exited with code \(code.rawValue). To continue, use --rev \(change.revision)")
@@ -152,7 +160,9 @@ struct WatchCommand: ResponseCommand {
     // MARK: Interactive mode
 
     /// Reads watch commands from standard input, one per line, and starts them. Returns at the end of the input.
-    private func ask(_ client: HoldfastClient, _ context: CommandContext) async throws -> ExitCode {
+    private func ask(_ runner: ProgramRunner, _ client: HoldfastClient, _ context: CommandContext) async throws
+        -> ExitCode
+    {
         let (lines, reported) = AsyncStream.makeStream(of: [UInt8].self)
         // At a terminal a person sees an error, and can type the line again. A script would go on without that watch.
         let endsAtError = context.dialect == .holdfast && !context.console.isTerminal(.error)
@@ -186,7 +196,7 @@ struct WatchCommand: ResponseCommand {
                     guard let watch = try parse(words) else { continue }
                     let running = RunningWatch()
                     watches.append(running)
-                    group.addTask { await report(watch, client, context, as: running, orElse: fail) }
+                    group.addTask { await report(watch, runner, client, context, as: running, orElse: fail) }
                 } catch {
                     fail(error.problem)
                 }
@@ -200,13 +210,16 @@ struct WatchCommand: ResponseCommand {
 
     /// Runs one of several watches.
     private func report(
-        _ watch: Watch, _ client: HoldfastClient, _ context: CommandContext, as running: RunningWatch,
+        _ watch: Watch, _ runner: ProgramRunner, _ client: HoldfastClient, _ context: CommandContext,
+        as running: RunningWatch,
         orElse fail: (String) -> Void
     ) async {
         do {
-            _ = try await follow(watch, client, context, as: running)
+            _ = try await follow(watch, runner, client, context, as: running)
         } catch {
-            if !Task.isCancelled { fail((error as? HoldfastError)?.message ?? "\(error)") }
+            if !Task.isCancelled, !(error is CancellationError) {
+                fail((error as? HoldfastError)?.message ?? "\(error)")
+            }
         }
     }
 

@@ -3,8 +3,8 @@ internal import Bytes
 /// Makes all system calls and classifies their errors.
 ///
 /// Interrupted calls are retried. A bad descriptor or address can only be a bug in this program, so it ends the process. Every other errno is thrown.
-enum Syscall {
-    static func perform<Result: BinaryInteger>(
+package enum Syscall {
+    package static func perform<Result: BinaryInteger>(
         _ call: String, on subject: @autoclosure () -> String = "", _ body: () -> Result
     ) throws(SystemError) -> Result {
         while true {

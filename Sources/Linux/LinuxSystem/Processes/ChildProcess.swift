@@ -1,7 +1,7 @@
 internal import CLinux
 internal import Glibc
 
-/// A program started by this process.
+/// A helper that this process has started. A user's program runs under a guard instead: see the module `Guards`.
 public final class ChildProcess {
     /// How a child ended.
     public enum Ending: Hashable, Sendable {
@@ -62,18 +62,6 @@ public final class ChildProcess {
     public func wait() throws(SystemError) -> Ending {
         while true {
             if let ending = try wait(blocking: true) { return ending }
-        }
-    }
-
-    /// Waits on any thread until a child has ended, without reaping it. Only the owner reaps it, so the owner can still send signals until then.
-    ///
-    /// - Parameter isOrphan: for a process that adopts orphans: whether another child that has ended is one. Those are reaped meanwhile.
-    public static func awaitEnd(of pid: Int32, isOrphan: ((Int32) -> Bool)? = nil) throws(SystemError) {
-        while true {
-            let ended = try Syscall.perform("waitid", on: "\(pid)") { clinux_await_end(isOrphan == nil ? pid : 0) }
-            guard ended != pid else { return }
-            // Otherwise its owner is about to reap it.
-            if isOrphan?(ended) == true { waitpid(ended, nil, WNOHANG) } else { usleep(1_000) }
         }
     }
 

@@ -2,15 +2,9 @@ internal import CLinux
 
 /// Kernel statistics of a process (/proc/PID/stat).
 public struct ProcessStatistics: Hashable, Sendable {
-    /// The first 15 bytes of the program's file name, unless the process has changed that.
-    public var name = ""
-    /// Whether it still runs the program of its parent: it was forked, and has not called `exec`.
-    public var isFork = false
     /// R running, S sleeping, D waiting for a disk, T stopped, Z zombie.
     public var state: Character
     public var parent: Int32
-    public var group: Int32
-    public var session: Int32
     public var userNanoseconds: UInt64
     public var systemNanoseconds: UInt64
     public var residentBytes: Int
@@ -33,12 +27,10 @@ public struct ProcessStatistics: Hashable, Sendable {
     }
 
     private init(
-        state: Character, parent: Int32, group: Int32, session: Int32, userNanoseconds: UInt64,
-        systemNanoseconds: UInt64,
-        residentBytes: Int, threads: Int,
-        startedAt: UInt64
+        state: Character, parent: Int32, userNanoseconds: UInt64, systemNanoseconds: UInt64, residentBytes: Int,
+        threads: Int, startedAt: UInt64
     ) {
-        (self.state, self.parent, self.group, self.session) = (state, parent, group, session)
+        (self.state, self.parent) = (state, parent)
         self.userNanoseconds = userNanoseconds
         self.systemNanoseconds = systemNanoseconds
         self.residentBytes = residentBytes
@@ -54,16 +46,10 @@ public struct ProcessStatistics: Hashable, Sendable {
         // proc(5) counts from 1 and the name is field 2, so field n is here at n - 3.
         guard fields.count > 21, let state = fields[0].first, let user = UInt64(fields[11]),
             let system = UInt64(fields[12]), let threads = Int(fields[17]), let start = UInt64(fields[19]),
-            let pages = Int(fields[21]), let parent = Int32(fields[1]), let group = Int32(fields[2]),
-            let session = Int32(fields[3])
+            let pages = Int(fields[21]), let parent = Int32(fields[1])
         else { return nil }
-        var statistics = ProcessStatistics(
-            state: state, parent: parent, group: group, session: session, userNanoseconds: user &* tick,
-            systemNanoseconds: system &* tick,
+        return ProcessStatistics(
+            state: state, parent: parent, userNanoseconds: user &* tick, systemNanoseconds: system &* tick,
             residentBytes: pages &* Int(clinux_page_size()), threads: threads, startedAt: start &* tick)
-        // PF_FORKNOEXEC of linux/sched.h.
-        statistics.isFork = (UInt32(fields[6]) ?? 0) & 0x40 != 0
-        statistics.name = String(text[..<nameEnd].drop { $0 != "(" }.dropFirst())
-        return statistics
     }
 }

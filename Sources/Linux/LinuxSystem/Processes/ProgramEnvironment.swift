@@ -26,7 +26,7 @@ public enum ProgramEnvironment {
     }
 
     /// `NAME=value` as a C string. A variable of this process that is not UTF-8 gets its bytes back.
-    static func original(of variable: String) -> [CChar] {
+    package static func original(of variable: String) -> [CChar] {
         guard variable.unicodeScalars.contains("\u{FFFD}"),
             let entry = entries(clinux_variables()).first(where: { text($0) == variable })
         else { return Array(variable.utf8CString) }

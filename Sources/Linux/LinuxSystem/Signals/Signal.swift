@@ -23,6 +23,8 @@ public struct Signal: RawRepresentable, Hashable, Sendable, CustomStringConverti
     public static let user2 = Signal(rawValue: SIGUSR2)
     public static let alarm = Signal(rawValue: SIGALRM)
     public static let windowChange = Signal(rawValue: SIGWINCH)
+    /// A child has ended or stopped.
+    public static let child = Signal(rawValue: SIGCHLD)
     /// A process that does not handle it ignores it.
     public static let urgent = Signal(rawValue: SIGURG)
 

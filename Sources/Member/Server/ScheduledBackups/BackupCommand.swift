@@ -1,4 +1,5 @@
 internal import BackupArchive
+internal import Guards
 internal import LinuxSystem
 internal import ServerConfiguration
 
@@ -71,7 +72,7 @@ struct BackupCommand: Sendable {
         return "\(path) is \(seconds) s behind. Check that it does not hang, or raise --backup-log-interval"
     }
 
-    /// Runs the program with the path of a file, and waits for it. Returns why it failed, or nil.
+    /// Runs the program with the path of a file, waits for it, and kills what it leaves running. Returns why it failed, or nil.
     @_optimize(none)
     private func run(_ name: String, in folder: ArchiveFolder, isCancelled: () -> Bool) -> String? {
         let outputName = name.contains(".log") ? Self.logOutputName : Self.outputName
@@ -82,25 +83,27 @@ struct BackupCommand: Sendable {
             let output = try File.open(
                 hasRoom ? "\(folder.path)/\(outputName)" : "/dev/null", hasRoom ? .create : .readWrite)
             if hasRoom { try output.truncate(to: 0) }
-            let child = try input.withRaw { input in
+            let program = try input.withRaw { input in
                 try output.withRaw { output in
-                    try ChildProcess(
+                    try GuardedProgram(
                         path: path, arguments: [path, "\(folder.path)/\(name)"],
                         environment: ProgramEnvironment.read().map { "\($0)=\($1)" },
-                        streams: ChildProcess.Streams(input: input, output: output, error: output), ownGroup: true)
+                        streams: ChildProcess.Streams(input: input, output: output, error: output))
                 }
             }
             let deadline = Clocks.monotonic() + UInt64(secondsMax) * 1_000_000_000
-            while try child.poll() == nil, !isCancelled(), Clocks.monotonic() < deadline {
+            while program.hasFamily, !isCancelled(), Clocks.monotonic() < deadline {
+                if program.exitCode != nil { program.send(.kill) }
                 Clocks.sleep(.milliseconds(50))
             }
-            guard let ending = child.ending else {
-                try child.send(.kill, toGroup: true)
-                _ = try child.wait()
+            let code = program.exitCode
+            program.send(.kill)
+            guard let code else {
+                while program.exitCode == nil { Clocks.sleep(.milliseconds(1)) }
                 return "\(path) did not end within \(secondsMax) s and was killed"
             }
             let place = hasRoom ? "is in \(folder.path)/\(outputName)" : "was dropped, because the backup disk is full"
-            return ending == .exited(code: 0) ? nil : "\(path) failed; its output \(place)"
+            return code == 0 ? nil : "\(path) failed; its output \(place)"
         } catch {
             return "\(error)"
         }

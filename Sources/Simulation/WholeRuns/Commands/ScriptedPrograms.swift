@@ -26,12 +26,10 @@ final class ScriptedPrograms: ProgramLauncher {
         var token: Int64? { self["FENCE"].split(separator: " ").last.flatMap { FencingToken(String($0)) }?.number }
     }
 
-    private struct Process: SupervisedProcess {
+    private struct Process: ChildlessProcess {
         let code: Int32?
         let capturesOutput: Bool
         let end = AsyncStream.makeStream(of: Never.self)
-
-        var hasChildren: Bool { false }
 
         func handles(_ signal: Signal) -> Bool { false }
 

@@ -72,7 +72,7 @@ final class ProgramCommand: ProgramLauncher {
             case .feed, .queue: [finish]
             case .consume: [finish, [["--batch=4"]]]
             }
-        return own + [[["--grace=2s"]]]
+        return own + [[["--grace=2s"]], [["--keep-daemons"]]]
     }
 
     /// For ``CommandCoverage``: each command with all flags that it may draw.

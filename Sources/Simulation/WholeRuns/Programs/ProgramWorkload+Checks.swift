@@ -126,6 +126,7 @@ extension ProgramWorkload {
         if record.programs.contains(where: \.isRunning) {
             host.violate(.oneHolder, "a program or its child still runs when \(summary)")
         }
+        checkDaemons(of: command, summary)
         // A command that is paused cannot stop its program, as the manual says.
         if !command.wasPausedOrKilled, !record.wasRemoved, let overlap = record.overlaps.first {
             host.violate(.oneHolder, "the program for \(overlap) ran beside that of the next holder")
@@ -151,6 +152,24 @@ extension ProgramWorkload {
         if isLeft { host.violate(.leftBehind, "its entry is still there when \(summary)") }
         command.record.change { $0.wasUndisturbed = true }
         for item in record.programs.compactMap({ $0.variables["HOLDFAST_ITEM"] }) { checkAttempts(of: "queue \(item)") }
+    }
+
+    /// A child stays only with the flag, after its program has succeeded in a command that had no stop signal. And then it does stay.
+    private func checkDaemons(of command: ProgramCommand, _ summary: String) {
+        let (record, hasFlag) = (command.record.value, command.has("keep-daemons"))
+        for program in record.programs {
+            let run = program.record.value
+            if let release = run.releasedAt {
+                let wasStopped = run.signals.contains(.terminate) || record.stoppedAt.map { $0 < release } == true
+                if !hasFlag || run.code != 0 || wasStopped {
+                    host.violate(.oneHolder, "a child outlives its hold without an orderly end, and \(summary)")
+                }
+            } else if hasFlag, program.hasLostDaemon, command.job.runsOnce, command.isUndisturbed, record.error == nil,
+                record.stoppedAt == nil
+            {
+                host.violate(.command, "a daemon is stopped after an orderly end, and \(summary)")
+            }
+        }
     }
 
     /// The work of a program that a signal has ended must still be there, unless another run has done it.

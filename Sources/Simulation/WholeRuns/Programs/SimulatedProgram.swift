@@ -3,7 +3,7 @@ internal import Holdfast
 internal import LinuxSystem
 internal import Workloads
 
-/// Stands in for a child process, which a simulation does not have. It may have started another that outlives it.
+/// Stands in for a child process, which a simulation does not have. It may have started another that outlives it, and gets the signals for all.
 final class SimulatedProgram: SupervisedProcess {
     /// What it does at SIGTERM. One that exits has its usual code, although it is not done.
     enum Reaction: CaseIterable { case dies, ignores, exits }
@@ -20,6 +20,10 @@ final class SimulatedProgram: SupervisedProcess {
         /// Whether it has had a signal for all processes before its command. A command that is paused then cannot tell.
         var wasSignalledFirst = false
         var childEnd = Duration.zero
+        /// When its command has let that child run on as a daemon.
+        var releasedAt: Duration?
+        /// Whether SIGTERM or SIGKILL has reached that child.
+        var hasSignalledChild = false
         /// When its machine was killed, if the program ran until then.
         var crashedAt: Duration?
     }
@@ -42,7 +46,22 @@ final class SimulatedProgram: SupervisedProcess {
         record.change { [began] in $0.childEnd = began + childTime }
     }
 
-    var hasChildren: Bool { worker.host.now < record.value.childEnd }
+    var hasChildren: Bool { record.value.releasedAt == nil && worker.host.now < record.value.childEnd }
+
+    /// Whether it has succeeded, and has left a child that its command has stopped.
+    var hasLostDaemon: Bool { record.value.doneAt != nil && record.value.hasSignalledChild }
+
+    func waitForChildren() async {
+        await withoutCancellation { [self] in
+            // The guard kills the family of a command that was killed.
+            while hasChildren, !worker.host.isCallerDead { try? await HoldfastClock().sleep(for: .milliseconds(50)) }
+            if worker.host.isCallerDead { record.change { $0.childEnd = .zero } }
+        }
+    }
+
+    func releaseChildren() {
+        if !worker.host.isCallerDead { record.change { [now = worker.host.now] in $0.releasedAt = now } }
+    }
 
     var token: Int64 { variables["HOLDFAST_FENCE"].flatMap { FencingToken($0) }?.number ?? 0 }
 
@@ -53,13 +72,15 @@ final class SimulatedProgram: SupervisedProcess {
     var isRunning: Bool { record.value.crashedAt == nil && (record.value.code == nil || hasChildren) }
 
     func send(_ signal: Signal, to receivers: SignalReceivers) {
-        let (now, isDead) = (worker.host.now, worker.host.isCallerDead)
+        guard record.value.releasedAt == nil else { return }
+        let (now, isDead, toAll) = (worker.host.now, worker.host.isCallerDead, receivers == .all)
         record.change { [plan] record in
             if isDead, record.code == nil, record.signals.isEmpty { record.crashedAt = now }
             record.signals.append(signal)
             if record.code == nil, record.arrivals[signal] == nil { record.arrivals[signal] = now }
-            if signal == .kill || isDead { record.childEnd = .zero }
-            if signal == .terminate, !plan.childIgnoresTerminate {
+            if toAll, now < record.childEnd, [.terminate, .kill].contains(signal) { record.hasSignalledChild = true }
+            if (toAll && signal == .kill) || isDead { record.childEnd = .zero }
+            if toAll, signal == .terminate, !plan.childIgnoresTerminate {
                 record.childEnd = min(record.childEnd, now + .milliseconds(300))
             }
         }

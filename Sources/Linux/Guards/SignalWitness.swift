@@ -1,0 +1,33 @@
+internal import CGuards
+internal import Glibc
+package import LinuxSystem
+
+/// A process that shows which signals others have sent to a program. The kernel keeps no record of those that a program has handled.
+///
+/// It has the program's words in its command line. So it gets what is sent to all processes of a service, and what `pkill -f` sends to the program.
+package final class SignalWitness: Sendable {
+    private let pid: Int32
+    private let socket: Int32
+
+    package init(of command: [String]) throws(SystemError) {
+        // An enclosing command signals the children of this process, unless one of them is a guard.
+        try GuardPool.shared.prepareGuard()
+        var socket: Int32 = -1
+        let commandLine = (["signal-witness"] + command).joined(separator: " ")
+        pid = try GuardPool.shared.addChild { () throws(SystemError) in
+            try Syscall.perform("fork") { cguards_start_witness(commandLine, &socket) }
+        }
+        self.socket = socket
+    }
+
+    /// Those of the signals that it has been sent: it blocks all, so they stay pending. Nil if the process is gone.
+    package func received(of wanted: [Signal]) -> [Signal]? {
+        var signals = cguards_signals()
+        return cguards_read_signals(pid, &signals) == 1 ? wanted.filter { $0.isIn(signals.pending) } : nil
+    }
+
+    deinit {
+        close(socket)
+        GuardPool.shared.removeChild(pid)
+    }
+}
