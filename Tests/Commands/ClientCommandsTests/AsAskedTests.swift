@@ -41,6 +41,21 @@ import TimeTestKit
         for options in [parent, child] { #expect(options.discovery == nil && options.endpoints == ["a:1"]) }
     }
 
+    @Test(
+        arguments: ["--user shop:a:b", "--user shop --password a", "--user shop:", "--user="],
+        [[:], ["HOLDFAST_USER": "root", "HOLDFAST_PASSWORD": "secret"], ["ETCDCTL_USER": "root:secret"]])
+    func `a program has the user of its command`(flags: String, environment: [String: String]) throws {
+        let parent = try options(flags, environment)
+        let child = try options("", environment.merging(parent.variables(beside: environment)) { $1 })
+        #expect(child.user == parent.user && child.userToPrompt == nil)
+    }
+
+    @Test func `etcdctl with a certificate gets the user too`() throws {
+        let environment = ["ETCDCTL_CERT": "root.pem"]
+        let variables = try options("--user shop:a", environment).variables(beside: environment)
+        #expect(variables["ETCDCTL_USER"] == "shop" && variables["ETCDCTL_PASSWORD"] == "a")
+    }
+
     @Test(arguments: [("-", "standard output"), ("backup.db.age", "--recipient")])
     func `a backup is not saved under a name that promises something else`(file: String, advice: String) async {
         let result = await TestShell(endpoint: "127.0.0.1:1").run("snapshot", "save", file)

@@ -71,8 +71,17 @@ def test_what_the_program_gets(lab: Lab) -> None:
     expect("a variable keeps its bytes", sh(rf"V=$'\xe9' {LOCK} a -- printenv V | od -An -tx1"), "e9 0a")
     expect("no input", sh(f"{LOCK} a -- readlink /proc/self/fd/0 <&-"), "/dev/null")
     expect("every word after its name", sh(f"{LOCK} a echo --shared -h -- b"), "--shared -h -- b")
-    script = 'trap "echo got; exit" 37; kill -37 $PPID; for i in $(seq 600); do sleep 0.1; done'
+    script = 'trap "echo got; exit" 37; kill -37 $(ps -o ppid= $PPID); for i in $(seq 600); do sleep 0.1; done'
     expect("a real-time signal", sh(f"{LOCK} a -- sh -c '{script}'"), "got")
+
+
+def test_program_acts_as_the_user_of_its_command(lab: Lab) -> None:
+    sh = Shell(lab.member("--bcrypt-cost", "4").start())
+    sh.log_in_as_root()
+    sh.add_user("ann", "readwrite --lock a")
+    sh(f"{LOCK} a -- holdfast put secret by-root")
+    sh.fails(f"{LOCK} a --user ann:pw -- holdfast put secret by-ann", "permission")
+    expect("the key is unchanged", sh("holdfast get secret --print-value-only"), "by-root")
 
 
 def test_minimum_time(lab: Lab) -> None:

@@ -135,7 +135,7 @@ struct ClientOptions: Hashable, Sendable {
         }
     }
 
-    /// The environment variables with which a child process uses the same cluster.
+    /// The environment variables with which a child process uses the same cluster, as the same user.
     func variables(beside environment: [String: String]) -> [String: String] {
         // The child may change its directory.
         func absolute(_ path: String) -> String {
@@ -159,6 +159,24 @@ struct ClientOptions: Hashable, Sendable {
             if let name = flag.variable { variables[name] = value }
             // Sets etcdctl's variable only if it exists already, because etcdctl rejects a flag whose variable is set as well.
             if let name = flag.etcdctlVariable, environment[name] != nil { variables[name] = value }
+        }
+        return variables.merging(userVariables(beside: environment)) { $1 }
+    }
+
+    /// Without them the child would act as the user of another variable, or of the certificate.
+    private func userVariables(beside environment: [String: String]) -> [String: String] {
+        // An empty variable counts as not set, so an empty password has to follow the name.
+        let name = user.map { $0.password.isEmpty ? "\($0.name):" : $0.name } ?? ""
+        let namesUserToEtcdctl = [Self.user.etcdctlVariable, Self.certificate.etcdctlVariable].contains {
+            $0.flatMap { environment[$0] } != nil
+        }
+        var variables: [String: String] = [:]
+        for (flag, value) in [(Self.user, name), (Self.password, user?.password ?? "")] {
+            if user == nil, flag.name == Self.password.name { continue }
+            for (variable, isNeeded) in [(flag.variable, true), (flag.etcdctlVariable, namesUserToEtcdctl)] {
+                guard let variable, environment[variable] != nil || (isNeeded && user != nil) else { continue }
+                variables[variable] = value
+            }
         }
         return variables
     }
