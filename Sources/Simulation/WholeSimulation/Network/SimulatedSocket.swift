@@ -215,7 +215,9 @@ final class SimulatedSocket: Descriptor {
 
     private func awaitFirstSegment() {
         guard let first = output.first else { return }
-        let due = first.due ?? kernel.now + Self.retransmission.data * (1 << min(failures, 6))
+        // The time of a segment runs while it waits behind others, as with selective acknowledgements.
+        let since = failures == 0 ? first.sent : kernel.now
+        let due = first.due ?? max(kernel.now, since + Self.retransmission.data * (1 << min(failures, 6)))
         if first.due == nil { kernel.stalledUntil = max(kernel.stalledUntil, due) }
         kernel.schedule(at: due) { [self] in deliverFirstSegment() }
     }
