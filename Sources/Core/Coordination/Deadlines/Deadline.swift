@@ -43,9 +43,12 @@ public struct Deadline: Hashable, Comparable, Sendable {
     /// - Parameters:
     ///   - logged: the time of the last entry.
     ///   - now: the time that the next one would have.
-    func next(in store: StoreView, logged: UInt64, now: UInt64) -> UInt64? {
+    ///   - timeOfDay: that at `logged`.
+    func next(in store: StoreView, logged: UInt64, now: UInt64, timeOfDay: UInt64?) -> UInt64? {
         switch kind {
-        case .delays: FencedLockQueue(unchecked: name).delays(in: store).all.map(\.end).min()
+        case .delays:
+            FencedLockQueue(unchecked: name).delays(in: store).all.map { $0.end(at: logged, timeOfDay: timeOfDay) }
+                .min()
         case .messages: Topic(name)?.nextTrim(in: store, at: now)
         case .names: ClaimName.nextEnd(in: name, after: logged, store)
         case .recovery: store.get(Recovery.key).map { Recovery.end(in: $0.value) }
@@ -54,14 +57,15 @@ public struct Deadline: Hashable, Comparable, Sendable {
 
     /// Ends what is due by the time of the entry.
     fileprivate func changes(in registry: RegistryView) -> [MVCC.Operation] {
-        guard let due = next(in: registry.store, logged: registry.time, now: registry.time), due <= registry.time else {
+        let (time, timeOfDay) = (registry.time, registry.timeOfDay)
+        guard let due = next(in: registry.store, logged: time, now: time, timeOfDay: timeOfDay), due <= time else {
             return []
         }
         switch kind {
         case .delays:
             let queue = FencedLockQueue(unchecked: name)
             var delays = queue.delays(in: registry.store)
-            delays.remove(endedBy: registry.time)
+            delays.remove(endedBy: time, timeOfDay: timeOfDay)
             return [queue.storing(delays)]
         case .messages:
             var changes: [MVCC.Operation] = []

@@ -35,6 +35,11 @@ struct DeadlineIndex: Sendable {
         add(deadline, at: 0)
     }
 
+    /// Minimum times may end earlier now.
+    mutating func noteTimeOfDay() {
+        for deadline in times.keys.filter({ $0.kind == .delays }).sorted() { add(deadline, at: 0) }
+    }
+
     /// An earlier time stays.
     mutating func add(_ deadline: Deadline, at time: UInt64) {
         guard times[deadline].map({ time < $0 }) ?? true else { return }
@@ -68,7 +73,8 @@ extension CoordinationState {
         var due: [Deadline] = []
         for _ in 0..<Self.looksMax {
             guard let deadline = deadlines.take(dueBy: now) else { break }
-            guard let next = deadline.next(in: view, logged: time, now: now) else { continue }
+            let timeOfDay = history.unixNanoseconds(at: time)
+            guard let next = deadline.next(in: view, logged: time, now: now, timeOfDay: timeOfDay) else { continue }
             if next <= now { due.append(deadline) }
             deadlines.add(deadline, at: next <= now ? now + Self.retryNanoseconds : next)
         }

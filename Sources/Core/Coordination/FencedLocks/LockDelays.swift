@@ -93,7 +93,9 @@ public struct LockDelays: Hashable, Sendable {
 
     mutating func remove(of token: Int64) { all.removeAll { $0.token == token } }
 
-    mutating func remove(endedBy time: UInt64) { all.removeAll { $0.end <= time } }
+    mutating func remove(endedBy time: UInt64, timeOfDay: UInt64?) {
+        all.removeAll { $0.end(at: time, timeOfDay: timeOfDay) <= time }
+    }
 
     mutating func postpone(endsAfter time: UInt64, by nanoseconds: UInt64) {
         for index in all.indices where all[index].end > time {

@@ -21,6 +21,7 @@ extension CoordinationState {
 
     mutating func apply(_ timeOfDay: TimeOfDay, at place: Place, about payload: ArraySlice<UInt8>) -> ApplyProgress {
         history.epoch = timeOfDay.epoch
+        deadlines.noteTimeOfDay()
         // A restore has raised the number of grants.
         if history.id == 0, leases.grants < Self.restoreRaiseMin, migration == nil, allows(.dataID) {
             history.dataID = timeOfDay.random

@@ -234,11 +234,11 @@ final class FencedLocksService: Service {
 }
 
 extension LockName {
-    /// For how long the minimum times and lock delays of former holders still keep it taken.
+    /// For how long the minimum times and lock delays of former holders still keep it taken. It is 0 only if none does.
     func delayedMilliseconds(in state: CoordinationState, at time: UInt64) -> UInt64 {
         let timeOfDay = state.history.unixNanoseconds(at: time)
-        let end = state.locks.delays(of: self).map { $0.end(at: time, timeOfDay: timeOfDay) }.max() ?? 0
-        return (end - min(end, time) + 999_999) / 1_000_000
+        let ends = state.locks.delays(of: self).filter { $0.end > time }.map { $0.end(at: time, timeOfDay: timeOfDay) }
+        return ends.max().map { max(1, ($0 - min($0, time) + 999_999) / 1_000_000) } ?? 0
     }
 }
 

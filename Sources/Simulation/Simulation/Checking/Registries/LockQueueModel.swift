@@ -86,6 +86,13 @@ struct LockQueueModel {
                 minimumEnd: max(last?.minimumEnd ?? 0, epoch.map { $0 &+ end } ?? 0)))
     }
 
+    /// A minimum time ends by the time of day, also for those that wait already.
+    mutating func removeEndedDelays(epoch: UInt64?, at time: UInt64) {
+        var shortened = self
+        shortened.shortenMinimumTimes(epoch: epoch, at: time)
+        delays = zip(delays, shortened.delays).filter { $1.end > time }.map(\.0)
+    }
+
     /// After a new entry, no minimum time ends later than by the time of day.
     mutating func shortenMinimumTimes(epoch: UInt64?, at time: UInt64) {
         guard let epoch else { return }
