@@ -33,6 +33,8 @@ final class ClientRuntime: Sendable {
     private let cluster = Atomic<UInt64>(0)
     /// The IDs of clusters whose fencing tokens this client's cluster does not know.
     let otherClusters = Mutex<Set<UInt64>>([])
+    /// Whether a server has shown that it checks fencing tokens.
+    let knowsTokens = Atomic(false)
     let spareWatches = SpareWatches()
 
     init(_ configuration: HoldfastClient.Configuration) { self.configuration = configuration }

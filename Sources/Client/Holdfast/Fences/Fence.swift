@@ -1,5 +1,6 @@
 internal import EtcdAPI
 internal import HoldfastAPI
+internal import Synchronization
 
 /// Stores the highest fencing token that was used for a resource outside the cluster, if the resource cannot store it.
 /// Get it with ``HoldfastClient/fence(for:)``.
@@ -36,16 +37,15 @@ extension HoldfastClient {
 
     /// Whether the servers reject writes with stale fencing tokens. etcd ignores the tokens.
     func knowsTokens() async throws(HoldfastError) -> Bool {
+        guard !runtime.knowsTokens.load(ordering: .relaxed) else { return true }
         do throws(HoldfastError) {
             _ = try await read(.fencesCheck, FenceRequest())
         } catch {
-            switch error.code {
-            case .unsupported: return false
-            case .unavailable, .timedOut, .cancelled, .notRunning, .sessionExpired: throw error
+            if error.code == .unsupported { return false }
             // The server supports fences, and rejects only the content of this request.
-            default: break
-            }
+            guard error.code == .invalidArgument, error.etcdError == nil else { throw error }
         }
+        runtime.knowsTokens.store(true, ordering: .relaxed)
         return true
     }
 }

@@ -3,7 +3,7 @@
 ///
 /// The cluster rejects these writes with ``HoldfastError/Code/staleToken`` once a token is no longer valid.
 /// Locks and leaderships of this process do not need this: their scopes add the tokens automatically.
-/// An etcd cluster does not know tokens and rejects nothing.
+/// On an etcd cluster the client compares the key of a lock, a leadership or an item. Other tokens fail there with ``HoldfastError/Code/unsupported``.
 public func withFencingTokens<Result>(
     _ tokens: [FencingToken], isolation: isolated (any Actor)? = #isolation, _ body: () async throws -> Result
 ) async rethrows -> Result {

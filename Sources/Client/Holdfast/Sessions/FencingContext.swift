@@ -47,6 +47,24 @@ struct FencingContext: Sendable {
         return known
     }
 
+    /// Whether a write would pass unchecked on etcd.
+    ///
+    /// - Parameter isGuarded: whether a transaction can contain it.
+    func needsTokens(isGuarded: Bool) -> Bool {
+        grants.contains { $0.origin == nil && $0.condition == nil } || (!isGuarded && !conditions.isEmpty)
+    }
+
+    /// With a condition for each token.
+    func adding(conditions find: (FencingToken) async throws(HoldfastError) -> Transaction.Condition)
+        async throws(HoldfastError) -> FencingContext
+    {
+        var context = self
+        for (index, grant) in grants.enumerated() where grant.condition == nil {
+            context.grants[index].condition = try await find(grant.token)
+        }
+        return context
+    }
+
     /// The token for a consumer's commit. It does not fall when an inner lock is released, which would look like a former holder.
     func commitToken(of consumer: String, in topic: String) -> Int64? {
         guard let highest = tokens.map(\.number).max(), let commits else { return nil }

@@ -55,7 +55,7 @@ extension HoldfastClient {
             _ = try await transaction { (_: inout Transaction) in }
             return nil
         } catch {
-            return error.kind == .lost ? error : nil
+            return error.kind == .lost || error.code == .unsupported ? error : nil
         }
     }
 

@@ -18,14 +18,49 @@ extension FencingContext {
     func addingItemTokens() -> FencingContext { isEmpty ? self : openItems.reduce(self) { $0.adding($1.token) } }
 }
 
+extension HoldfastClient {
+    /// The grants as the servers can check them with this write. etcd ignores tokens, so there each one becomes a condition on its key.
+    /// A read checks these now if no transaction can contain the write.
+    func checkable(_ grants: FencingContext, with message: some ProtobufMessage, hasID: Bool)
+        async throws(HoldfastError) -> FencingContext
+    {
+        let (grants, isGuarded) = (try await grants.known(to: self), !hasID && RequestOp(message) != nil)
+        guard grants.needsTokens(isGuarded: isGuarded), try await !knowsTokens() else { return grants }
+        let keyed = try await grants.adding(conditions: withoutPrefix.condition)
+        guard !isGuarded, let check = keyed.transaction(guarding: TxnRequest()) else { return keyed }
+        let _: TxnResponse = try await withoutPrefix.read(.kvTxn, check).guardedResponse()
+        return keyed
+    }
+
+    private func condition(of token: FencingToken) async throws(HoldfastError) -> Transaction.Condition {
+        let (name, revision) = (token.name, Revision(token.number))
+        if token.kind == "item", let slash = name.lastIndex(of: UInt8(ascii: "/")), token.number > 0 {
+            return .revision(Key(Array(name[..<slash]) + ".taken".utf8 + name[slash...]), equals: revision)
+        }
+        guard token.kind == "lock", token.number > 0 else {
+            throw HoldfastError(
+                .unsupported, .notApplied,
+                "etcd cannot check the fencing token \(token). Write to the cluster that has granted it, or without the token."
+            )
+        }
+        var request = RangeRequest()
+        (request.key, request.rangeEnd) = (name + [UInt8(ascii: "/")], name + [UInt8(ascii: "0")])
+        (request.minCreateRevision, request.maxCreateRevision, request.keysOnly) = (token.number, token.number, true)
+        guard let key = try await read(.kvRange, request).kvs.first?.key else { throw .lostGuard }
+        return .comparison(Transaction.Comparison(Key(key), .equal, .created(revision)))
+    }
+}
+
+extension HoldfastError {
+    fileprivate static let lostGuard = HoldfastError(
+        .staleToken, .notApplied,
+        "the lock, leadership or queue item that this write depends on is lost: another client may have it")
+}
+
 extension TxnResponse {
     /// The response of the write that this transaction guarded.
     func guardedResponse<Response: ProtobufMessage>() throws(HoldfastError) -> Response {
-        guard succeeded else {
-            throw HoldfastError(
-                .staleToken, .notApplied,
-                "the lock, leadership or queue item that this write depends on is lost: another client may have it")
-        }
+        guard succeeded else { throw .lostGuard }
         guard let response = responses.first?.respond(header) as? Response else {
             throw HoldfastError(.failed, .unknown, "invalid response from the member")
         }

@@ -36,13 +36,16 @@ public struct FencingToken: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// Such as `held` and the name of the lock.
-    package var subject: (kind: String, name: String) {
-        let kind = resource.prefix { $0 != "/" }
+    package var subject: (kind: String, name: String) { (kind, String(decoding: name, as: UTF8.self)) }
+
+    var kind: String { String(resource.prefix { $0 != "/" }) }
+
+    var name: [UInt8] {
         let parts = resource.dropFirst(kind.count + 1).split(separator: "%", omittingEmptySubsequences: false)
         let name = parts.dropFirst().flatMap { part -> [UInt8] in
             [UInt8(part.prefix(2), radix: 16) ?? 0] + Array(part.dropFirst(2).utf8)
         }
-        return (String(kind), parts[0] + String(decoding: name, as: UTF8.self))
+        return Array(parts[0].utf8) + name
     }
 
     /// Writes `%`, spaces and all bytes that are not printable ASCII as `%` and two hexadecimal digits.

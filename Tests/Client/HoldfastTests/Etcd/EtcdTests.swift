@@ -28,6 +28,34 @@ struct EtcdTests {
         }
     }
 
+    @Test func `a token that was passed on is checked, or the write fails`() async throws {
+        try await EtcdServer.run { etcd in
+            let client = etcd.withPrefix("app/")
+            func write(_ token: FencingToken) async -> [HoldfastError.Code?] {
+                await withFencingTokens([token]) {
+                    var codes: [HoldfastError.Code?] = []
+                    for isGrant in [false, true] {
+                        do throws(HoldfastError) {
+                            if isGrant { _ = try await client.grantLease(timeToLive: .seconds(60)) }
+                            if !isGrant { try await client.put("state", "") }
+                            codes.append(nil)
+                        } catch {
+                            codes.append(error.code)
+                        }
+                    }
+                    return codes
+                }
+            }
+            let lock = try await client.withLock("a b") { lock in
+                #expect(await write(lock.token) == [nil, nil])
+                return lock.token
+            }
+            try await client.withLock("a b") { _ in #expect(await write(lock) == [.staleToken, .staleToken]) }
+            #expect(await write(try #require(FencingToken("item/app/q/1=5"))) == [.staleToken, .staleToken])
+            #expect(await write(try #require(FencingToken("held/a=5"))) == [.unsupported, .unsupported])
+        }
+    }
+
     @Test func `calls that are made together are sent alone`() async throws {
         try await EtcdServer.run(BatchTests.checkOwnResults)
     }
