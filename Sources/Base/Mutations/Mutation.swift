@@ -391,6 +391,9 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case deadlockStaysUnseen = 709
     case deletedStandInBreaksNothing = 710
     case deadlineIsNotIndexed = 711
+    case transactionDeletesStandIn = 712
+    case plainWriteLogsNoTokens = 713
+    case memberChangeSkipsTokens = 714
     case waiterLosesPlaceInOutage = 720
     case resumedMemberKeepsEpochs = 721
     case releaseDropsWrites = 722

@@ -106,6 +106,7 @@ final class CallCheck: CallObservation {
         guard let history = window.history else { return }
         if call.method == .leaseKeepAlive { return try checkKeepAlive(decode(message), history) }
         if call.method == .locksWait { return try checkWait(decode(call.message), history) }
+        if Self.fencedAdministration.contains(call.method) { return try checkFencesOfPlainWrite(history) }
         guard call.method.effect == .conditionalWrite || Self.linearizableReads.contains(call.method) else { return }
         // The header is the first field of each of these responses.
         let revision = try (decode(message) as CompactionResponse).header?.revision ?? 0
@@ -140,6 +141,26 @@ final class CallCheck: CallObservation {
         try require(
             Set(sent) == Set(logged.map(\.token)), .l5,
             "has the tokens \(call.fences), and its entry \(logged.map(\.token))")
+    }
+
+    private static let fencedAdministration: [AnyMethod] = [.userAdd, .roleAdd, .quotasSet, .memberUpdate]
+
+    /// An entry of the call has its tokens. A configuration has none, so their locks must have their entries at that moment.
+    private func checkFencesOfPlainWrite(_ history: CommittedHistory) throws {
+        let moments = history.moments[window.moments]
+        guard !call.fences.isEmpty, moments.first?.featureLevel ?? 0 >= Feature.fencedAdministration.level else {
+            return
+        }
+        let sent = Set(call.fences.compactMap { $0.split(separator: "=").last.flatMap { Int64($0) } })
+        let isChecked = moments.contains { moment in
+            guard call.method == .memberUpdate else {
+                return moment.command?.isFencedAdministration == true
+                    && Set(moment.conditions.fences.map(\.token)) == sent
+            }
+            let entries = history.keys.list(.prefix(FencedLockQueue.places), at: moment.revision)
+            return moment.isConfiguration && sent.isSubset(of: entries.map(\.created.number))
+        }
+        try require(isChecked, .l5, "has succeeded, and no entry has checked the tokens \(call.fences)")
     }
 
     private func check(_ operation: RequestOp, _ message: [UInt8], at revision: Int64, _ history: CommittedHistory)

@@ -20,6 +20,7 @@ struct PlainStore {
     private let order: [[UInt8]]
     private var errors: [EtcdError] = []
     private var isUnknown = false
+    private var spared: Set<[UInt8]> = []
     private(set) var changes: [Change] = []
 
     init(_ history: CommittedHistory, at moment: Int, order: [[UInt8]] = []) {
@@ -27,19 +28,11 @@ struct PlainStore {
     }
 
     mutating func execute(_ operation: RequestOp) -> PlainResult {
-        let response =
-            isBreak(operation) ? ResponseOp(response: .deleteRange(DeleteRangeResponse())) : run(operation)
+        let response = run(operation)
         if !errors.isEmpty { changes = [] }
         return PlainResult(
             revision: changes.isEmpty ? base : base + 1, response: errors.isEmpty && !isUnknown ? response : nil,
             errors: errors)
-    }
-
-    /// A deletion of nothing but stand-ins leaves them.
-    private func isBreak(_ operation: RequestOp) -> Bool {
-        guard case .deleteRange(let request) = operation.request else { return false }
-        let found = current(KeyRange(key: request.key, end: request.rangeEnd))
-        return !found.isEmpty && found.allSatisfy { history.keys[StandIn.records + $0.key, at: base] != nil }
     }
 
     private mutating func run(_ operation: RequestOp) -> ResponseOp {
@@ -48,11 +41,15 @@ struct PlainStore {
         case .put(let request): return ResponseOp(response: .put(put(request)))
         case .deleteRange(let request):
             let found = current(KeyRange(key: request.key, end: request.rangeEnd))
-            changes += found.map {
+            // A stand-in counts as deleted once, and stays until the holders have left.
+            let standIns = Set(found.map(\.key).filter { history.keys[StandIn.records + $0, at: base] != nil })
+            let count = found.count - spared.intersection(standIns).count
+            spared.formUnion(standIns)
+            changes += found.filter { !standIns.contains($0.key) }.map {
                 Change(kind: .delete, current: MVCC.KeyValue(key: $0.key, modified: Revision(base + 1)), previous: $0)
             }
             var response = DeleteRangeResponse()
-            (response.deleted, response.prevKVs) = (Int64(found.count), request.prevKV ? found.map(\.message) : [])
+            (response.deleted, response.prevKVs) = (Int64(count), request.prevKV ? found.map(\.message) : [])
             return ResponseOp(response: .deleteRange(response))
         case .txn(let request):
             var response = TxnResponse()

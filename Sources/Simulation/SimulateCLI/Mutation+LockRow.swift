@@ -24,6 +24,12 @@
             case .deletedStandInBreaksNothing:
                 Row("the deletion of a stand-in leaves its entries valid", whole: "mixed-locks", seeds: 40)
             case .deadlineIsNotIndexed: Row("the leader does not end a delay", whole: "mixed-locks", seeds: 40)
+            case .transactionDeletesStandIn:
+                Row("a transaction removes a stand-in at once", whole: "mixed-locks", seeds: 40)
+            case .plainWriteLogsNoTokens:
+                Row("only a read checks the tokens of a change of users", whole: "fenced-change", seeds: 40)
+            case .memberChangeSkipsTokens:
+                Row("the leader does not check the tokens of a change of members", whole: "fenced-change", seeds: 40)
             default: nil
             }
         }

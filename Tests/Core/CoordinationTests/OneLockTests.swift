@@ -107,16 +107,69 @@ import Testing
         #expect(cluster.holds(next, a))
     }
 
-    @Test func `a stand-in that is deleted alone stays until the broken holder has left`() throws {
+    @Test(arguments: [1, 2, 1_000], [false, true])
+    func `a stand-in that is deleted stays until the broken holder has left`(budget: Int, isInTransaction: Bool) throws
+    {
         var cluster = try Cluster()
         let holder = try cluster.take(a, by: 1)
         try cluster.enter("a", by: 2)
-        let standIns = KeyRange.prefix(Array("a/holdfast/".utf8))
-        try cluster.log.add(.deleteRange(DeleteRangeOperation(standIns)))
+        for key in ["a/h", "a/h0", "a/hy", "a/hz"] {
+            try cluster.log.add(.put(PutOperation(key: Array(key.utf8), value: [])))
+        }
+        let deletion = DeleteRangeOperation(.prefix(Array("a/h".utf8)))
+        try cluster.log.add(.transaction(Transaction(failure: [.deleteRange(deletion)])))
+        #expect(cluster.holds(holder, a))
+        try cluster.log.add(
+            isInTransaction ? .transaction(Transaction(success: [.deleteRange(deletion)])) : .deleteRange(deletion),
+            budget: budget)
         #expect(cluster.state.rejection(of: [a.fence(holder)], at: 0)?.code == .staleToken)
-        #expect(cluster.state.view.count(standIns) == 1)
+        #expect(cluster.state.view.count(deletion.range) == 1)
         try cluster.log.add(.revokeLease(LeaseID(1)))
-        #expect(cluster.state.view.count(standIns) == 0)
+        #expect(cluster.state.view.count(deletion.range) == 0)
+    }
+
+    @Test func `a second request with a TTL gets the same entry, and renews the lease`() throws {
+        var cluster = try Cluster()
+        let token = try cluster.take(election, by: 1)
+        cluster.log.seconds = 40
+        try cluster.take(election, by: 1)
+        #expect(cluster.holds(token, election) && cluster.state.leases[LeaseID(1)]?.deadline == 85_000_000_000)
+    }
+
+    @Test func `the lease of a request appears together with its entry`() throws {
+        var (state, budget) = (try Cluster().state, 1)
+        let command = Cluster.taking([election], 1).encode()
+        var progress = state.apply(index: 2, term: state.appliedTerm, stamp: 0, payload: command[...], budget: &budget)
+        try #require(state.isApplying)
+        while case .unfinished = progress {
+            #expect(state.leases.count == 0)
+            budget = 1
+            progress = state.continueApply(budget: &budget)
+        }
+        #expect(state.leases.attached.count(of: LeaseID(1)) == 2)
+    }
+
+    @Test func `a stand-in takes no lease`() throws {
+        var cluster = try Cluster()
+        try cluster.take(a, by: 1)
+        let standIn = StandIn([97], token: try cluster.enter("a", by: 2) - 1)
+        let outcome = try cluster.log.add(.put(PutOperation(key: standIn.key, value: [], lease: LeaseID(2))))
+        #expect(outcome.result == .success(.rejected(StandIn.takesNoLease)))
+    }
+
+    @Test func `a minimum time ends by the time of day, also for an entry that waits already`() throws {
+        var cluster = try Cluster()
+        try cluster.log.add(.timeOfDay(TimeOfDay(epoch: 1 << 60, random: 1)))
+        let (holder, queue) = (try cluster.take(a, by: 1), FencedLockQueue(unchecked: a.bytes))
+        try cluster.log.add(.registry(.hold(.keep(queue, token: holder, milliseconds: 30_000)), nil))
+        try cluster.leave(a, holder)
+        let next = try cluster.take(a, by: 2)
+        try cluster.pass(to: 2)
+        try cluster.log.add(.timeOfDay(TimeOfDay(epoch: 1 << 60 + 25_000_000_000, random: 1)))
+        try cluster.pass(to: 4)
+        #expect(!cluster.holds(next, a))
+        try cluster.pass(to: 6)
+        #expect(cluster.holds(next, a))
     }
 
     @Test func `only a user that may break the holder deletes its stand-in`() {

@@ -260,6 +260,10 @@ import Testing
         let change = MembershipChange([Self.add(four), Self.learn(four), .promote(four), .remove(four)])
         let messages: [PeerMessage] = [
             .operation(ForwardedOperation(term: Term(7), header: header, operation: .change(change))),
+            .operation(
+                ForwardedOperation(
+                    term: Term(7), header: header,
+                    operation: .change(MembershipChange(change.steps, fences: [Fence(.queue([1]), token: 5)])))),
             .operation(ForwardedOperation(term: Term(7), header: header, operation: .transfer(to: four))),
             .operation(ForwardedOperation(term: Term(7), header: header, operation: .transfer(to: nil))),
         ]
@@ -267,7 +271,7 @@ import Testing
             .malformed, .memberIsZero, .unknownMember(four), .alreadyMember(four), .removedBefore(four),
             .noPeerURL(four), .peerURLTaken(by: four), .notLearner(four), .notCaughtUp(four), .changeInProgress,
             .tooManyMembers, .addressTooLong, .noVoters, .unhealthy, .notVoter(four), .transferInProgress,
-            .transferFailed, .notEnoughStarted, .tooManyLearners,
+            .transferFailed, .notEnoughStarted, .tooManyLearners, .staleToken,
         ]
         let rejections = reasons.map {
             PeerMessage.operationRejection(OperationError(term: Term(7), incarnationID: 3, sequence: 9, reason: $0))

@@ -109,6 +109,7 @@ public struct BatchResult: DescribedMessage {
     public var details: [UInt8] = []
     public var errorClass = ""
     public var attempt = ""
+    public var fence = ""
 
     public init() {}
 
@@ -117,6 +118,7 @@ public struct BatchResult: DescribedMessage {
         .uint32(1, "call", \.call), .bytes(2, "message", \.message), .uint32(3, "code", \.code),
         .string(4, "error", \.error), .string(5, "outcome", \.outcome), .string(6, "replay", \.replay),
         .bytes(7, "details", \.details), .string(8, "error_class", \.errorClass), .string(9, "attempt", \.attempt),
+        .string(10, "fence", \.fence),
     ]
 
     /// Appends the result of a call that was executed and has succeeded, as one element of ``BatchResponse/results``.

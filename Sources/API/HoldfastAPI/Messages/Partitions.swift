@@ -204,13 +204,14 @@ public struct PartitionPlaceMessage: DescribedMessage {
     public var owner: PartitionMemberMessage?
     public var standbys: [PartitionMemberMessage] = []
     public var explanation = ""
+    public var fence = ""
 
     public init() {}
 
     public static let name = "holdfast.v1.PartitionPlace"
     public static let fields: MessageFields<Self> = [
         .uint32(1, "partition", \.partition), .int64(2, "epoch", \.epoch), .message(3, "owner", \.owner),
-        .messages(4, "standbys", \.standbys), .string(5, "explanation", \.explanation),
+        .messages(4, "standbys", \.standbys), .string(5, "explanation", \.explanation), .string(6, "fence", \.fence),
     ]
 }
 

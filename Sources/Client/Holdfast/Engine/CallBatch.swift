@@ -83,6 +83,7 @@ final class CallBatch {
             if !result.errorClass.isEmpty { trailers.append(ErrorClass.field, result.errorClass) }
             if !result.attempt.isEmpty { trailers.append(AttemptOutcome.field, result.attempt) }
             if !result.replay.isEmpty { trailers.append("holdfast-replay", result.replay) }
+            if !result.fence.isEmpty { trailers.append("holdfast-fence", result.fence) }
             if !result.details.isEmpty { trailers.append("grpc-status-details-bin", result.details) }
             if result.code == 0 { call.result = result.message }
             body(call, Status(StatusCode(rawValue: Int(result.code)) ?? .unknown, result.error), trailers)

@@ -26,7 +26,7 @@ public final class QueueItem: Sendable {
     /// Calls of ``complete(with:)`` that have not ended.
     private let completing = Atomic(0)
 
-    private init(_ id: [UInt8], of queue: WorkQueue, _ item: KeyValue, attempt: Int, mark: Value, takenAt: Revision) {
+    private init(_ id: [UInt8], of queue: WorkQueue, _ item: KeyValue, attempt: Int, mark: Value, token: FencingToken) {
         (self.id, keys, client) = (ItemKeys.text(of: id), ItemKeys(id, in: queue), queue.client)
         (value, self.attempt, self.mark) = (item.value, attempt, mark)
         #if Mutations
@@ -36,7 +36,7 @@ public final class QueueItem: Sendable {
         #else
             isUnchanged = .revision(keys.item, equals: item.modified)
         #endif
-        token = FencingToken("item", queue.client.absolute(keys.item).bytes, takenAt.number)
+        self.token = token
     }
 
     /// Takes the first of the items that is still free. Nil if other workers were faster.
@@ -49,18 +49,18 @@ public final class QueueItem: Sendable {
         let subject = subject(of: candidates, queue.client)
         try await session.awaitCleanups(of: subject)
         let release = releasing(candidates, mark, queue.client, session)
-        let response: TxnResponse?
+        let taken: (response: TxnResponse, fence: String?)?
         do throws(HoldfastError) {
-            response =
+            taken =
                 if let line { try await line.leave(with: request) } else {
-                    try await queue.client.write(.kvTxn, request)
+                    try await queue.client.changeWithFence(.kvTxn, request)
                 }
         } catch {
             await session.settle(subject, after: error, undo: release)
             session.repeatIfUnsettled(subject, after: error, release)
             throw error
         }
-        guard let response, let index = response.firstSuccess, index < ids.count else { return nil }
+        guard let (response, fence) = taken, let index = response.firstSuccess, index < ids.count else { return nil }
         do throws(HoldfastError) {
             // A separate read, because the stored result of a repeated write lacks long values.
             let found = try await queue.get([candidates[index].item, candidates[index].attempts])
@@ -72,9 +72,12 @@ public final class QueueItem: Sendable {
                 try await resetAttempts(of: candidates[index], mark, queue.client)
                 return nil
             }
-            return QueueItem(
-                ids[index], of: queue, item, attempt: Int(count.version), mark: mark,
-                takenAt: queue.client.revision(response.header))
+            // etcd and members of 0.3.0 return no token.
+            let token =
+                fence.flatMap { FencingToken($0) }
+                ?? FencingToken(
+                    "item", queue.client.absolute(candidates[index].item).bytes, response.header?.revision ?? 0)
+            return QueueItem(ids[index], of: queue, item, attempt: Int(count.version), mark: mark, token: token)
         } catch {
             await session.cleanUp(subject, release)
             throw error

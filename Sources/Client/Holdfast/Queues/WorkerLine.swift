@@ -100,15 +100,15 @@ struct WorkerLine {
     }
 
     /// Executes the transaction in the entry that releases the lock. Nil if another worker has removed this one.
-    func leave(with transaction: TxnRequest) async throws(HoldfastError) -> TxnResponse? {
+    func leave(with transaction: TxnRequest) async throws(HoldfastError) -> (response: TxnResponse, fence: String?)? {
         // The release happens only if the outer transaction succeeds.
         var outer = TxnRequest()
         outer.success = [RequestOp(request: .txn(queue.client.addingPrefix(to: transaction)))]
         var release = entry.place
         release.transaction = outer.encoded()
-        let response: PlaceResponse
+        let (response, fence): (PlaceResponse, String?)
         do throws(HoldfastError) {
-            response = try await entry.session.client.write(.locksRelease, release)
+            (response, fence) = try await entry.session.client.changeWithFence(.locksRelease, release)
         } catch {
             guard error.code == .staleToken, error.outcome == .notApplied else { throw error }
             // The stale token may be that of an enclosing lock.
@@ -120,6 +120,6 @@ struct WorkerLine {
             throw HoldfastError(.failed, .unknown, "invalid response from the member")
         }
         result.header = response.header
-        return result
+        return (result, fence)
     }
 }

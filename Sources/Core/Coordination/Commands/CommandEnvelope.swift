@@ -75,7 +75,9 @@ public struct CommandEnvelope: Sendable {
 
     /// Only a client's command has conditions, a principal or an origin.
     private var misplacedPart: CommandDecodingError? {
-        if !conditions.isEmpty, !command.mayHaveConditions {
+        if !conditions.isEmpty, !command.mayHaveConditions,
+            conditions.operation != nil || !command.isFencedAdministration
+        {
             return .malformed(kind: CommandFormat.Kind.conditional.rawValue)
         }
         guard principal != nil || origin != nil, command.requirement == .membership else { return nil }

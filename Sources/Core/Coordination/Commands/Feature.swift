@@ -14,12 +14,14 @@ public enum Feature: CaseIterable, Sendable {
     case oneLock
     /// The leader ends delays and old messages when their ``Deadline`` is due.
     case deadlines
+    /// Changes of users, roles, quotas, alarms and members carry their fencing tokens into the log, or to the leader.
+    case fencedAdministration
 
     /// The feature level that introduced it. It never changes after a release.
     @inlinable
     public var level: UInt32 {
         switch self {
-        case .updates, .nestedAuditRanges, .lastingCorruptAlarms, .oneLock, .deadlines: 7
+        case .updates, .nestedAuditRanges, .lastingCorruptAlarms, .oneLock, .deadlines, .fencedAdministration: 7
         }
     }
 }

@@ -7,10 +7,10 @@ internal import MVCC
 
 /// A *hold* is a lock, a leadership, a partition or an item of a queue: something that a second client must not work on at the same time.
 extension CoordinationState {
-    /// Prepares the holds that a client is about to take by creating keys. Returns an error if it has to wait.
+    /// Prepares the holds that a client is about to take by creating keys. Returns an error if it may not.
     @inline(never)
     mutating func admitHolds(of command: Command, at place: Place) -> RegistryError? {
-        var (names, isRejected) = ([[UInt8]](), false)
+        var (names, rejection) = ([[UInt8]](), RegistryError?.none)
         func admit(_ put: PutOperation, isInTransaction: Bool) {
             guard put.lease != .none, let lease = leases[put.lease] else { return }
             if let queue = EtcdLockQueue(key: put.key, of: put.lease) {
@@ -24,7 +24,9 @@ extension CoordinationState {
                 }
             } else if isInTransaction, QueueKey.marksTaken(put.key, in: view), view.get(put.key) == nil {
                 noteHold(for: lease.timeToLive.milliseconds)
-                isRejected = lockTable.recoveryEnd != nil
+                if lockTable.recoveryEnd != nil { rejection = Recovery.itemsWait }
+            } else if lockTable.standInCount > 0, view.get(StandIn.records + put.key) != nil {
+                rejection = StandIn.takesNoLease
             }
         }
         func admit(_ transaction: Transaction) {
@@ -39,7 +41,7 @@ extension CoordinationState {
         case .transaction(let transaction), .registry(_, let transaction?): admit(transaction)
         default: break
         }
-        guard !isRejected else { return Recovery.itemsWait }
+        if let rejection { return rejection }
         if !names.isEmpty { addStandIns(below: Set(names).sorted(by: KeyRange.precedes), at: place) }
         return nil
     }

@@ -15,9 +15,8 @@ public struct LockTable: Sendable {
     private(set) var standInCount = 0
     private(set) var keyCount = 0
 
-    /// The names whose stand-ins may have ended, and the stand-ins that a client has deleted. The same entry deals with both.
+    /// The names whose stand-ins may have ended. The same entry deletes these.
     private(set) var unsettled: Set<[UInt8]> = []
-    private var deletedStandIns: [StandIn] = []
 
     /// For the calls that wait.
     public private(set) var changes = LockChanges()
@@ -42,7 +41,6 @@ public struct LockTable: Sendable {
         found.sort { ($0.created, $0.lease) < ($1.created, $1.lease) }
         let standIns = (try? store.range(RangeQuery(.prefix(StandIn.records))))?.keyValues ?? []
         for keyValue in found + standIns + [store.get(Recovery.key)].compactMap(\.self) { set(keyValue, true, store) }
-        deletedStandIns = standIns.compactMap { StandIn(recordKey: $0.key) }.filter { store.get($0.key) == nil }
         changes = LockChanges()
     }
 
@@ -55,18 +53,14 @@ public struct LockTable: Sendable {
     func concerns(_ change: ChangeSummary, of key: [UInt8]) -> Bool {
         if let lease = change.current?.lease, EtcdLockQueue.isEntry(key, of: lease) { return true }
         if let lease = change.previous?.lease, EtcdLockQueue.isEntry(key, of: lease) { return true }
-        return standInCount > 0 && change.current == nil
+        return false
     }
 
     /// - Parameter store: has the change, and all others of its revision.
     mutating func note(_ change: Change, in store: StoreView) {
         let isReplaced = change.kind == .put && change.previous?.lease == change.current.lease
         if let previous = change.previous, !isReplaced { set(previous, false, store) }
-        if change.kind == .put { return set(change.current, true, store) }
-        guard standInCount > 0, let standIn = StandIn(key: change.current.key), store.get(standIn.recordKey) != nil
-        else { return }
-        deletedStandIns.append(standIn)
-        unsettled.insert(standIn.name)
+        if change.kind == .put { set(change.current, true, store) }
     }
 
     /// The entries of a lease that is broken no longer hold or wait.
@@ -79,9 +73,9 @@ public struct LockTable: Sendable {
         }
     }
 
-    mutating func takeUnsettled() -> (names: [[UInt8]], deleted: [StandIn]) {
-        defer { (unsettled, deletedStandIns) = ([], []) }
-        return (unsettled.sorted(by: KeyRange.precedes), deletedStandIns)
+    mutating func takeUnsettled() -> [[UInt8]] {
+        defer { unsettled = [] }
+        return unsettled.sorted(by: KeyRange.precedes)
     }
 
     private mutating func set(_ keyValue: KeyValue, _ isPresent: Bool, _ store: StoreView) {

@@ -9,6 +9,7 @@ internal import MVCC
 ///
 /// These clients wait for all keys below the name with a lower create revision. So a stand-in gets a revision of its own, just before
 /// one of their keys is created. It exists only while it stands for something, and one of their keys is behind it.
+/// No client can remove it.
 public struct StandIn: Hashable, Sendable {
     public var name: [UInt8]
     /// Its create revision.
@@ -27,7 +28,11 @@ public struct StandIn: Hashable, Sendable {
 
     var recordKey: [UInt8] { Self.records + key }
 
-    init(_ name: [UInt8], token: Int64) { (self.name, self.token) = (name, token) }
+    /// The end of a lease would remove it.
+    static let takesNoLease = RegistryError(
+        .exists, "this key stands for the holders of a lock, and cannot have a lease")
+
+    public init(_ name: [UInt8], token: Int64) { (self.name, self.token) = (name, token) }
 
     /// Nil unless the key has the form of one.
     public init?(key: [UInt8]) {
@@ -108,62 +113,68 @@ extension CoordinationState {
             standIns.flatMap { [$0.key, $0.recordKey] }.map { .put(PutOperation(key: $0, value: [])) }, at: place)
     }
 
-    /// Deletes the stand-ins that a command has ended, at a revision after its own. If it has deleted one, what that stood for is broken.
+    /// Deletes the stand-ins that a command has ended, at a revision after its own.
     @inline(never)
     mutating func settleStandIns(at place: Place) {
-        let (names, deleted) = lockTable.takeUnsettled()
-        breakEntries(of: deleted)
-        let ended = Set(deleted + names.flatMap { locks.endedStandIns(of: $0) })
+        let ended = lockTable.takeUnsettled().flatMap { locks.endedStandIns(of: $0) }
         guard !ended.isEmpty else { return }
         let keys = ended.flatMap { [$0.key, $0.recordKey] }.sorted(by: KeyRange.precedes)
         changeStandIns(keys.map { .deleteRange(DeleteRangeOperation(KeyRange(key: $0))) }, at: place)
-        // With one deleted in the middle, the next may be the first now.
         settleStandIns(at: place)
     }
 
-    /// A deletion of nothing but stand-ins is a break. They stay, so that etcd's clients wait for the former holder as ours do.
-    ///
-    /// - Returns: false if the range has other keys, or none.
+    /// A client's deletion of a stand-in is a break. The key stays, so that etcd's clients wait for the former holder as ours do.
     @inline(never)
-    mutating func breakStandIns(in range: KeyRange) -> Bool {
-        func standIns(atMost limit: Int) -> [StandIn] {
-            let keys = (try? view.range(RangeQuery(range, limit: Int64(limit), keysOnly: true)))?.keyValues ?? []
-            let found = keys.compactMap { StandIn(key: $0.key) }.filter { view.get($0.recordKey) != nil }
-            return found.count == keys.count ? found : []
-        }
-        guard !standIns(atMost: 1).isEmpty else { return false }
-        let all = standIns(atMost: lockTable.standInCount + 1)
-        breakEntries(of: all)
-        return !all.isEmpty
+    mutating func spareStandIns(from request: WriteRequest) {
+        let found: [StandIn] =
+            switch request {
+            case .deleteRange(let delete): standIns(deletedBy: .deleteRange(delete))
+            case .transaction(let transaction): standIns(deletedBy: .transaction(transaction))
+            case .put, .compact: []
+            }
+        #if Mutations
+            if case .transaction = request, !found.isEmpty, hasMutation(.transactionDeletesStandIn) { return }
+        #endif
+        store.spared = found.isEmpty ? nil : SparedKeys(Set(found.map(\.key)))
     }
 
-    /// The leases that a command may break by deleting stand-ins, in whichever branch of a transaction.
+    /// Call this when the write is complete.
+    @inline(never)
+    mutating func breakSparedStandIns() {
+        let reached = store.spared.take()?.reached.sorted(by: KeyRange.precedes).compactMap(StandIn.init(key:)) ?? []
+        #if Mutations
+            if !reached.isEmpty, hasMutation(.deletedStandInBreaksNothing) { return }
+        #endif
+        for lease in reached.flatMap({ locks.leases(representedBy: $0) }) { markBroken(lease) }
+    }
+
+    /// The leases that a command may break by deleting stand-ins.
     func leasesBroken(byDeletionsOf command: Command) -> [LeaseID] {
         guard lockTable.standInCount > 0 else { return [] }
-        func deletions(in operation: MVCC.Operation) -> [KeyRange] {
-            switch operation {
-            case .deleteRange(let delete): [delete.range]
-            case .transaction(let nested): (nested.success + nested.failure).flatMap(deletions)
-            case .put, .range: []
-            }
-        }
-        let ranges: [KeyRange] =
+        let found: [StandIn] =
             switch command {
-            case .deleteRange(let delete): [delete.range]
-            case .transaction(let transaction), .registry(_, let transaction?): deletions(in: .transaction(transaction))
+            case .deleteRange(let delete): standIns(deletedBy: .deleteRange(delete))
+            case .transaction(let transaction), .registry(_, let transaction?):
+                standIns(deletedBy: .transaction(transaction))
             default: []
             }
-        guard !ranges.isEmpty else { return [] }
-        let records = (try? view.range(RangeQuery(.prefix(StandIn.records), keysOnly: true)))?.keyValues ?? []
-        return records.compactMap { StandIn(recordKey: $0.key) }
-            .filter { standIn in ranges.contains { $0.contains(standIn.key) } }.flatMap(locks.leases(representedBy:))
+        return found.flatMap(locks.leases(representedBy:))
     }
 
-    private mutating func breakEntries(of standIns: [StandIn]) {
-        #if Mutations
-            if hasMutation(.deletedStandInBreaksNothing) { return }
-        #endif
-        for lease in standIns.flatMap({ locks.leases(representedBy: $0) }) { markBroken(lease) }
+    /// In whichever branch of a transaction.
+    private func standIns(deletedBy operation: MVCC.Operation) -> [StandIn] {
+        switch operation {
+        case .deleteRange(let delete):
+            var records = KeyRange(key: StandIn.records + delete.range.key)
+            if !delete.range.isSingleKey {
+                records.end =
+                    delete.range.isOpenEnded ? KeyRange.prefix(StandIn.records).end : StandIn.records + delete.range.end
+            }
+            let found = (try? view.range(RangeQuery(records, keysOnly: true)))?.keyValues ?? []
+            return found.compactMap { StandIn(recordKey: $0.key) }
+        case .transaction(let nested): return (nested.success + nested.failure).flatMap(standIns(deletedBy:))
+        case .put, .range: return []
+        }
     }
 
     private mutating func changeStandIns(_ changes: [MVCC.Operation], at place: Place) {

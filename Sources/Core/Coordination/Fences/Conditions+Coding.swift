@@ -1,4 +1,4 @@
-internal import Bytes
+public import Bytes
 internal import MVCC
 
 /// The format of the conditions before a command.
@@ -108,5 +108,23 @@ extension Conditions {
         case nil: throw CommandReader.Malformed()
         }
         return Fence(resource, token: try reader.signed())
+    }
+}
+
+/// Fencing tokens in a message between members, in the format of conditions.
+extension Fence {
+    public static func encode(_ fences: [Fence], to bytes: inout [UInt8]) {
+        Conditions(fences: fences).encode(to: &bytes, after: .conditional)
+    }
+
+    /// Nil if they are malformed, or there are none.
+    public static func decode(_ cursor: inout ByteCursor) -> [Fence]? {
+        var reader = CommandReader(cursor: cursor)
+        defer { cursor = reader.cursor }
+        guard (try? reader.byte()) == CommandFormat.Kind.conditional.rawValue,
+            (try? reader.byte()) == CommandFormat.version(of: .conditional),
+            let conditions = try? Conditions(&reader), conditions.operation == nil
+        else { return nil }
+        return conditions.fences
     }
 }

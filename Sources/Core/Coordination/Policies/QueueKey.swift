@@ -47,10 +47,10 @@ struct QueueKey {
         return Array(item[..<slash]) + part.rawValue.utf8 + item[slash...]
     }
 
-    /// Nil unless the key is that of a failed item.
-    static func item(ofFailed key: [UInt8]) -> [UInt8]? {
-        guard let slash = slashBeforeID(in: key), part(of: key[..<slash]) == .failed else { return nil }
-        let item = Array(key[..<slash].dropLast(Part.failed.rawValue.utf8.count) + key[slash...])
+    /// Nil unless the key is that part of an item.
+    static func item(of key: [UInt8], _ wanted: Part) -> [UInt8]? {
+        guard let slash = slashBeforeID(in: key), part(of: key[..<slash]) == wanted else { return nil }
+        let item = Array(key[..<slash].dropLast(wanted.rawValue.utf8.count) + key[slash...])
         return isOfWorker(item) ? nil : item
     }
 

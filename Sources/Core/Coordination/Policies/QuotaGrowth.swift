@@ -108,7 +108,7 @@ struct QuotaGrowth {
 
     /// The old key, if the put moves an item to the failed ones, or back. The deletion that belongs to it frees no room.
     private func source(ofMove put: PutOperation, in branch: [MVCC.Operation]) -> [UInt8]? {
-        guard let source = QueueKey.key(.failed, ofItem: put.key) ?? QueueKey.item(ofFailed: put.key) else {
+        guard let source = QueueKey.key(.failed, ofItem: put.key) ?? QueueKey.item(of: put.key, .failed) else {
             return nil
         }
         return view.get(source)?.value.count ?? -1 >= put.value.count && Self.deletes(source, branch) ? source : nil

@@ -6,6 +6,8 @@ struct RegistryWork: Sendable {
     var result: RegistryOutput
     /// Whether a client's transaction is executed together with the changes.
     var hasTransaction: Bool
+    /// The lease that a ``LockTake`` grants. Readers must not see it before the changes.
+    var grant: (lease: LeaseID, timeToLive: TimeToLive)?
 
     func commandResult(_ response: WriteResult) -> CommandResult {
         guard hasTransaction, case .transaction(var transaction) = response else {
@@ -53,14 +55,16 @@ extension CoordinationState {
         // The view is released before anything is written. Otherwise the write would copy what the view refers to.
         let decision = command.decision(
             in: registryView(at: place, for: user, under: fences), hasTransaction: transaction != nil)
-        if case .done = decision { prepare(for: command, at: place) }
+        if case .done = decision { prepare(for: command) }
         switch decision {
         case .rejected(let rejection): return finish(.rejected(rejection), at: place, about: payload)
         case .done([], let result) where transaction == nil:
+            if let grant = command.grant { grantOrRenew(grant, at: place) }
             return finish(.registry(RegistryResult(result)), at: place, about: payload)
         case .done(let changes, let result):
             var place = place
-            place.purpose = .registry(RegistryWork(result: result, hasTransaction: transaction != nil))
+            place.purpose = .registry(
+                RegistryWork(result: result, hasTransaction: transaction != nil, grant: command.grant))
             guard var whole = transaction else { return change(changes, at: place, &budget) }
             whole.success.append(.transaction(Transaction(success: changes)))
             return write(.transaction(whole), by: .registry, at: place, &budget)
@@ -68,25 +72,26 @@ extension CoordinationState {
     }
 
     /// What a command that is executed changes besides keys.
-    private mutating func prepare(for command: RegistryCommand, at place: Place) {
-        func noteHold(of lease: LeaseID, delay: UInt64 = 0) {
-            self.noteHold(for: (leases[lease]?.timeToLive.milliseconds ?? 0) + delay)
-        }
+    private mutating func prepare(for command: RegistryCommand) {
         switch command {
-        case .hold(let command):
-            if case .take(let take) = command, let timeToLive = take.timeToLive {
-                _ = leases.grant(take.lease, timeToLive, at: time(at: place))
-            }
-            if let (lease, delay) = command.entering { noteHold(of: lease, delay: delay) }
+        case .hold(let hold):
+            guard let (lease, delay) = hold.entering else { return }
+            noteHold(for: ((leases[lease]?.timeToLive ?? command.grant?.timeToLive)?.milliseconds ?? 0) + delay)
         case .partitions(let command):
             switch command.action {
             case .join(let member, let lease), .succeed(let member, let lease):
-                if !member.isAway { noteHold(of: lease) }
+                if !member.isAway { noteHold(for: leases[lease]?.timeToLive.milliseconds ?? 0) }
             default: break
             }
         case .deadline(.due(let deadline)): deadlines.add(deadline, at: 0)
         case .fence, .topic, .unique, .deadline: break
         }
+    }
+
+    /// The client of a ``LockTake`` counts the TTL from its request, also if an earlier one has granted the lease.
+    mutating func grantOrRenew(_ grant: (lease: LeaseID, timeToLive: TimeToLive), at place: Place) {
+        guard leases.grant(grant.lease, grant.timeToLive, at: time(at: place)) == nil else { return }
+        _ = leases.renew(grant.lease, at: time(at: place))
     }
 
     /// Ends the lease of a ``LockLeave`` whose changes are complete, unless it still has a key.
@@ -110,6 +115,14 @@ extension RegistryView {
 }
 
 extension RegistryCommand {
+    fileprivate var grant: (lease: LeaseID, timeToLive: TimeToLive)? {
+        if case .hold(.take(let take)) = self, let timeToLive = take.timeToLive {
+            (take.lease, timeToLive)
+        } else {
+            nil
+        }
+    }
+
     /// A registry's decision, including its record in the registry journal.
     fileprivate func decision(in registry: RegistryView, hasTransaction: Bool) -> RegistryDecision {
         let decision = decide(in: registry, hasTransaction: hasTransaction)

@@ -12,8 +12,7 @@ extension CoordinationState {
         var deletion = WriteRecord.Action.delete
         if case .ending(_, let result) = place.purpose { deletion = result == .revokeLease ? .revoke : .expire }
         let isRecorded = audit.isRecording && isAudited(place)
-        guard leases.count > 0 || isRecorded || !quotas.isEmpty || place.purpose != nil || lockTable.standInCount > 0
-        else { return }
+        guard leases.count > 0 || isRecorded || !quotas.isEmpty || place.purpose != nil else { return }
         for change in changes {
             let (key, summary) = (change.current.key, change.summary)
             // A lease that ends is removed with its keys. A put beside that makes a successor in a partition group a member.

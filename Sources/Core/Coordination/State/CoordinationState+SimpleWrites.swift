@@ -24,6 +24,7 @@ extension CoordinationState {
 
     /// Executes a client's deletion or transaction, simple or not.
     mutating func execute(write request: WriteRequest, at place: Place, _ budget: inout Int) -> ApplyProgress {
+        guard lockTable.standInCount == 0 else { return write(request, at: place, &budget) }
         let found: SimpleOutcome?
         do throws(StoreError) {
             found = try store.applyIfSimple(

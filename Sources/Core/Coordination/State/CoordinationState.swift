@@ -60,6 +60,10 @@ public struct CoordinationState: Sendable {
         var isLast = true
         /// Nil for a client's own write.
         var purpose: Purpose?
+
+        var grant: (lease: LeaseID, timeToLive: TimeToLive)? {
+            if case .registry(let work) = purpose { work.grant } else { nil }
+        }
     }
 
     /// What a write is a part of. Indirect, because a place is copied often.
@@ -203,11 +207,7 @@ public struct CoordinationState: Sendable {
     ) -> ApplyProgress {
         switch command {
         case .put(let put): return execute(put, at: place)
-        case .deleteRange(let delete):
-            if lockTable.standInCount > 0, breakStandIns(in: delete.range) {
-                return finish(.deleteRange(DeleteResult()), at: place, about: payload)
-            }
-            return execute(write: .deleteRange(delete), at: place, &budget)
+        case .deleteRange(let delete): return execute(write: .deleteRange(delete), at: place, &budget)
         case .transaction(let transaction): return execute(write: .transaction(transaction), at: place, &budget)
         case .compact(let compaction): return write(.compact(compaction), at: place, &budget)
         case .compactByItself(let compaction): return write(.compact(compaction), at: place, &budget)
@@ -262,7 +262,8 @@ public struct CoordinationState: Sendable {
         guard let place = unfinished else { unreachable("only an entry that is being applied is continued") }
         unfinished = nil
         let progress = store.continueApply(
-            leaseExists: { [shards = leases.shards] in LeaseTable.exists($0, in: shards) }, budget: &budget)
+            leaseExists: { [shards = leases.shards] in LeaseTable.exists($0, in: shards) || place.grant?.lease == $0 },
+            budget: &budget)
         defer { if !lockTable.unsettled.isEmpty, unfinished == nil { settleStandIns(at: place) } }
         return remember(conclude(progress, at: place))
     }
@@ -350,8 +351,10 @@ public struct CoordinationState: Sendable {
     mutating func write(
         _ request: WriteRequest, by author: WriteRequest.Author = .client, at place: Place, _ budget: inout Int
     ) -> ApplyProgress {
+        if lockTable.standInCount > 0 { spareStandIns(from: request) }
         let progress = store.apply(
-            request, by: author, leaseExists: { [shards = leases.shards] in LeaseTable.exists($0, in: shards) },
+            request, by: author,
+            leaseExists: { [shards = leases.shards] in LeaseTable.exists($0, in: shards) || place.grant?.lease == $0 },
             budget: &budget)
         return conclude(progress, at: place)
     }
@@ -359,7 +362,9 @@ public struct CoordinationState: Sendable {
     /// Makes the changes that a registry has decided on.
     mutating func change(_ operations: [MVCC.Operation], at place: Place, _ budget: inout Int) -> ApplyProgress {
         let progress = store.change(
-            operations, leaseExists: { [shards = leases.shards] in LeaseTable.exists($0, in: shards) }, budget: &budget)
+            operations,
+            leaseExists: { [shards = leases.shards] in LeaseTable.exists($0, in: shards) || place.grant?.lease == $0 },
+            budget: &budget)
         return conclude(progress, at: place)
     }
 
@@ -371,14 +376,14 @@ public struct CoordinationState: Sendable {
         var changes = StableHash()
         changes.add(outcome.changesHash)
         var result = outcome.result.map(CommandResult.init)
+        if let grant = place.grant, case .success = result { grantOrRenew(grant, at: place) }
         if outcome.rest == .none {
             record(outcome.changes, at: place)
-        } else if outcome.rest == .withLeases || place.purpose != nil || audit.isRecording || !quotas.isEmpty
-            || lockTable.standInCount > 0
-        {
+        } else if outcome.rest == .withLeases || place.purpose != nil || audit.isRecording || !quotas.isEmpty {
             var all = RevisionChanges(view)
             while let part = all.next() { record(part, at: place) }
         }
+        if store.spared != nil { breakSparedStandIns() }
         switch place.purpose {
         case nil: break
         case .ending(let ended, let endResult):

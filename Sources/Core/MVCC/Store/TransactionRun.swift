@@ -35,6 +35,7 @@ struct TransactionRun: Sendable {
     private var deleting: DeleteResult?
     /// How many more bytes of keys the results may keep.
     private var keyBytesLeft: Int
+    private(set) var spared: SparedKeys?
     /// Whether a result waits for the state at the end of the transaction.
     private var hasDetachedReads = false
 
@@ -45,8 +46,8 @@ struct TransactionRun: Sendable {
 
     private enum Phase: Sendable { case planning, checking, executing }
 
-    init(_ transaction: Transaction, into writing: PendingRevision, _ keyBytesKept: Int) {
-        keyBytesLeft = keyBytesKept
+    init(_ transaction: Transaction, into writing: PendingRevision, _ keyBytesKept: Int, sparing spared: SparedKeys?) {
+        (keyBytesLeft, self.spared) = (keyBytesKept, spared)
         plan = TransactionPlan(transaction)
         self.writing = writing
     }
@@ -172,7 +173,13 @@ struct TransactionRun: Sendable {
         var result = deleting ?? DeleteResult()
         if deleting == nil, operation.returnsPrevious { result.found = previous(in: operation.range, of: view) }
         deleting = nil
-        let deleted = writing.delete(operation.range, atMost: budget, in: &view)
+        var deleted = 0
+        if let (parts, count) = spared?.split(operation.range) {
+            for part in parts { deleted += writing.delete(part, atMost: budget - deleted, in: &view) }
+            result.deleted += Int64(count)
+        } else {
+            deleted = writing.delete(operation.range, atMost: budget, in: &view)
+        }
         result.deleted += Int64(deleted)
         #if Mutations
             if case .deferred = result.found, hasMutation(.defersReadPastDeletion) {

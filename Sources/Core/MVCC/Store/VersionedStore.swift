@@ -13,6 +13,8 @@ public struct VersionedStore: Sendable {
     public var keyBytesKept = FoundKeys.keyBytesKept
     /// Whether ``WriteOutcome/changes`` is complete however long it is. Otherwise it has only as many as ``keyBytesKept`` is worth.
     public var keepsAllChanges = true
+    /// For the next call of ``apply(_:by:leaseExists:budget:)``. When that write is complete, it has the keys that were reached.
+    public var spared: SparedKeys?
 
     // Behind pointers, because both are large and every write checks whether they are set.
     private var unfinished: Indirect<Unfinished>?
@@ -59,7 +61,9 @@ public struct VersionedStore: Sendable {
     ) -> WriteProgress {
         invariant(!isApplying, "one write is applied at a time")
         do throws(StoreError) {
-            if let simple = try applyIfSimple(request, by: author, leaseExists: leaseExists, budget: &budget) {
+            if spared == nil,
+                let simple = try applyIfSimple(request, by: author, leaseExists: leaseExists, budget: &budget)
+            {
                 let change = simple.changed.flatMap { view.lastChange(of: $0.key) }
                 return .done(
                     WriteOutcome(
@@ -80,12 +84,12 @@ public struct VersionedStore: Sendable {
             case .deleteRange(let operation):
                 try operation.validate(by: author)
                 let run = TransactionRun(
-                    Transaction(success: [.deleteRange(operation)]), into: nextRevision, keyBytesKept)
+                    Transaction(success: [.deleteRange(operation)]), into: nextRevision, keyBytesKept, sparing: spared)
                 var work = Unfinished(run: run, results: .deleteRange)
                 return advance(&work, leaseExists, &budget)
             case .transaction(let transaction):
                 try transaction.validate(.replicated, by: author)
-                let run = TransactionRun(transaction, into: nextRevision, keyBytesKept)
+                let run = TransactionRun(transaction, into: nextRevision, keyBytesKept, sparing: spared)
                 var work = Unfinished(run: run, results: .transaction)
                 return advance(&work, leaseExists, &budget)
             }
@@ -234,6 +238,7 @@ public struct VersionedStore: Sendable {
 
     private mutating func finish(_ step: TransactionRun.Step, _ work: Unfinished) -> WriteProgress {
         guard case .finished(let result) = step else { unreachable("a write without a bound comes to its end") }
+        spared = work.run.spared
         switch work.results {
         case .transaction:
             return .done(publish(work.run.writing, .transaction(result)))

@@ -1,3 +1,4 @@
+public import Coordination
 public import Raft
 
 /// A requested membership change. Either all of its steps take effect or none.
@@ -20,8 +21,10 @@ public struct MembershipChange: Hashable, Sendable {
 
     /// The steps, carried out in order.
     public var steps: [Step]
+    /// They must be valid just before its entry. Only from `Feature.fencedAdministration`.
+    public var fences: [Fence]
 
-    public init(_ steps: [Step]) { self.steps = steps }
+    public init(_ steps: [Step], fences: [Fence] = []) { (self.steps, self.fences) = (steps, fences) }
 
     /// Maximum number of steps in one change.
     public static let stepsMax = 128

@@ -38,4 +38,6 @@ public enum MembershipError: Error, Hashable, Sendable {
     case transferInProgress
     /// The member did not become leader within an election timeout, or another member did.
     case transferFailed
+    /// A fencing token of the change is not valid.
+    case staleToken
 }

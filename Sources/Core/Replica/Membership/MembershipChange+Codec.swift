@@ -1,4 +1,5 @@
 internal import Bytes
+internal import Coordination
 internal import Raft
 
 /// The encoding of a membership change between members.
@@ -71,7 +72,7 @@ extension MembershipChange {
 
     /// Whether the change is within the limits that ``init(decoding:)`` checks on a peer.
     var isInBounds: Bool {
-        steps.count <= Self.stepsMax
+        steps.count <= Self.stepsMax && fences.count <= Conditions.fencesMax
             && steps.allSatisfy { step in
                 switch step {
                 case .promote, .remove: true

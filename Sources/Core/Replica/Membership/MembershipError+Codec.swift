@@ -23,6 +23,7 @@ extension MembershipError {
         case transferFailed = 17
         case notEnoughStarted = 18
         case tooManyLearners = 19
+        case staleToken = 20
     }
 
     private var parts: (Number, MemberID?) {
@@ -46,6 +47,7 @@ extension MembershipError {
         case .transferFailed: (.transferFailed, nil)
         case .notEnoughStarted: (.notEnoughStarted, nil)
         case .tooManyLearners: (.tooManyLearners, nil)
+        case .staleToken: (.staleToken, nil)
         }
     }
 
@@ -80,6 +82,7 @@ extension MembershipError {
         case .transferFailed: self = .transferFailed
         case .notEnoughStarted: self = .notEnoughStarted
         case .tooManyLearners: self = .tooManyLearners
+        case .staleToken: self = .staleToken
         }
         guard (parts.1?.rawValue ?? 0) == about else { return nil }
     }

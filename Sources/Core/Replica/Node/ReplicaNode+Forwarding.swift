@@ -26,7 +26,7 @@ extension ReplicaNode {
         guard !proposals.isEmpty, let last else { return }
         leadership?.recordForwarded(last, by: sender, in: forward.term)
         var isTaken = false
-        if mode == .serving, !isDiskFull, !isCommitStalled {
+        if mode == .serving, !isDiskFull, !holdsWrites {
             let wanted = stepCore(.propose(proposals), &effects)
             isTaken = wanted.dropped.isEmpty
             invariant(isTaken || wanted.accepted.isEmpty, "no part of a rejected forward was appended")

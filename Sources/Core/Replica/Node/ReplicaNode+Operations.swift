@@ -57,8 +57,10 @@ extension ReplicaNode {
         do throws(MembershipError) {
             steps = try validate(change, acknowledging: .zero)
             guard fitsEntry(steps) else { throw .addressTooLong }
-            guard try isProbed(change, &effects) else { return .notNow }
+            guard try isProbed(change, &effects), try areChecked(change.fences) else { return .notNow }
+            leadership?.endProbe(for: change)
         } catch {
+            if error == .staleToken { leadership?.endProbe(for: change) }
             return mayNotKnowYet(error) ? .notNow : .rejected(error)
         }
         let wanted = stepCore(
@@ -111,8 +113,23 @@ extension ReplicaNode {
         let isStored = min(raft.commitIndex, raft.durableIndex) >= probe.index
         let isConfirmed = isStored && (try? validate(change, acknowledging: probe.index)) != nil
         guard isConfirmed || ticks - probe.began >= 2 * election else { return false }
+        guard !isConfirmed else { return true }
         leadership?.endProbe(for: change)
-        guard isConfirmed else { throw .unhealthy }
+        throw .unhealthy
+    }
+
+    /// Whether the tokens are valid at the end of the log. A configuration takes effect when it is appended, so no member can reject it later.
+    ///
+    /// Writes wait until the log is applied, and the change is asked for again.
+    private mutating func areChecked(_ fences: [Fence]) throws(MembershipError) -> Bool {
+        guard !fences.isEmpty else { return true }
+        #if Mutations
+            if hasMutation(.memberChangeSkipsTokens) { return true }
+        #endif
+        let isApplied = appliedIndex == raft.lastIndex && !state.isApplying
+        leadership?.holdsWritesUntil = isApplied ? 0 : ticks + UInt64(options.electionTicks / 2)
+        guard isApplied else { return false }
+        guard state.rejection(of: fences, at: clusterTime(at: now)) == nil else { throw .staleToken }
         return true
     }
 
@@ -147,7 +164,7 @@ extension ReplicaNode {
         case .unhealthy, .notCaughtUp: leadership.map { ticks - $0.since < UInt64(options.electionTicks) } ?? true
         case .malformed, .memberIsZero, .unknownMember, .alreadyMember, .removedBefore, .noPeerURL, .peerURLTaken,
             .notLearner, .changeInProgress, .tooManyMembers, .addressTooLong, .noVoters, .notVoter,
-            .notEnoughStarted, .tooManyLearners, .transferInProgress, .transferFailed:
+            .notEnoughStarted, .tooManyLearners, .transferInProgress, .transferFailed, .staleToken:
             false
         }
     }

@@ -67,7 +67,7 @@ extension ReplicaNode {
     mutating func handOver(_ requests: [Request], _ effects: inout Effects) {
         let writes = withholdNewKinds(from: requests, &effects)
         guard !writes.isEmpty else { return }
-        guard let leader = reachableLeader, raft.transferTarget == nil, !isCommitStalled else {
+        guard let leader = reachableLeader, raft.transferTarget == nil, !holdsWrites else {
             hold(writes, &effects)
             return
         }

@@ -10,6 +10,9 @@ extension ReplicaNode {
     @inline(__always)
     var isCommitStalled: Bool { leadership?.isStalled == true }
 
+    /// Whether this member leads, and lets writes wait.
+    var holdsWrites: Bool { isCommitStalled || ticks < leadership?.holdsWritesUntil ?? 0 }
+
     mutating func followCommits(_ effects: inout Effects) {
         let isWaiting = raft.commitIndex < raft.lastIndex || isDiskFull
         guard let waited = leadership?.ticksWithoutCommit(raft.commitIndex, isWaiting: isWaiting, at: ticks) else {

@@ -1,4 +1,5 @@
 internal import Bytes
+internal import Coordination
 public import Raft
 
 /// A membership change or leadership transfer that a member forwards to the leader, under the same rules as a ``Forward``.
@@ -42,6 +43,7 @@ extension ForwardedOperation {
     private enum Kind: UInt8 {
         case change = 1
         case transfer = 2
+        case fencedChange = 3
     }
 
     func encode(into bytes: inout [UInt8]) {
@@ -49,8 +51,9 @@ extension ForwardedOperation {
         bytes.append(contentsOf: header.encoded)
         switch operation {
         case .change(let change):
-            bytes.append(Kind.change.rawValue)
+            bytes.append((change.fences.isEmpty ? Kind.change : .fencedChange).rawValue)
             change.encode(into: &bytes)
+            if !change.fences.isEmpty { Fence.encode(change.fences, to: &bytes) }
         case .transfer(let target):
             bytes.append(Kind.transfer.rawValue)
             bytes.appendVarint(target?.rawValue ?? 0)
@@ -66,6 +69,11 @@ extension ForwardedOperation {
         case .change:
             guard let change = MembershipChange(decoding: &cursor) else { return nil }
             operation = .change(change)
+        case .fencedChange:
+            guard let change = MembershipChange(decoding: &cursor), let fences = Fence.decode(&cursor) else {
+                return nil
+            }
+            operation = .change(MembershipChange(change.steps, fences: fences))
         case .transfer:
             guard let target = cursor.readVarint() else { return nil }
             operation = .transfer(to: target == 0 ? nil : MemberID(target))

@@ -165,9 +165,12 @@ final class BatchConnection: CallConnection {
 
     func respond(_ call: CallID, _ message: [UInt8], again replay: Outcome.Replay, fence: String?) {
         end(call, .ok) { place, results in
-            guard replay != .none else { return BatchResult.encodeElement(call: place, message: message, to: &results) }
+            guard replay != .none || fence != nil else {
+                return BatchResult.encodeElement(call: place, message: message, to: &results)
+            }
             var result = BatchResult()
-            (result.call, result.message, result.replay) = (place, message, replay == .whole ? "whole" : "shortened")
+            (result.call, result.message, result.fence) = (place, message, fence ?? "")
+            if replay != .none { result.replay = replay == .whole ? "whole" : "shortened" }
             results.appendElement(1, result)
         }
     }

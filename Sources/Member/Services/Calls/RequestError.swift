@@ -134,6 +134,8 @@ extension RequestError {
         case .transferFailed:
             // The target may still campaign, and then it or a third member leads.
             self.init(.leaderTransferTimeout, outcome: .unknown)
+        case .staleToken:
+            self.init(RegistryError(.staleToken, "a fencing token of this change of the members is no longer valid"))
         case .notVoter: self.init(EtcdError.badLeaderTransferee)
         case .malformed: self.init(.invalidArgument, "holdfast: the change has no steps, or too many")
         case .memberIsZero: self.init(.invalidArgument, "holdfast: the member ID must not be 0")

@@ -14,7 +14,7 @@ extension ClusterService {
     func add(_ request: MemberAddRequest, _ call: Call) throws(RequestError) {
         let urls = try Self.peerURLs(request.peerURLs)
         let added = newMemberID()
-        change(request.isLearner ? .addLearner(added, peerURLs: urls) : .addVoter(added, peerURLs: urls), call) {
+        try change(request.isLearner ? .addLearner(added, peerURLs: urls) : .addVoter(added, peerURLs: urls), call) {
             header, members in
             let member = members.first { $0.id == added.rawValue }
             return MemberAddResponse(header: header, member: member, members: members).encoded()
@@ -22,12 +22,12 @@ extension ClusterService {
     }
 
     func remove(_ request: MemberRemoveRequest, _ call: Call) throws(RequestError) {
-        change(.remove(MemberID(request.id)), call) { MemberRemoveResponse(header: $0, members: $1).encoded() }
+        try change(.remove(MemberID(request.id)), call) { MemberRemoveResponse(header: $0, members: $1).encoded() }
     }
 
     func update(_ request: MemberUpdateRequest, _ call: Call) throws(RequestError) {
         let urls = try Self.peerURLs(request.peerURLs)
-        change(.update(MemberID(request.id), peerURLs: urls), call) {
+        try change(.update(MemberID(request.id), peerURLs: urls), call) {
             MemberUpdateResponse(header: $0, members: $1).encoded()
         }
     }
@@ -39,14 +39,14 @@ extension ClusterService {
             throw RequestError(
                 .failedPrecondition, "holdfast: this learner has a CORRUPT alarm: remove it, and add it again")
         }
-        change(.promote(MemberID(request.id)), call) { MemberPromoteResponse(header: $0, members: $1).encoded() }
+        try change(.promote(MemberID(request.id)), call) { MemberPromoteResponse(header: $0, members: $1).encoded() }
     }
 
     /// Responds with the new list of members, once the change is committed.
     @_optimize(none)
     private func change(
         _ step: MembershipChange.Step, _ call: Call, _ response: @escaping (ResponseHeader, [EtcdAPI.Member]) -> [UInt8]
-    ) {
+    ) throws(RequestError) {
         let completion = { [unowned member] (reply: Reply) throws(RequestError) in
             switch reply {
             // As in etcd, the header has no revision.
@@ -61,7 +61,8 @@ extension ClusterService {
                 throw member.unexpected("a change of the members has the result of another request")
             }
         }
-        member.submit(.changeMembership(MembershipChange([step])), call, .reply(completion))
+        let change = MembershipChange([step], fences: try member.loggedFences(of: call))
+        member.submit(.changeMembership(change), call, .reply(completion))
     }
 
     /// A random ID that no present or removed member has. IDs are never reused.

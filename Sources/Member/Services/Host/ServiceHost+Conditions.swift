@@ -24,7 +24,7 @@ extension ServiceHost {
             guard call.methodIndex.map({ services.rules[$0].effect }) != .conditionalWrite else {
                 throw unexpected("the command of a conditional write cannot carry conditions")
             }
-            return conditions = Conditions()
+            return conditions = Conditions(fences: command.isFencedAdministration ? try loggedFences(of: call) : [])
         }
         guard let id = conditions.operation else { return }
         try checkShare(for: id, call)
@@ -49,6 +49,15 @@ extension ServiceHost {
         var conditions = Conditions()
         try readConditions(of: call, into: &conditions)
         return conditions.fences
+    }
+
+    /// The tokens that the entry of a plain write carries. Below the feature level only the read before it checks them.
+    func loggedFences(of call: Call) throws(RequestError) -> [Fence] {
+        let fences = node.state.allows(.fencedAdministration) ? try fences(of: call) : []
+        #if Mutations
+            if !fences.isEmpty, hasMutation(.plainWriteLogsNoTokens) { return [] }
+        #endif
+        return fences
     }
 
     /// Rejects a call whose tokens are not valid in the present state. Only after a linearizable read is that the cluster's state.

@@ -20,7 +20,13 @@ extension ServiceHost {
     /// Pass the client's `request` if its command may differ from one attempt to the next:
     /// a request ID is then bound to the request, not to the command.
     func write(_ command: Command, requested request: (any ProtobufMessage)? = nil, _ call: Call) throws(RequestError) {
-        try write(command, requested: request, call, .response)
+        guard command.mayTakeItems else { return try write(command, requested: request, call, .response) }
+        try write(command, requested: request, call) { [unowned self] outcome throws(RequestError) in
+            let fences = command.itemsTaken(try outcome.success()).prefix(Conditions.fencesMax).map {
+                ConditionsText.text("item", $0, token: outcome.revision.number)
+            }
+            try respond(outcome, call, fence: fences.isEmpty ? nil : fences.joined(separator: " "))
+        }
     }
 
     /// The same for a write whose result does more than end the call.
@@ -205,8 +211,12 @@ extension ServiceHost {
 
     /// Responds with the result of a write.
     ///
-    /// - Parameter fields: encoded fields of the response that its result does not have.
-    func respond(_ outcome: Outcome, _ call: Call, adding fields: [UInt8] = []) throws(RequestError) {
+    /// - Parameters:
+    ///   - fields: encoded fields of the response that its result does not have.
+    ///   - fence: the token of a grant, for the trailer of a response in one piece.
+    func respond(_ outcome: Outcome, _ call: Call, adding fields: [UInt8] = [], fence: String? = nil)
+        throws(RequestError)
+    {
         let (result, header) = (try outcome.success(), header(outcome.revision))
         if !isSmall(result.readSize, for: call), let parts = ResponseParts(result, header, adding: fields) {
             return largeResponses.add(parts, for: call, appliedAt: outcome.revision, again: outcome.replay)
@@ -216,9 +226,9 @@ extension ServiceHost {
             throw unexpected("a write has a result without a response")
         }
         if !fields.isEmpty { response += fields }
-        call.respond(response, again: outcome.replay)
+        call.respond(response, again: outcome.replay, fence: fence)
         // A response with a trailer may wait in its own array.
-        if outcome.replay == .none { buffers.response = response.keptForReuse }
+        if outcome.replay == .none, fence == nil { buffers.response = response.keptForReuse }
     }
 
     /// Whether a response with these keys and values is encoded at once. Others are ``LargeResponses``.

@@ -106,6 +106,9 @@ extension PartitionsService {
             var message = PartitionPlaceMessage()
             (message.partition, message.epoch) = (UInt32(partition), place.epoch.number)
             message.owner = partitionMember(place.owner, of: group)
+            if message.owner != nil {
+                message.fence = ConditionsText.text("partition", name + "/\(partition)".utf8, token: message.epoch)
+            }
             message.standbys = place.standbys.compactMap { partitionMember($0, of: group) }
             message.explanation = group.explanation(of: partition, by: plan) + summary.explanation(of: partition)
             response.places.append(message)

@@ -100,7 +100,17 @@ final class MixedLockWorkload: ModelWorkload {
 
     private func operate(_ worker: Worker) async throws {
         if deletesStandIns, worker.happens(oneIn: 2) {
-            _ = try await worker.client.delete(.prefix(Key("\(worker.pick([Self.lock, Self.election]))/holdfast/")))
+            let name = worker.pick([Self.lock, Self.election])
+            // No key of a lease is named with an `h`.
+            let prefix = Key("\(name)/h")
+            try await worker.client.put(Key("\(name)/\(worker.pick(["h", "hz"]))"), "data")
+            if worker.happens(oneIn: 2) {
+                _ = try await worker.client.delete(.prefix(prefix))
+            } else {
+                _ = try await worker.client.transaction { (transaction: inout Holdfast.Transaction) in
+                    transaction.then { $0.delete(.prefix(prefix)) }
+                }
+            }
         }
         var request = DescribeLockRequest()
         let name = worker.pick([Self.lock, Self.election] + Self.ring)

@@ -61,6 +61,14 @@ extension Command {
             false
         }
     }
+
+    /// Whether it may have fencing tokens from ``Feature/fencedAdministration``, although it takes no request ID.
+    public var isFencedAdministration: Bool {
+        switch self {
+        case .auth, .policy, .alarm: requirement == .administration
+        default: false
+        }
+    }
 }
 
 extension AuthStore {

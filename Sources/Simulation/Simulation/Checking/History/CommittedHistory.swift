@@ -20,6 +20,8 @@ package final class CommittedHistory {
         package let conditions: Conditions
         package let outcome: Outcome?
         package let brokenLeases: Set<LeaseID>
+        /// Whether its entry changes the members.
+        package fileprivate(set) var isConfiguration = false
     }
 
     /// A grant of a lease.
@@ -79,6 +81,7 @@ package final class CommittedHistory {
                 violate(.e1, "entry \(index) is not understood")
             }
             reference = applying
+            if entry.kind == .configuration { moments[now].isConfiguration = true }
             entries[index] = (reference.state.hash, now, entry.term.number)
         }
     }
@@ -247,6 +250,7 @@ package final class CommittedHistory {
         case (.grantLease(let id, _), .success): begin(id)
         case (.revokeLease(let id), .success), (.breakLease(let id), .success(.revokeLease)): end(id)
         case (.registry(.hold(.take(let take)), _), _) where lease(take.lease, at: now) == nil: begin(take.lease)
+        case (.registry(.hold(.take(let take)), _), _) where take.timeToLive != nil: extended = [take.lease]
         case (.registry(.hold(.leave), _), _):
             if case .hold(.releasedWithLease(let id)) = outcome.registryOutput { end(id) }
         case (_, .success(.expireLeases(let ended))): ended.forEach(end)

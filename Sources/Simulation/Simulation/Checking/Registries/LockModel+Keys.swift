@@ -43,9 +43,6 @@ extension LockModel {
                 }
                 self[name].keys.removeAll { $0.lease == old.lease }
             }
-            if change.kind == .delete, let standIn = StandIn(key: change.current.key), breakEntries(of: standIn) {
-                for place in self[standIn.name].keys.indices { self[standIn.name].keys[place].isPromised = false }
-            }
             guard change.kind == .put, let name = Self.name(of: change.current),
                 !self[name].keys.contains(where: { $0.lease == change.current.lease })
             else { continue }
@@ -56,19 +53,20 @@ extension LockModel {
         }
     }
 
-    /// Follows a deletion that has left these keys. Only stand-ins stay.
-    mutating func follow(kept: [KeyValue]) -> Bool {
-        kept.allSatisfy { stored in StandIn(key: stored.key).map { breakEntries(of: $0) } == true }
-    }
-
-    /// Returns false if the key only has the form of a stand-in.
-    private mutating func breakEntries(of standIn: StandIn) -> Bool {
-        let queue = self[standIn.name]
-        guard queue.standIns.contains(standIn.token) else { return false }
-        let covered = (queue.standIns.filter { $0 < standIn.token }.max() ?? 0)..<standIn.token
-        let entries = queue.places + queue.candidates.filter { $0.delay > 0 }
-        broken.formUnion(entries.filter { covered.contains($0.token) }.map(\.lease))
-        return true
+    /// Follows a deletion, which breaks the entries for which the stand-ins in its range stand. These keys stay.
+    mutating func breakEntries(deleting range: KeyRange, with changes: [Change]) -> Finding? {
+        for (name, queue) in queues {
+            for token in queue.standIns where range.contains(StandIn(name, token: token).key) {
+                guard
+                    !changes.contains(where: { $0.kind == .delete && $0.current.key == StandIn(name, token: token).key }
+                    )
+                else { return (.l11, "removes a stand-in before its holders have left") }
+                let covered = (queue.standIns.filter { $0 < token }.max() ?? 0)..<token
+                let entries = queue.places + queue.candidates.filter { $0.delay > 0 }
+                broken.formUnion(entries.filter { covered.contains($0.token) }.map(\.lease))
+            }
+        }
+        return nil
     }
 
     /// Follows a revision that an entry has made before or after that of its command. Returns false unless it changes only stand-ins.

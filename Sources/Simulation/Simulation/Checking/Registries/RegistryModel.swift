@@ -43,13 +43,34 @@ struct RegistryModel {
             finding = (found.invariant, "entry \(index) \(found.text)")
         }
         if case .raiseFeatureLevel(let level) = parts.command, level >= Feature.oneLock.level { locks.isOneLock = true }
-        if case .deleteRange(let delete) = parts.command, case .success(.deleteRange) = outcome.result,
-            !outcome.isDecidedByID, !locks.follow(kept: view.list(delete.range)), finding == nil
-        {
-            finding = (.k2, "entry \(index) leaves keys in the range that it deletes")
+        for range in outcome.isDecidedByID ? [] : Self.rangesDeleted(by: parts.command, outcome) {
+            if let found = locks.breakEntries(deleting: range, with: outcome.changes), finding == nil {
+                finding = (found.invariant, "entry \(index) \(found.text)")
+            }
         }
         let isPut = if case .put = parts.command { true } else { false }
         locks.follow(outcome.changes, ofRecipe: !isPut && parts.conditions.operation == nil)
+    }
+
+    /// Those of the branches that were executed.
+    private static func rangesDeleted(by command: Command, _ outcome: Outcome) -> [KeyRange] {
+        func ranges(_ transaction: Transaction, _ result: TransactionResult) -> [KeyRange] {
+            zip(result.succeeded ? transaction.success : transaction.failure, result.results).flatMap {
+                pair -> [KeyRange] in
+                switch pair {
+                case (.deleteRange(let delete), _): [delete.range]
+                case (.transaction(let nested), .transaction(let inner)): ranges(nested, inner)
+                default: []
+                }
+            }
+        }
+        switch (command, outcome.result) {
+        case (.deleteRange(let delete), .success(.deleteRange)): return [delete.range]
+        case (.transaction(let transaction), .success(.transaction(let result))): return ranges(transaction, result)
+        case (.registry(_, let transaction?), .success(.registry(let whole))):
+            return whole.transaction.map { ranges(transaction, $0) } ?? []
+        default: return []
+        }
     }
 
     /// Follows a revision that an entry has made beside that of its command.
@@ -175,6 +196,10 @@ struct RegistryModel {
         }
         if case .due(let deadline) = command, deadline.kind == .messages, let topic = Topic(deadline.name) {
             return topics.trim(topic, view, at: time).map { (.b5, $0) }
+        }
+        if case .due(let deadline) = command, deadline.kind == .delays {
+            let epoch = locks.epoch
+            locks[deadline.name].removeEndedDelays(epoch: epoch, at: time)
         }
         return locks.compare(view, at: time)
     }

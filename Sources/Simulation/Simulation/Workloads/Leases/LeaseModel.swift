@@ -93,6 +93,10 @@ struct LeaseModel {
         case .breakLease(let id) where outcome.result != .success(.breakLease): revoked(id, at: index, outcome)
         case .registry(.hold(.take(let take)), _) where outcome.registryOutput != nil && held[take.lease] == nil:
             if let timeToLive = take.timeToLive { grant(take.lease, timeToLive, at: index) }
+        case .registry(.hold(.take(let take)), _) where outcome.registryOutput != nil && take.timeToLive != nil:
+            guard var lease = held[take.lease] else { break }
+            (lease.deadline, lease.renewedAt, lease.isDeferred) = (time + lease.milliseconds * 1_000_000, time, false)
+            held[take.lease] = lease
         default: break
         }
         follow(outcome.changes, at: index)

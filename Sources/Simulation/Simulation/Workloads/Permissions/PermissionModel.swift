@@ -49,12 +49,13 @@ struct PermissionModel {
     ) {
         switch command {
         case .attributed(_, let command): record(command, index: index, outcome, attached: attached)
-        case .authorised(let principal, .auth(let change)):
+        case .authorised(let principal, .auth(let change)),
+            .authorised(let principal, .conditional(_, .auth(let change))):
             if isEnabled, !isRoot(principal.user), case .success(.auth) = outcome.result {
                 find("entry \(index) lets \(principal.user.text) change users or roles")
             }
             follow(change, outcome)
-        case .auth(let change): follow(change, outcome)
+        case .auth(let change), .conditional(_, .auth(let change)): follow(change, outcome)
         case .authorised(let principal, let command):
             check(Self.requirements(of: command, attached), of: principal, index, outcome)
         // Members propose these.
