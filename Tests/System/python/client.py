@@ -461,7 +461,12 @@ def test_locks_start_no_threads(lab: Lab) -> None:
     expect("one timer does that", names, ["holdfast timer"])
     timer = next(iter(holdfast._core._runtime._timers.values()))
     wait_until("which ends by itself", lambda: not timer._bell)
-    with stopped_clock() as advance, Client(f"localhost:{member.port}").session(ttl=1) as session:
+    with mock.patch.object(client._timer, "_IDLE_SECONDS", TTL):
+        with holdfast, holdfast.lock("job", ttl=TTL):
+            pass
+        wait_until("or when its client is closed", lambda: not timer._bell)
+    named = Client(Settings(f"localhost:{member.port}", timeout=DEADLINE_SECONDS))
+    with stopped_clock() as advance, named.session(ttl=1) as session:
         first = session._deadline
         session._cluster.state.idle.clear()
         advance(0.5)

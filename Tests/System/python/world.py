@@ -152,6 +152,9 @@ class Runtime:
 
     start_work = spawn
 
+    def close(self) -> None:
+        pass
+
     def interrupter(self) -> Interrupter:
         return Interrupter(self.world.current)
 

@@ -380,6 +380,7 @@ class Cluster:
         except HoldfastError as error:
             log.debug("the client ID will expire by itself: %s", error)
         finally:
+            self.runtime.close()
             for member in range(self.size):
                 for connection in state.idle.pop(member, []):
                     connection.close()

@@ -77,6 +77,9 @@ class Runtime(Protocol):
 
     def interrupter(self) -> Interrupter: ...
 
+    def close(self) -> None:
+        """Frees what no task needs. The runtime can still be used."""
+
 
 # A lease also runs out while this machine is suspended. On macOS CLOCK_MONOTONIC counts that time.
 _CLOCK: int | None = getattr(time, "CLOCK_BOOTTIME", getattr(time, "CLOCK_MONOTONIC", None))

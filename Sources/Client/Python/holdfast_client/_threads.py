@@ -214,3 +214,7 @@ class ThreadRuntime:
 
     def start_work(self, work: Callable[[], Work], name: str) -> None:
         start_thread(lambda: run_blocking(work()), name)
+
+    def close(self) -> None:
+        if timer := self._timers.get(os.getpid()):
+            timer.close()

@@ -71,7 +71,7 @@ class Timer:
         self._ready = collections.deque[Task]()
         #: Interrupts the wait of the thread; None without a thread.
         self._bell: socket.socket | None = None
-        # Only the thread uses the rest.
+        # Only the thread changes the rest.
         self._begun: dict[Task, tuple[Work, contextvars.Context]] = {}
         self._deadlines: list[tuple[float, int, Task]] = []
         self._numbers = itertools.count()
@@ -91,7 +91,7 @@ class Timer:
     def cancel(self, task: Task) -> None:
         if self._process == os.getpid():
             with self._lock:
-                if self._later.pop(task, None) is None:
+                if self._later.pop(task, None) is None and task in self._begun:
                     task.is_cancelled = True
                     self.wake(task)
 
@@ -99,6 +99,14 @@ class Timer:
         if self._process == os.getpid():
             with self._lock:
                 self._ready.append(task)
+                self._ring()
+
+    def close(self) -> None:
+        """Without tasks the thread ends at once."""
+        with self._lock:
+            self._used_at = -math.inf
+            if self._bell:
+                self._scan_at = 0
                 self._ring()
 
     def _ring(self) -> None:

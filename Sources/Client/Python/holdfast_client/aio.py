@@ -276,6 +276,9 @@ class _Runtime:
     def start_work(self, work: Callable[[], Coroutine[Any, Any, None]], name: str) -> None:
         self._start(work(), name)
 
+    def close(self) -> None:
+        pass
+
     def _start(self, work: Coroutine[Any, Any, None], name: str) -> "asyncio.Task[None]":
         task: asyncio.Task[None] = contextvars.Context().run(asyncio.create_task, work, name=name)
         self._tasks.add(task)
