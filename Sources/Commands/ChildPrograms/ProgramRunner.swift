@@ -66,6 +66,8 @@ package final class ProgramRunner: Sendable {
     private let isAtTerminal: Bool
     /// A start blocks its thread. Thousands of them at once would keep the session from being renewed.
     private let starts = Turns()
+    /// Held during a start, so that a signal either prevents it or reaches the program. It is taken before `state`.
+    private let starting = Mutex(())
     private let poll = SharedPoll()
     private let began = HoldfastClock().now
 
@@ -82,9 +84,7 @@ package final class ProgramRunner: Sendable {
 
     /// Returns false if the process has to end now.
     package func receive(_ signal: Signal, isTyped: Bool) -> Bool {
-        state.withLock { state in
-            receive(signal, isTyped: isTyped, &state)
-        }
+        starting.withLock { _ in state.withLock { receive(signal, isTyped: isTyped, &$0) } }
     }
 
     private func receive(_ signal: Signal, isTyped: Bool, _ state: inout State) -> Bool {
@@ -101,11 +101,13 @@ package final class ProgramRunner: Sendable {
     /// Whether a stop signal may have reached the program, from this command or from outside.
     func mayHaveBeenSignalled(_ run: Run) -> Bool {
         let broadcast = launcher.broadcast
-        return state.withLock { state in
-            // The command's own signal may still be on its way.
-            if case .seen(let signal) = broadcast, state.lifeCycle.stop == nil {
-                _ = receive(signal, isTyped: false, &state)
+        // The command's own signal may still be on its way.
+        if case .seen(let signal) = broadcast {
+            starting.withLock { _ in
+                state.withLock { if $0.lifeCycle.stop == nil { _ = receive(signal, isTyped: false, &$0) } }
             }
+        }
+        return state.withLock { state in
             let handlesSignal = state.lifeCycle.stop.map { run.handledStop || run.process.handles($0.signal) } ?? false
             return run.ending.wasSignalled
                 || state.lifeCycle.mayHaveReached(
@@ -162,8 +164,9 @@ package final class ProgramRunner: Sendable {
         case .suspend(let delay):
             if delay > .zero { try? await HoldfastClock().sleep(for: delay) }
             // Under the lock, so that no other program starts in between.
-            state.withLock { state in
-                let programs = state.programs.keys.sorted().compactMap { state.programs[$0] }
+            starting.withLock { _ in
+                let programs = state.withLock { state in state.programs.keys.sorted().compactMap { state.programs[$0] }
+                }
                 for program in programs { program.process.send(.stop, to: .all) }
                 launcher.suspendThisProcess()
                 for program in programs {
@@ -187,20 +190,24 @@ package final class ProgramRunner: Sendable {
                 return try await starts.take {
                     try Task.checkCancellation()
                     try supervisor.checkStart()
-                    // Under the lock, so that a stop signal either prevents the start or reaches the program.
-                    return try state.withLock { state -> (Int, any SupervisedProcess) in
-                        guard state.lifeCycle.stop == nil else { throw CancellationError() }
+                    return try starting.withLock { _ in
+                        let (isStopping, hasPrograms) = state.withLock {
+                            ($0.lifeCycle.stop != nil, !$0.programs.isEmpty)
+                        }
+                        guard !isStopping else { throw CancellationError() }
                         // At the limit on tasks the other programs make room, because those with an input end by themselves.
-                        mayWait = input?.isEmpty == false && !state.programs.isEmpty
+                        mayWait = input?.isEmpty == false && hasPrograms
                         var start = ProgramStart(
                             command: command, variables: variables, input: input,
                             sharesTerminal: isAtTerminal && input == nil)
                         start.capturesOutput = settings.outputKey != nil
                         let process = command.isEmpty ? NoProgram() : try launcher.start(start)
-                        state.started += 1
-                        state.programs[state.started] = Program(process: process, session: session)
-                        _ = state.lifeCycle.step(.programStarted)
-                        return (state.started, process)
+                        return state.withLock { state -> (Int, any SupervisedProcess) in
+                            state.started += 1
+                            state.programs[state.started] = Program(process: process, session: session)
+                            _ = state.lifeCycle.step(.programStarted)
+                            return (state.started, process)
+                        }
                     }
                 }
             } catch {

@@ -21,12 +21,13 @@ package final class GuardPool: Sendable {
 
     private struct Guards {
         var idle: [Guard] = []
+        /// Those that are exiting, until they are reaped.
+        var leaving: Set<Int32> = []
         /// By their sockets.
         var runs: [Int32: Run] = [:]
     }
 
     private struct Children {
-        var areAdopted = false
         /// Those that no program has started: guards, witnesses, and the children that this process had at its start.
         var own: Set<Int32> = []
         var reports: Reports?
@@ -39,6 +40,7 @@ package final class GuardPool: Sendable {
         init() throws(SystemError) { poll = try EventPoll(eventsMax: 64) }
     }
 
+    private let adoptsOrphans = Atomic(false)
     private let guards = Mutex(Guards())
     /// Children start and are reaped under this lock, so their list is complete and known while it is held.
     private let children = Mutex(Children())
@@ -50,15 +52,16 @@ package final class GuardPool: Sendable {
     /// Only for a process that starts no other children. It must call ``reapChildren()`` at each SIGCHLD.
     package func adoptOrphans() throws(SystemError) {
         _ = try Syscall.perform("prctl") { cguards_adopt_orphans() }
-        children.withLock { children in
-            children.areAdopted = true
-            children.own.formUnion(ProcessTree.children(of: getpid()))
-        }
+        children.withLock { $0.own.formUnion(ProcessTree.children(of: getpid())) }
+        adoptsOrphans.store(true, ordering: .releasing)
     }
 
     package func reapChildren() {
         children.withLock { children in
-            while case let pid = waitpid(-1, nil, WNOHANG), pid > 0 { children.own.remove(pid) }
+            while case let pid = waitpid(-1, nil, WNOHANG), pid > 0 {
+                children.own.remove(pid)
+                guards.withLock { _ = $0.leaving.remove(pid) }
+            }
         }
     }
 
@@ -79,7 +82,7 @@ package final class GuardPool: Sendable {
     /// Returns false if there are none. One that has ended counts until it is reaped, because its children may have been missed.
     private func killOrphans() -> Bool {
         children.withLock { children in
-            guard children.areAdopted else { return false }
+            guard adoptsOrphans.load(ordering: .acquiring) else { return false }
             let orphans = ProcessTree.children(of: getpid()).filter { !children.own.contains($0) }
             for pid in orphans + orphans.flatMap(ProcessTree.descendants) { kill(pid, SIGKILL) }
             return !orphans.isEmpty
@@ -135,6 +138,7 @@ package final class GuardPool: Sendable {
     /// Ends the guards that have no program. Otherwise they outlive this process for a moment, and a container may have nothing that reaps them.
     package func dismissIdleGuards() {
         for idle in guards.withLock({ exchange(&$0.idle, with: []) }) { dismiss(idle) }
+        for pid in guards.withLock({ exchange(&$0.leaving, with: []) }) { removeChild(pid) }
     }
 
     // MARK: Reports
@@ -179,7 +183,13 @@ package final class GuardPool: Sendable {
     private func finish(_ run: Run, after report: cguards_report) {
         guard report.has(CGUARDS_EMPTY) else { return run.program.record(report) }
         guard run.isReusable, guards.withLock({ $0.idle.count < Self.idleMax }) else {
-            dismiss(run.parent)
+            if adoptsOrphans.load(ordering: .acquiring) {
+                // The reports of the other guards do not wait for its exit.
+                guards.withLock { _ = $0.leaving.insert(run.parent.pid) }
+                run.parent.dismiss()
+            } else {
+                dismiss(run.parent)
+            }
             return run.program.record(report)
         }
         // In one step: no signal for this program may reach the next one, and the caller's next program finds the guard.
