@@ -18,6 +18,8 @@ extern SWIFT void swift_job_run(void *job, void *executor, void *implementation)
 // One is left while standard output, standard error and a DNS lookup block the others.
 enum { FIRST_WORKERS = 4, WORKERS_MAX = 64 };
 static const int64_t SECOND = 1000000000;
+// How long a job waits for a busy worker before another one is woken. Most jobs take less time than waking a thread does.
+static const int64_t WAIT_MAX = 2000000;
 
 struct entry {
     int64_t due;
@@ -30,7 +32,7 @@ static pthread_cond_t has_work = PTHREAD_COND_INITIALIZER;
 // All jobs, as a binary heap by the time at which they are due.
 static struct entry *heap;
 static size_t count, capacity;
-static int workers, idle_workers, timer;
+static int workers, idle_workers, busy_workers, is_waking, timer;
 
 // It goes on while the machine is suspended, as a lease does.
 static int64_t now(void) {
@@ -61,11 +63,17 @@ static struct entry pop(void) {
 // When the timer rings next.
 static int64_t alarm_time = INT64_MAX;
 
-// Wakes a worker for the first job if it is due. Sets the timer for that job, or for a look at whether it was taken.
+// Wakes a worker for the first job if no busy one takes it in time. Sets the timer for that job, or for a look at whether it was taken.
 static void schedule(void) {
     if (count == 0) return;
-    int64_t time = now(), next = heap[0].due <= time ? time + SECOND : heap[0].due;
-    if (heap[0].due <= time) pthread_cond_signal(&has_work);
+    int64_t time = now(), next = heap[0].due + (busy_workers > 0 && heap[0].due <= time ? WAIT_MAX : 0);
+    if (next <= time) {
+        if (idle_workers > 0 && !is_waking) {
+            is_waking = 1;
+            pthread_cond_signal(&has_work);
+        }
+        next = time + SECOND;
+    }
     if (next >= alarm_time) return;
     alarm_time = next;
     timerfd_settime(timer, TFD_TIMER_ABSTIME, &(struct itimerspec){.it_value = {next / SECOND, next % SECOND}}, NULL);
@@ -73,15 +81,21 @@ static void schedule(void) {
 
 static void work(void *unused) {
     (void)unused;
+    pthread_mutex_lock(&lock);
     for (;;) {
-        pthread_mutex_lock(&lock);
         idle_workers++;
-        while (count == 0 || heap[0].due > now()) pthread_cond_wait(&has_work, &lock);
+        while (count == 0 || heap[0].due > now()) {
+            pthread_cond_wait(&has_work, &lock);
+            is_waking = 0;
+        }
         idle_workers--;
+        busy_workers++;
         struct entry job = pop();
         schedule();
         pthread_mutex_unlock(&lock);
         job.function(job.context);
+        pthread_mutex_lock(&lock);
+        busy_workers--;
     }
 }
 
