@@ -42,7 +42,10 @@ import TimeTestKit
     }
 
     @Test(
-        arguments: ["--user shop:a:b", "--user shop --password a", "--user shop:", "--user="],
+        arguments: [
+            "--user shop:a:b", "--user shop --password a", "--user shop:", "--user=", "--user a:b --password c",
+            "--user shop:secret",
+        ],
         [[:], ["HOLDFAST_USER": "root", "HOLDFAST_PASSWORD": "secret"], ["ETCDCTL_USER": "root:secret"]])
     func `a program has the user of its command`(flags: String, environment: [String: String]) throws {
         let parent = try options(flags, environment)
@@ -53,7 +56,18 @@ import TimeTestKit
     @Test func `etcdctl with a certificate gets the user too`() throws {
         let environment = ["ETCDCTL_CERT": "root.pem"]
         let variables = try options("--user shop:a", environment).variables(beside: environment)
-        #expect(variables["ETCDCTL_USER"] == "shop" && variables["ETCDCTL_PASSWORD"] == "a")
+        #expect(variables["ETCDCTL_USER"] == "shop:a" && variables["ETCDCTL_PASSWORD"] == nil)
+    }
+
+    @Test func `a program that names another user does not get the password of a flag for it`() throws {
+        let child = try options("--user bob", try options("--user root:secret").variables(beside: [:]))
+        #expect(child.user == nil && child.userToPrompt == "bob")
+    }
+
+    @Test func `a user and a password from variables stay as they are`() throws {
+        let environment = ["HOLDFAST_USER": "ann", "HOLDFAST_PASSWORD": "secret"]
+        let variables = try options("", environment).variables(beside: environment)
+        #expect(environment.allSatisfy { variables[$0.key] == $0.value })
     }
 
     @Test(arguments: [("-", "standard output"), ("backup.db.age", "--recipient")])

@@ -78,8 +78,10 @@ class Configuration:
         if not self.timeout > 0:
             raise ValueError("the timeout must be above 0")
         self.user, self.password = text("USER"), text("PASSWORD")
-        # As for the commands, a name can have a colon only if both are given as arguments.
-        if ":" in self.user and None in (settings.user, settings.password):
+        # As for the commands, a name can have a colon if its variable repeats the password, or both are arguments.
+        if settings.user is None and self.password and self.user.endswith(f":{self.password}"):
+            self.user = self.user.removesuffix(f":{self.password}")
+        elif ":" in self.user and None in (settings.user, settings.password):
             self.user, password = self.user.split(":", 1)
             self.password = password if settings.password is None else settings.password
         if self.user and not self.password:

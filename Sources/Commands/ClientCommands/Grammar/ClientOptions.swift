@@ -126,6 +126,10 @@ struct ClientOptions: Hashable, Sendable {
         }
         // As in etcdctl, the name may contain a colon if both are flags.
         let isWhole = [Self.user.name, Self.password.name].allSatisfy { line.flags[$0]?.isVariable == false }
+        // A variable with such a name repeats the password of the other variable.
+        if !isWhole, let password, text.hasSuffix(":\(password)"), line.flags[Self.user.name]?.isVariable == true {
+            return user = .init(String(text.dropLast(password.count + 1)), password: password)
+        }
         let parts = text.split(separator: ":", maxSplits: isWhole ? 0 : 1, omittingEmptySubsequences: false).map(
             String.init)
         if let own = parts.count == 2 ? parts[1] : password {
@@ -165,19 +169,23 @@ struct ClientOptions: Hashable, Sendable {
 
     /// Without them the child would act as the user of another variable, or of the certificate.
     private func userVariables(beside environment: [String: String]) -> [String: String] {
-        // An empty variable counts as not set, so an empty password has to follow the name.
-        let name = user.map { $0.password.isEmpty ? "\($0.name):" : $0.name } ?? ""
-        let namesUserToEtcdctl = [Self.user.etcdctlVariable, Self.certificate.etcdctlVariable].contains {
-            $0.flatMap { environment[$0] } != nil
+        func isSet(_ variable: String?) -> Bool { variable.flatMap { environment[$0] } != nil }
+        let known = [Self.password.variable, Self.password.etcdctlVariable].compactMap {
+            $0.flatMap { environment[$0] }
+        }
+        // A further password follows its name. In a variable of its own it would also apply to a `--user` of the child.
+        let (isKnown, hasColon) = (known.first { !$0.isEmpty } == user?.password, user?.name.contains(":") == true)
+        let name = user.map { isKnown && !hasColon ? $0.name : "\($0.name):\($0.password)" } ?? ""
+        let password = isKnown || hasColon ? user?.password : nil
+        var values: [(variable: String?, value: String?)] = [(Self.password.variable, password)]
+        if user != nil || isSet(Self.user.variable) { values.append((Self.user.variable, name)) }
+        // etcdctl rejects a flag whose variable is set, so these are set only if it would act as another user.
+        if isSet(Self.user.etcdctlVariable) || (user != nil && isSet(Self.certificate.etcdctlVariable)) {
+            let cleared: String? = isSet(Self.password.etcdctlVariable) ? "" : nil
+            values += [(Self.user.etcdctlVariable, name), (Self.password.etcdctlVariable, password ?? cleared)]
         }
         var variables: [String: String] = [:]
-        for (flag, value) in [(Self.user, name), (Self.password, user?.password ?? "")] {
-            if user == nil, flag.name == Self.password.name { continue }
-            for (variable, isNeeded) in [(flag.variable, true), (flag.etcdctlVariable, namesUserToEtcdctl)] {
-                guard let variable, environment[variable] != nil || (isNeeded && user != nil) else { continue }
-                variables[variable] = value
-            }
-        }
+        for case (let variable?, let value?) in values { variables[variable] = value }
         return variables
     }
 
