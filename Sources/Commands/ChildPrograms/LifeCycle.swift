@@ -57,6 +57,7 @@ package struct LifeCycle: Sendable {
     private let kind: Kind
     private let hasProgram: Bool
     private let isAtTerminal: Bool
+    private let sharesInput: Bool
     private let grace: Duration
     private var programs = 0
     private var hasStarted = false
@@ -66,9 +67,17 @@ package struct LifeCycle: Sendable {
     private var firstArrivals: [Signal: Duration] = [:]
     /// A program that has got the signal may decide to go on.
     package private(set) var stop: (signal: Signal, at: Duration, wasPassed: Bool)?
+    /// Whether the signal that has cancelled the command has reached its programs too, so that they are stopping already.
+    package private(set) var haveProgramsHadStop = false
 
-    /// - Parameter hasProgram: false for a command that only holds its resource until a stop signal.
-    package init(_ kind: Kind, hasProgram: Bool = true, isAtTerminal: Bool, grace: Duration = Supervisor.defaultGrace) {
+    /// - Parameters:
+    ///   - hasProgram: false for a command that only holds its resource until a stop signal.
+    ///   - sharesInput: whether repeated programs read the standard input of the command, as a single one does.
+    package init(
+        _ kind: Kind, hasProgram: Bool = true, isAtTerminal: Bool, sharesInput: Bool = false,
+        grace: Duration = Supervisor.defaultGrace
+    ) {
+        self.sharesInput = sharesInput || kind == .once
         (self.kind, self.hasProgram, self.isAtTerminal, self.grace) = (kind, hasProgram, isAtTerminal, grace)
     }
 
@@ -92,8 +101,8 @@ package struct LifeCycle: Sendable {
         return stop.signal == .quit || broadcast != .absent || (handlesSignal && end < stop.at + Self.reactionTime)
     }
 
-    /// Several programs cannot share a terminal.
-    package var sharesTerminal: Bool { kind == .once && hasProgram && isAtTerminal }
+    /// The programs of workers are background jobs.
+    package var sharesTerminal: Bool { sharesInput && hasProgram && isAtTerminal }
 
     package mutating func step(_ input: Input) -> [Effect] {
         let before = self
@@ -164,6 +173,7 @@ package struct LifeCycle: Sendable {
             return (earlier == nil ? [.withdraw] : []) + effects
         }
         guard earlier != nil else {
+            haveProgramsHadStop = kind == .repeated && (signal == .quit || hasReachedProgram)
             // After its one run the command is releasing its resource already, and has the exit code of the program.
             return kind == .once && hasStarted ? [] : (signal == .quit ? toProgram : []) + [.cancel]
         }

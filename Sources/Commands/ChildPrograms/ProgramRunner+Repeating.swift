@@ -11,6 +11,15 @@ extension ProgramRunner {
     /// A service manager signals one process after the other, and the program may end before it is the turn of this one.
     private static let signalTime = Duration.milliseconds(200)
 
+    /// Every item waits here, so a short program is delayed only by a part of its own time.
+    func waitForOwnSignal(afterSuccessAt end: HoldfastClock.Instant, of time: Duration) async {
+        await waitForOwnSignal(until: end + min(time / 4, Self.signalTime))
+    }
+
+    private func waitForOwnSignal(until end: HoldfastClock.Instant) async {
+        if .now < end { await withoutCancellation { try? await HoldfastClock().sleep(until: end) } }
+    }
+
     /// Returns if the work is done: the program has exited with code 0, and no stop signal can have reached it.
     ///
     /// - Parameter isWanted: false if the result no longer matters, so that a cancellation need not wait for it.
@@ -27,10 +36,14 @@ extension ProgramRunner {
                     throw error
                 }
             #endif
-            // Every item waits here, so a short program is delayed only by a part of its own time.
-            let time = ending.code == 0 ? min(run.time / 4, Self.signalTime) : Self.signalTime
-            if ending.interruption == nil, case let end = ending.exitedAt + time, .now < end {
-                await withoutCancellation { try? await HoldfastClock().sleep(until: end) }
+            // It was an orderly end, and a later signal must not make the work run beside those daemons.
+            if ending.hasLeftDaemons { return }
+            if ending.interruption == nil {
+                if ending.code == 0 {
+                    await waitForOwnSignal(afterSuccessAt: ending.exitedAt, of: run.time)
+                } else {
+                    await waitForOwnSignal(until: ending.exitedAt + Self.signalTime)
+                }
             }
             let isInDoubt = mayHaveBeenSignalled(run)
             guard ending.code != 0 || isInDoubt else {

@@ -21,6 +21,8 @@ package final class ProgramRunner: Sendable {
         package var health: HealthCheck?
         /// Whether the descendants of a program stay if it exits with 0, and the command is not stopping.
         package var keepsDaemons = false
+        /// Whether repeated programs read the standard input of the command.
+        package var sharesInput = false
 
         package init(_ kind: LifeCycle.Kind, _ command: [String]) { (self.kind, self.command) = (kind, command) }
     }
@@ -63,7 +65,6 @@ package final class ProgramRunner: Sendable {
     package let note: @Sendable (String) -> Void
     private let state: Mutex<State>
     private let effects = AsyncStream.makeStream(of: LifeCycle.Effect.self)
-    private let isAtTerminal: Bool
     /// A start blocks its thread. Thousands of them at once would keep the session from being renewed.
     private let starts = Turns()
     /// Held during a start, so that a signal either prevents it or reaches the program. It is taken before `state`.
@@ -75,10 +76,10 @@ package final class ProgramRunner: Sendable {
         _ settings: Settings, isAtTerminal: Bool, _ launcher: any ProgramLauncher,
         note: @escaping @Sendable (String) -> Void
     ) {
-        (self.settings, self.isAtTerminal, self.launcher, self.note) = (settings, isAtTerminal, launcher, note)
+        (self.settings, self.launcher, self.note) = (settings, launcher, note)
         let lifeCycle = LifeCycle(
-            settings.kind, hasProgram: !settings.command.isEmpty, isAtTerminal: isAtTerminal,
-            grace: settings.grace ?? Supervisor.defaultGrace)
+            settings.kind, hasProgram: !settings.command.isEmpty || settings.sharesInput, isAtTerminal: isAtTerminal,
+            sharesInput: settings.sharesInput, grace: settings.grace ?? Supervisor.defaultGrace)
         state = Mutex(State(lifeCycle: lifeCycle))
     }
 
@@ -98,15 +99,21 @@ package final class ProgramRunner: Sendable {
         return !decided.contains(.exit)
     }
 
-    /// Whether a stop signal may have reached the program, from this command or from outside.
-    func mayHaveBeenSignalled(_ run: Run) -> Bool {
+    /// A broadcast counts as a signal for the command, whose own may still be on its way.
+    @discardableResult
+    private func takeBroadcast() -> Broadcast {
         let broadcast = launcher.broadcast
-        // The command's own signal may still be on its way.
         if case .seen(let signal) = broadcast {
             starting.withLock { _ in
                 state.withLock { if $0.lifeCycle.stop == nil { _ = receive(signal, isTyped: false, &$0) } }
             }
         }
+        return broadcast
+    }
+
+    /// Whether a stop signal may have reached the program, from this command or from outside.
+    func mayHaveBeenSignalled(_ run: Run) -> Bool {
+        let broadcast = takeBroadcast()
         return state.withLock { state in
             let handlesSignal = state.lifeCycle.stop.map { run.handledStop || run.process.handles($0.signal) } ?? false
             return run.ending.wasSignalled
@@ -199,7 +206,7 @@ package final class ProgramRunner: Sendable {
                         mayWait = input?.isEmpty == false && hasPrograms
                         var start = ProgramStart(
                             command: command, variables: variables, input: input,
-                            sharesTerminal: isAtTerminal && input == nil)
+                            sharesTerminal: state.withLock { $0.lifeCycle.sharesTerminal })
                         start.capturesOutput = settings.outputKey != nil
                         let process = command.isEmpty ? NoProgram() : try launcher.start(start)
                         return state.withLock { state -> (Int, any SupervisedProcess) in
@@ -245,12 +252,15 @@ package final class ProgramRunner: Sendable {
             }
         }
         let ending = try await supervisor.supervise(process) { [self] in
-            stopSignal == .quit && settings.kind == .repeated
+            state.withLock { $0.lifeCycle.haveProgramsHadStop }
                 ? max(settings.finishingTime, settings.grace ?? Supervisor.defaultGrace) : settings.finishingTime
         } isWanted: {
             isWanted()
-        } keepsDaemons: { [self] in
-            settings.keepsDaemons && stopSignal == nil
+        } keepsDaemons: { [self] exitedAt in
+            guard settings.keepsDaemons else { return false }
+            await waitForOwnSignal(afterSuccessAt: exitedAt, of: exitedAt - startedAt)
+            takeBroadcast()
+            return stopSignal == nil
         } onShortage: { [self] shortage in
             if settings.kind == .once { note("\(shortage.message), stopping \(settings.command[0])") }
             report(.shortage)

@@ -22,6 +22,8 @@ package struct Supervisor: Sendable {
         package var exitedAt = HoldfastClock().now
         /// Whether the program or one of its children got SIGKILL.
         package var wasKilled = false
+        /// Whether its children were released, which happens only after an orderly end.
+        package var hasLeftDaemons = false
     }
 
     package static let defaultGrace = Duration.seconds(10)
@@ -57,12 +59,13 @@ package struct Supervisor: Sendable {
     /// - Parameters:
     ///   - finishingTime: how long the program may go on after a cancellation, before it gets SIGTERM.
     ///   - isWanted: false ends that time.
-    ///   - keepsDaemons: whether the children of a program that has succeeded by itself stay.
+    ///   - keepsDaemons: whether the children of a program that has exited at this time may stay, if its end is orderly.
     ///   - onShortage: is called before the program is stopped for a lack of renewals.
     ///   - onExit: is called when the program itself has ended.
     package func supervise(
         _ process: any SupervisedProcess, finishingTime: @escaping @Sendable () -> Duration = { .zero },
-        isWanted: @escaping @Sendable () -> Bool = { true }, keepsDaemons: @escaping @Sendable () -> Bool = { false },
+        isWanted: @escaping @Sendable () -> Bool = { true },
+        keepsDaemons: @escaping @Sendable (HoldfastClock.Instant) async -> Bool = { _ in false },
         onShortage: @escaping @Sendable (HoldfastError) -> Void = { _ in }, onExit: @escaping @Sendable () -> Void = {}
     ) async throws -> Ending {
         let end = End()
@@ -74,7 +77,9 @@ package struct Supervisor: Sendable {
                 end.hasExited.store(true, ordering: .releasing)
                 onExit()
                 guard process.hasChildren else { return (code, nil) }
-                if isOrderlyEnd(end, code: code), keepsDaemons() {
+                let mayKeep = await keepsDaemons(end.exitedAt.withLock { $0 })
+                if mayKeep, isOrderlyEnd(end, code: code) {
+                    end.hasLeftDaemons.store(true, ordering: .releasing)
                     process.releaseChildren()
                     await process.waitForChildren()
                 } else {
@@ -100,6 +105,7 @@ package struct Supervisor: Sendable {
             }
             invariant(end.hasExited.load(ordering: .acquiring), "supervision ends only after the program")
             ending.wasKilled = end.wasKilled.load(ordering: .acquiring)
+            ending.hasLeftDaemons = end.hasLeftDaemons.load(ordering: .acquiring)
             ending.wasSignalled = end.wasSignalled.load(ordering: .acquiring)
             ending.exitedAt = end.exitedAt.withLock { $0 }
             invariant(!ending.wasSignalled || ending.interruption != nil, "a program that was signalled has a reason")
@@ -210,6 +216,7 @@ package struct Supervisor: Sendable {
         let exitedAt = Mutex(HoldfastClock().now)
         let wasSignalled = Atomic(false)
         let wasKilled = Atomic(false)
+        let hasLeftDaemons = Atomic(false)
         private let channel = AsyncStream.makeStream(of: Void.self)
         private let isReported = Atomic(false)
 

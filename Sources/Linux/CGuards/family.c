@@ -49,6 +49,12 @@ static void append_children(struct list *list, int32_t pid, int position) {
     closedir(threads);
 }
 
+int cguards_can_list(void) {
+    char own[16] = "";
+    return readlink("/proc/self", own, sizeof own - 1) > 0 && atoi(own) == getpid() &&
+           access("/proc/thread-self/children", R_OK) == 0;
+}
+
 int cguards_list(int32_t root, int is_recursive, struct cguards_process **found) {
     struct list list = {0};
     append_children(&list, root, -1);
@@ -57,15 +63,17 @@ int cguards_list(int32_t root, int is_recursive, struct cguards_process **found)
     return list.count;
 }
 
-int cguards_is_guard(int32_t pid) {
+static int has_name(int32_t pid, const char *line) {
     char path[32], name[32] = "";
     snprintf(path, sizeof path, "/proc/%d/comm", pid);
     int file = open(path, O_RDONLY | O_CLOEXEC);
     if (file < 0) return 0;
     ssize_t count = read(file, name, sizeof name - 1);
     close(file);
-    return count > 0 && strcmp(name, CGUARDS_NAME "\n") == 0;
+    return count > 0 && strcmp(name, line) == 0;
 }
+
+int cguards_is_guard(int32_t pid) { return has_name(pid, CGUARDS_NAME "\n"); }
 
 int cguards_read_signals(int32_t pid, struct cguards_signals *signals) {
     char path[32], line[256];
@@ -85,7 +93,7 @@ int cguards_read_signals(int32_t pid, struct cguards_signals *signals) {
 
 struct receiver {
     int32_t group;
-    char has_guard, is_spared;
+    int is_spared;
 };
 
 // Whether one of the first `count` receivers is in the group, and is spared or not.
@@ -104,14 +112,10 @@ void cguards_signal_family(int signal, int32_t shared_group, int spares_group) {
     // The names are read after the lists: a guard has its name before it has a child.
     int can_be_handled = signal != SIGKILL && signal != SIGSTOP && signal != SIGCONT;
     for (int i = 0; i < count; i++) {
-        receivers[i].group = getpgid(family[i].pid);
-        if (can_be_handled && family[i].parent >= 0 && cguards_is_guard(family[i].pid)) {
-            receivers[family[i].parent].has_guard = 1;
-        }
-    }
-    for (int i = 0; i < count; i++) {
-        int parent = family[i].parent;
-        receivers[i].is_spared = parent >= 0 && (receivers[parent].has_guard || receivers[parent].is_spared);
+        int32_t pid = family[i].pid, parent = family[i].parent;
+        receivers[i].group = getpgid(pid);
+        receivers[i].is_spared = can_be_handled && ((parent >= 0 && receivers[parent].is_spared) || cguards_is_guard(pid) ||
+                                                    has_name(pid, CGUARDS_WITNESS_NAME "\n"));
     }
     // Parents first: a shell that sees its child end before it gets the signal runs its next command.
     for (int i = 0; i < count; i++) {

@@ -6,7 +6,7 @@
 // Sends the signal to each descendant of this process once.
 //
 // `shared_group` is that of the command, which has other members too. With `spares_group` its members get nothing.
-// A signal that can be handled leaves the programs of an inner command to that command, which passes it on by its own rules.
+// A signal that can be handled spares the guards of an inner command with their families, and its witness. That command passes it on.
 void cguards_signal_family(int signal, int32_t shared_group, int spares_group);
 
 // Waits for a request. Returns the number of its descriptors, or -1 if the command has ended.

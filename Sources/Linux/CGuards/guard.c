@@ -198,6 +198,10 @@ __attribute__((constructor(101))) static void become_guard(int count, char **arg
     sigemptyset(&children);
     sigaddset(&children, SIGCHLD);
     child_events = signalfd(-1, &children, SFD_CLOEXEC | SFD_NONBLOCK);
+    if (!cguards_can_list()) {
+        report(CGUARDS_READY, -EOPNOTSUPP, 0);
+        _exit(1);
+    }
     begin();
     while (state.has_command || state.has_family) {
         if (state.is_killing) cguards_signal_family(SIGKILL, command_group, 0);

@@ -50,7 +50,7 @@ int32_t cguards_start_witness(const char *command_line, int *socket) {
     sigfillset(&all);
     sigprocmask(SIG_SETMASK, &all, NULL);
     setsid();
-    prctl(PR_SET_NAME, "signal-witness");
+    prctl(PR_SET_NAME, CGUARDS_WITNESS_NAME);
     replace_command_line(command_line);
     // A signal for the group of the command may have come before, and does not reach a program.
     while (sigtimedwait(&all, NULL, &(struct timespec){0}) > 0) {}

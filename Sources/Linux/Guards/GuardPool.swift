@@ -108,12 +108,6 @@ package final class GuardPool: Sendable {
         }
     }
 
-    /// Makes the guard for the next program now.
-    func prepareGuard() throws(SystemError) {
-        let made = try useGuard(sharingGroup: false) { _ in }
-        guards.withLock { $0.idle.append(made) }
-    }
-
     private func makeGuard(sharingGroup: Bool) throws(SystemError) -> Guard {
         try children.withLock { children throws(SystemError) in
             if children.reports == nil {

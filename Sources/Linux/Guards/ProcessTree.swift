@@ -4,8 +4,8 @@ internal import LinuxSystem
 
 /// The kernel's record of parents and children.
 package enum ProcessTree {
-    /// False without `/proc`, or if the kernel lacks `CONFIG_PROC_CHILDREN`.
-    package static var isReadable: Bool { access("/proc/\(getpid())/task/\(getpid())/children", R_OK) == 0 }
+    /// False without the `/proc` of this PID namespace, or if the kernel lacks `CONFIG_PROC_CHILDREN`. No guard starts then.
+    package static var isReadable: Bool { cguards_can_list() == 1 }
 
     /// The commands above this process: the parents of the guards among its ancestors.
     package static var supervisors: Set<Int32> {

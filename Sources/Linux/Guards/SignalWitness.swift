@@ -10,10 +10,8 @@ package final class SignalWitness: Sendable {
     private let socket: Int32
 
     package init(of command: [String]) throws(SystemError) {
-        // An enclosing command signals the children of this process, unless one of them is a guard.
-        try GuardPool.shared.prepareGuard()
         var socket: Int32 = -1
-        let commandLine = (["signal-witness"] + command).joined(separator: " ")
+        let commandLine = ([CGUARDS_WITNESS_NAME] + command).joined(separator: " ")
         pid = try GuardPool.shared.addChild { () throws(SystemError) in
             try Syscall.perform("fork") { cguards_start_witness(commandLine, &socket) }
         }

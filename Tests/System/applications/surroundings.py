@@ -287,6 +287,20 @@ def test_daemon_stays_only_after_an_orderly_end(lab: Lab) -> None:
             os.kill(daemon, signal.SIGKILL)
 
 
+def test_no_daemon_of_an_item_that_comes_again(lab: Lab) -> None:
+    """A service manager signals the witness and the program before the command."""
+    member = lab.member().start()
+    run(*command(member, "queue put mail item"))
+    script = f"trap 'exit 0' TERM; echo $$ >program; sh -c '{JOB}' & wait"
+    worker = lab.start("worker", *command(member, "queue work mail --keep-daemons", "sh", "-c", script))
+    program, child = take_pid("program"), take_pid()
+    for pid in [int(run("pgrep", "-P", str(worker.pid), "signal-witness")), program]:
+        os.kill(pid, signal.SIGTERM)
+    worker.exit_code()
+    expect("the item waits, and its child has ended",
+           (run(*command(member, "queue status mail"))[:9], state(child)), ("1 waiting", "Z"))
+
+
 def test_killed_guard(lab: Lab) -> None:
     """The command kills the family, but not the daemon of an earlier item, before the item can go to another worker."""
     member = lab.member().start()
@@ -376,6 +390,27 @@ def test_nested_commands(lab: Lab) -> None:
     expect("the inner command lets its item finish", run(*command(member, "queue status mail"))[:9], "0 waiting")
 
 
+def test_helper_of_a_nested_command(lab: Lab) -> None:
+    member = lab.member().start()
+    inner = command(member, "lock job", "sh", "-c", "trap '' TERM; echo $$ >inner; exec sleep 600")
+    leader = lab.start("leader", *command(member, "elect boss one", "sh", "-c", f"sh -c '{JOB}' & exec {shlex.join(inner)}"))
+    helper, _ = take_pid(), take_pid("inner")
+    leader.terminate()
+    wait_for_state(helper, "Z", "the child that the inner command has not started gets the signal")
+    leader.stop(signal.SIGKILL)
+
+
+def test_control_c_lets_the_program_of_watch_clean_up(lab: Lab) -> None:
+    member = lab.member().start()
+    run(*command(member, "put key value"))
+    script = "trap 'sleep 0.5; echo 1 >cleaned; exit' INT; echo $$ >pid; while :; do sleep 0.05; done"
+    with typed(shlex.join(command(member, "watch key --rev 1", "sh", "-c", script))) as keyboard:
+        program = take_pid()
+        os.write(keyboard, b"\x03")
+        wait_for_state(program, "Z", "the program ends")
+    expect("it has got no SIGTERM meanwhile", Path("cleaned").exists())
+
+
 def test_suspension(lab: Lab) -> None:
     """`timeout` leaves the group that the terminal stops."""
     member = lab.member().start()
@@ -429,6 +464,8 @@ def test_container(lab: Lab) -> None:
         skip("container: no permission for namespaces")
         return
     member = lab.member().start()
+    foreign = attempt(*container[:-1], *command(member, "lock job", "true"))
+    expect("no program starts with the /proc of the host", (foreign.returncode, "mount /proc" in foreign.stderr), (1, True))
     for _ in range(6):
         run(*command(member, "queue put mail item"))
     job = "cat /proc/[0-9]*/stat 2>/dev/null | grep -c ') Z '; true & exec sleep 0.1"

@@ -77,7 +77,7 @@ struct SupervisedProgram: Sendable {
     /// For a command that holds nothing, so that no other process waits for the end of a daemon.
     init(holdingNothing command: [String]) {
         settings = ProgramRunner.Settings(.repeated, command)
-        settings.keepsDaemons = true
+        (settings.keepsDaemons, settings.sharesInput) = (true, true)
     }
 
     func checkExists(in context: CommandContext) throws(CommandError) {

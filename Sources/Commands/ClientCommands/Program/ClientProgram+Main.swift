@@ -16,10 +16,9 @@ extension ClientProgram {
             case .ended(let code): return code.rawValue
             case .pending(let work, let runsPrograms):
                 guard !runsPrograms || ProcessTree.isReadable else {
-                    let remedy =
-                        Self.hasProcessFiles
-                        ? "use a kernel with CONFIG_PROC_CHILDREN, by which" : "mount /proc, in which"
-                    let text = "holdfast: \(remedy) the processes of the program are found. It was not started.\n"
+                    let text =
+                        "holdfast: mount /proc for this PID namespace, with a kernel that has CONFIG_PROC_CHILDREN. "
+                        + "The processes of the program are found there. It was not started.\n"
                     _ = Console.standard.write(Array(text.utf8), .error)
                     return ExitCode.failed.rawValue
                 }

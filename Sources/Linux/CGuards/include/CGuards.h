@@ -8,6 +8,7 @@
 
 // The name and the whole command line of a guard. So `pkill` for the command or for the program misses it.
 #define CGUARDS_NAME "program-guard"
+#define CGUARDS_WITNESS_NAME "signal-witness"
 
 // MARK: The protocol, on a stream socket
 
@@ -69,6 +70,8 @@ struct cguards_process {
     int32_t parent;
 };
 
+// Whether /proc belongs to the PID namespace of this process, and has the lists of children.
+int cguards_can_list(void);
 // Lists the children of a process, or all its descendants with parents first. Returns their number. The caller frees the list.
 int cguards_list(int32_t root, int is_recursive, struct cguards_process **list);
 int cguards_is_guard(int32_t pid);

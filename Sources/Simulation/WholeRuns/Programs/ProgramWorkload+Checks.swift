@@ -161,7 +161,9 @@ extension ProgramWorkload {
             let run = program.record.value
             if let release = run.releasedAt {
                 let wasStopped = run.signals.contains(.terminate) || record.stoppedAt.map { $0 < release } == true
-                if !hasFlag || run.code != 0 || wasStopped {
+                // A signal from outside has ended it. A command that is paused cannot tell.
+                let isCutShort = run.doneAt == nil && !command.wasPausedOrKilled
+                if !hasFlag || run.code != 0 || wasStopped || isCutShort {
                     host.violate(.oneHolder, "a child outlives its hold without an orderly end, and \(summary)")
                 }
             } else if hasFlag, program.hasLostDaemon, command.job.runsOnce, command.isUndisturbed, record.error == nil,
