@@ -59,7 +59,7 @@ final class CommandWorkload: ModelWorkload {
     func run(_ call: CommandLineCall, _ worker: Worker, variables: [String: String] = [:], since earlier: Window? = nil)
         async throws -> CommandOutput?
     {
-        let window = earlier ?? worker.beginWindow()
+        let (window, calm) = (earlier ?? worker.beginWindow(), Calm(worker))
         let result = try await execute(call, in: worker.pick(call.formats + call.formats.prefix(1)), worker, variables)
         let (code, errors) = (result.code, result.errors)
         let summary =
@@ -71,7 +71,9 @@ final class CommandWorkload: ModelWorkload {
             }
             worker.expect(.command, in: window, summary) { _ in Self.statesOutcome(result) }
         }
-        if code == 1, let cause = result.cause, Self.outages.contains(cause.code) || cause.isQuota {
+        // A request is split only if it is not applied, and an attempt before the rejection may have had no response.
+        let isUnsplit = result.cause.map { $0.isTooLarge && $0.outcome == .unknown } == true && !calm.holds
+        if code == 1, let cause = result.cause, Self.outages.contains(cause.code) || cause.isQuota || isUnsplit {
             if window.history != nil, !call.agreesAfterOutage(result) { host.violate(.command, summary) }
             CommandGoal.current?.settle()
             host.logFailure(HoldfastError(.unavailable, .unknown, summary))
