@@ -16,7 +16,11 @@ struct PartitionWorker {
         case ended(Int)
         case failed(any Error)
         case firstReport
+        case released
     }
+
+    /// Each release makes a new table. A renewal that waited behind thousands of them would come too late.
+    private static let releasesUnderWayMax = 16
 
     private struct Task {
         let partition: Partition
@@ -35,6 +39,8 @@ struct PartitionWorker {
     private var tasks: [Int: Task] = [:]
     /// The epoch in which each partition was last released. The table shows that later.
     private var released: [Int: Int64] = [:]
+    private var unsentReleases: ArraySlice<ReleasePartitionsRequest> = []
+    private var releasesUnderWay = 0
     private var table: PartitionTable?
     private var reports = LoadReports {}
     private let name: String
@@ -94,6 +100,9 @@ struct PartitionWorker {
                     invariant(tasks[partition]?.hasEnded == false, "a task stays until its work has ended, once")
                     tasks[partition]?.hasEnded = true
                     settle(partition, &children, reported)
+                case .released:
+                    releasesUnderWay -= 1
+                    sendRelease(&children, reported)
                 case .firstReport:
                     children.addTask { [reports, member] in try? await reports.send(to: group, as: member) }
                 case .failed(let error): throw error
@@ -228,10 +237,19 @@ struct PartitionWorker {
         var request = ReleasePartitionsRequest()
         (request.group, request.member) = (group.name, member)
         (request.partitions, request.epochs) = (partitions.map { UInt64($0.number) }, partitions.map(\.epoch))
-        let (client, sent) = (client, request)
-        children.addTask {
+        unsentReleases.append(request)
+        sendRelease(&children, reported)
+    }
+
+    private mutating func sendRelease(
+        _ children: inout ThrowingTaskGroup<Void, any Error>, _ reported: AsyncStream<Event>.Continuation
+    ) {
+        guard releasesUnderWay < Self.releasesUnderWayMax, let request = unsentReleases.popFirst() else { return }
+        releasesUnderWay += 1
+        children.addTask { [client] in
             do {
-                try await Self.send(.partitionsRelease, sent, by: client)
+                try await Self.send(.partitionsRelease, request, by: client)
+                reported.yield(.released)
             } catch {
                 reported.yield(.failed(error))
             }
