@@ -1,6 +1,7 @@
 """The life cycle of the commands that run a program: each event in each state, with and without a terminal."""
 
 import collections
+import contextlib
 import itertools
 import os
 import signal
@@ -9,8 +10,10 @@ import time
 from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
+from pathlib import Path
 
 from copies import COMMANDS, ONCE, Copy, Resource
+from programs import command
 
 from harness import Failure, Lab, expect, run, wait_until
 from harness.cluster import Member
@@ -99,6 +102,10 @@ class Play:
         keys, name = KEYS.get(row.event, (b"", row.event))
         if keys:
             os.write(copy.keyboard, keys)
+            # The terminal sends its signal a moment later, and then echoes the key.
+            # After a SIGTERM, that signal would count as a second stop.
+            with contextlib.suppress(OSError):
+                os.read(copy.keyboard, 16)
         else:
             copy.send(name)
         stopped = 128 + signal.Signals[f"SIG{name}"]
@@ -259,6 +266,25 @@ def test_name_is_taken_for_longer_than_the_ttl(lab: Lab) -> None:
         group.close()
 
 
+def test_many_partitions(lab: Lab) -> None:
+    """Half of the programs end while the others go on."""
+    member = lab.member().start()
+    run(*command(member, "partition configure work --partitions 4096"))
+
+    def join(name: str) -> list[str]:
+        return command(member, f"partition join work {name} --ttl 60s", "sh", "-c", f"echo >>{name}; exec sleep 600")
+
+    def count(name: str) -> int:
+        return Path(name).stat().st_size if Path(name).exists() else 0
+
+    first = lab.start("first", *join("one"))
+    wait_until("each partition has a program", lambda: count("one") == 4096)
+    second = lab.start("second", *join("two"))
+    wait_until("half of them have moved", lambda: count("two") == 2048)
+    expect("no program was started again", (count("one"), first.output(), second.output()), (4096, "", ""))
+    expect("both members stop in order", (first.stop(), second.stop()), (143, 143))
+
+
 def test_loss(lab: Lab) -> None:
     member = lab.cluster().start()[0]
 
@@ -282,7 +308,12 @@ def test_outage(lab: Lab) -> None:
 
     def suffer(play: Play) -> None:
         ready.wait()
-        wait_until("the old session ends", lambda: play.lease not in play.resource.leases())
+        row = play.row
+        is_member = row.command == "partition" and row.state != "stopping"
+        if is_member or (row.state == "waiting" and row.command != "queue"):
+            check("it keeps its place", play.lease in play.resource.leases())
+        else:
+            wait_until("the old session ends", lambda: play.lease not in play.resource.leases())
         play.has_lost()
 
     play_all(lab, member, rows, suffer, time_to_live="10s", at_once=len(rows))

@@ -176,25 +176,6 @@ def test_open_files(lab: Lab) -> None:
     wait_until("with a higher hard limit all programs run", lambda: Path("started").stat().st_size >= 600)
 
 
-def test_many_partitions(lab: Lab) -> None:
-    """Half of the programs end while the others go on."""
-    member = lab.member().start()
-    run(*command(member, "partition configure work --partitions 4096"))
-
-    def join(name: str) -> list[str]:
-        return command(member, f"partition join work {name} --ttl 60s", "sh", "-c", f"echo >>{name}; exec sleep 600")
-
-    def count(name: str) -> int:
-        return Path(name).stat().st_size if Path(name).exists() else 0
-
-    first = lab.start("first", *join("one"))
-    wait_until("each partition has a program", lambda: count("one") == 4096)
-    second = lab.start("second", *join("two"))
-    wait_until("half of them have moved", lambda: count("two") == 2048)
-    expect("no program was started again", (count("one"), first.output(), second.output()), (4096, "", ""))
-    expect("both members stop in order", (first.stop(), second.stop()), (143, 143))
-
-
 def test_outage_kills(lab: Lab) -> None:
     """The program ignores SIGTERM, runs under `timeout`, which leaves the group, and has filled standard error."""
     member = lab.member().start()

@@ -282,7 +282,8 @@ def test_daemon_stays_only_after_an_orderly_end(lab: Lab) -> None:
             wait_for_state(daemon, "Z", "the guard kills the daemon")
             revoke_all(member)
         run(*command(member, "lock job", "true"))
-        expect(f"`lock {flag}` after {event}: the daemon {'stays' if stays else 'has ended'}", state(daemon) != "Z", stays)
+        expect(f"`lock {flag}` after {event}: the daemon {'stays' if stays else 'has ended'}",
+               state(daemon) != "Z", stays)
         if stays:
             os.kill(daemon, signal.SIGKILL)
 
@@ -393,7 +394,8 @@ def test_nested_commands(lab: Lab) -> None:
 def test_helper_of_a_nested_command(lab: Lab) -> None:
     member = lab.member().start()
     inner = command(member, "lock job", "sh", "-c", "trap '' TERM; echo $$ >inner; exec sleep 600")
-    leader = lab.start("leader", *command(member, "elect boss one", "sh", "-c", f"sh -c '{JOB}' & exec {shlex.join(inner)}"))
+    script = f"sh -c '{JOB}' & exec {shlex.join(inner)}"
+    leader = lab.start("leader", *command(member, "elect boss one", "sh", "-c", script))
     helper, _ = take_pid(), take_pid("inner")
     leader.terminate()
     wait_for_state(helper, "Z", "the child that the inner command has not started gets the signal")
@@ -465,7 +467,8 @@ def test_container(lab: Lab) -> None:
         return
     member = lab.member().start()
     foreign = attempt(*container[:-1], *command(member, "lock job", "true"))
-    expect("no program starts with the /proc of the host", (foreign.returncode, "mount /proc" in foreign.stderr), (1, True))
+    expect("no program starts with the /proc of the host",
+           (foreign.returncode, "mount /proc" in foreign.stderr), (1, True))
     for _ in range(6):
         run(*command(member, "queue put mail item"))
     job = "cat /proc/[0-9]*/stat 2>/dev/null | grep -c ') Z '; true & exec sleep 0.1"
