@@ -132,7 +132,7 @@ extension HoldfastClient {
         isIdempotent: Bool = false, isFinal: Bool = false, attemptFor: Duration? = nil,
         first: @escaping @Sendable (CallResponse, Engine) -> Void = { _, _ in }
     ) async throws(HoldfastError) -> Response {
-        let grants = grants.isEmpty ? grants : try await checkable(grants, with: message, hasID: id != nil)
+        let grants = grants.isEmpty ? grants : try await checkable(grants, with: message, of: method, hasID: id != nil)
         let message = addingPrefix(to: message)
         // A guard differs with each holder, and the repeated write would count as another one.
         let guarded = id == nil ? grants.transaction(guarding: message) : nil

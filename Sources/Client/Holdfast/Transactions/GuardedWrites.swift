@@ -21,11 +21,13 @@ extension FencingContext {
 extension HoldfastClient {
     /// The grants as the servers can check them with this write. etcd ignores tokens, so there each one becomes a condition on its key.
     /// A read checks these now if no transaction can contain the write.
-    func checkable(_ grants: FencingContext, with message: some ProtobufMessage, hasID: Bool)
+    func checkable(_ grants: FencingContext, with message: some ProtobufMessage, of method: AnyMethod, hasID: Bool)
         async throws(HoldfastError) -> FencingContext
     {
         let (grants, isGuarded) = (try await grants.known(to: self), !hasID && RequestOp(message) != nil)
-        guard grants.needsTokens(isGuarded: isGuarded), try await !knowsTokens() else { return grants }
+        // etcd rejects Holdfast's own methods.
+        guard !method.path.hasPrefix("/holdfast."), grants.needsTokens(isGuarded: isGuarded), try await !knowsTokens()
+        else { return grants }
         let keyed = try await grants.adding(conditions: withoutPrefix.condition)
         guard !isGuarded, let check = keyed.transaction(guarding: TxnRequest()) else { return keyed }
         let _: TxnResponse = try await withoutPrefix.read(.kvTxn, check).guardedResponse()
