@@ -202,7 +202,6 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case endsSpanOfFailedCallTwice = 344
     case slowBackupLeavesThreads = 345
     case childrenOutliveProgram = 346
-    case keepsDaemonsAfterAnyEnd = 730
     case acceptsTokenOfLostItem = 347
     case searchEndsAtTakenItems = 349
     case largeItemCannotFail = 350
@@ -400,6 +399,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case maxHoldNeverEnds = 723
     case lockGrantsLeaseSeparately = 724
     case releaseForgetsDelay = 725
+    case keepsDaemonsAfterAnyEnd = 730
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }
