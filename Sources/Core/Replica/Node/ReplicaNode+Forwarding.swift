@@ -27,6 +27,7 @@ extension ReplicaNode {
         leadership?.recordForwarded(last, by: sender, in: forward.term)
         var isTaken = false
         if mode == .serving, !isDiskFull, !holdsWrites {
+            keepTimeOfDay(beforeWrites: true, &effects)
             let wanted = stepCore(.propose(proposals), &effects)
             isTaken = wanted.dropped.isEmpty
             invariant(isTaken || wanted.accepted.isEmpty, "no part of a rejected forward was appended")

@@ -71,6 +71,7 @@ extension ReplicaNode {
             hold(writes, &effects)
             return
         }
+        keepTimeOfDay(beforeWrites: true, &effects)
         let commands: [ArraySlice<UInt8>] = writes.map { request in
             guard case .write(let command) = request.operation else { unreachable("writes are sorted out before") }
             #if Mutations

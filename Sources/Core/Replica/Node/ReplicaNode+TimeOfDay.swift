@@ -14,13 +14,15 @@ extension ReplicaNode {
     public static let timeOfDayToleranceNanoseconds: UInt64 = 50_000_000
 
     /// A new leader calls this before it appends any request: after a restore, the entry raises the revision.
-    mutating func keepTimeOfDay(_ effects: inout Effects) {
+    ///
+    /// - Parameter beforeWrites: whether writes come next. They need their date also while cluster time stands still.
+    mutating func keepTimeOfDay(beforeWrites: Bool = false, _ effects: inout Effects) {
         guard raft.facts.isLeader, mode == .serving, let wall = wallClock, knowsTimeOfDay else { return }
         let epoch = now.nanoseconds &+ wall.offset &- clock.reading(at: now).nanoseconds
         if let logged = leadership?.loggedEpoch {
             let difference = Int64(bitPattern: epoch &- logged).magnitude
             guard difference > Self.timeOfDayToleranceNanoseconds, !isDiskFull, !isCommitStalled,
-                !clock.isStanding(at: now)
+                beforeWrites || !clock.isStanding(at: now)
             else { return }
         }
         let command = Command.timeOfDay(TimeOfDay(epoch: epoch, random: wall.random))
