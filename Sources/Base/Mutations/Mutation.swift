@@ -400,6 +400,28 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case lockGrantsLeaseSeparately = 724
     case releaseForgetsDelay = 725
     case keepsDaemonsAfterAnyEnd = 730
+    case scheduledBackupIsUnproved = 740
+    case newCopyDeletesOldOne = 741
+    case listOfNamesMixesRevisions = 742
+    case backupReplacesLaterOne = 743
+    case foundsWithoutListening = 750
+    case forgetsFormerPeers = 751
+    case keepsFoundingFile = 752
+    case foundsAtFirstRevision = 753
+    case abortRepeatsRevisions = 754
+    case claimIgnoresWrites = 755
+    case watchersKeepFoundingRevision = 756
+    case relayIgnoresDeletedTarget = 760
+    case copyNeedsNoExplicitStart = 761
+    case copyIgnoresCircle = 762
+    case resetContinuesAfterSetBack = 763
+    case readerSkipsDeleted = 764
+    case circleIgnoresRestoredCluster = 765
+    case restoreCountsAsMove = 775
+    case takeoverForgetsFirstSite = 776
+    case clientFollowsAnyCluster = 777
+    case transactionSendsNoCursor = 778
+    case usesEndpointsOfSeveralClusters = 779
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

@@ -51,8 +51,38 @@ import Testing
             #expect(!bookmarks.contains { log.state.lacks($0, orLater: (.zero, 0)) })
             try begin(&log, atUnixSecond: Self.day + 10 + second)
         }
-        #expect(bookmarks.allSatisfy { HistoryBookmark($0.text) == $0 })
-        #expect(["", "1-2", "1-2-3-4", "1-2--3", "1-2-+3"].allSatisfy { HistoryBookmark($0) == nil })
+        #expect(bookmarks.allSatisfy { Cursor($0.text) == $0 })
+        #expect(["", "1-2", "1-2-3-4-5", "1-2-3-", "1-2-a", "1-2--3", "1-2-+3"].allSatisfy { Cursor($0) == nil })
+    }
+
+    @Test func `a cursor says what has become of its state`() throws {
+        var log = try restore(CoordinationState(), atUnixSecond: Self.day)
+        _ = try numbers(&log)
+        var backup = log
+        _ = try numbers(&log)
+        let cursors = try [backup, log].map { try #require($0.state.history.cursor(at: $0.state.revision)) }
+        var moved = Log(state: try backup.state.restoredAtSameRevision(from: SHA256.of([])))
+        try begin(&moved, atUnixSecond: Self.day + 5)
+        let (restored, again) = try (
+            restore(backup.state, atUnixSecond: Self.day + 6), restore(backup.state, atUnixSecond: Self.day + 7)
+        )
+        var other = try restore(CoordinationState(), atUnixSecond: Self.day + 8)
+        try begin(&backup, atUnixSecond: Self.day + 9)
+        try begin(&log, atUnixSecond: Self.day + 9)
+        for _ in 0..<2 { _ = try (numbers(&backup), numbers(&moved), numbers(&other)) }
+        let table: [(Log, [Continuity], succeeds: Bool)] = [
+            (log, [.continues, .continues], true), (moved, [.continues, .diverged], true),
+            (restored, [.restored, .restored], true), (backup, [.continues, .diverged], true),
+            (other, [.diverged, .diverged], false),
+        ]
+        for (row, (cluster, expected, succeeds)) in table.enumerated() {
+            #expect(cursors.map { cluster.state.continuity(of: $0, clusterID: 1) } == expected, "row \(row)")
+            #expect(cursors.allSatisfy { cluster.state.succeeds($0, clusterID: 1) == succeeds }, "row \(row)")
+        }
+        let later = try [restored, again].map { try #require($0.state.history.cursor(at: $0.state.revision)) }
+        #expect(again.state.succeeds(later[0], clusterID: 1) && !restored.state.succeeds(later[1], clusterID: 1))
+        #expect(!log.state.succeeds(later[0], clusterID: 1))
+        #expect(later.allSatisfy { Cursor($0.text) == $0 && $0 != $0.withoutOrigin })
     }
 
     /// Uses each kind of number that must not repeat, and returns them.
@@ -71,6 +101,22 @@ import Testing
             log.state.revision.number, Int64(log.state.leases.grants), Int64(log.state.operations.issued), offset,
             sequence,
         ]
+    }
+
+    @Test("a founded cluster has higher numbers than those before it, and a restore keeps its data ID")
+    func foundedNumbersRise() throws {
+        var log = Log()
+        var last = try numbers(&log)
+        for second in Self.day...Self.day + 1 {
+            log = Log(state: .founded)
+            try begin(&log, atUnixSecond: second)
+            #expect(log.state.isUnwritten && log.state.history.dataID == second)
+            let next = try numbers(&log)
+            #expect(zip(last, next).allSatisfy { $0 < $1 && $1 < 1 << 53 }, "\(last), then \(next)")
+            last = next
+        }
+        let restored = try restore(log.state, atUnixSecond: Self.day + 2).state
+        #expect(!restored.isUnwritten && restored.history.dataID == Self.day + 1)
     }
 
     @Test("each restore has higher numbers than all before, whichever of their backups it begins with")

@@ -56,6 +56,29 @@ import Testing
         #expect(rejection(of: .migration(.claim(source: 1))) == .exists)
     }
 
+    @Test("a founded cluster can be claimed until a client writes, and an abort repeats no revision")
+    mutating func founded() throws {
+        state = .founded
+        try passThroughSnapshot()
+        apply(.timeOfDay(TimeOfDay(epoch: 1 << 60, random: 1)))
+        for second: UInt64 in 1...2 {
+            let before = state.revision
+            try passThroughSnapshot()
+            claim()
+            try passThroughSnapshot()
+            apply(.stamp, atSecond: second)
+            #expect(take(.abort) == nil && state.revision.number == before.number + 1_000_000)
+        }
+        let empty = state
+        apply(put)
+        apply(.deleteRange(DeleteRangeOperation(KeyRange(key: [9]))))
+        apply(.compact(Compaction(revision: state.revision)))
+        #expect(rejection(of: .migration(.claim(source: 1))) == .exists)
+        state = empty
+        migrate()
+        #expect(state.revision == Revision(9) && state.history.foundingRevision == nil)
+    }
+
     @Test("clients change nothing until the migration is aborted, and another source is rejected")
     mutating func closed() {
         claim()
@@ -199,6 +222,65 @@ import Testing
         var versions = VersionsByRevision(state.view)
         while !versions.prepare(budget: 10) {}
         #expect([versions.next(), versions.next(), versions.next()] == Array(old.prefix(3)))
+    }
+
+    /// A complete copy of the keys 1 and 2 at revision 5, and a part of a new one at revision 20.
+    private mutating func beginNewCopy(atLevel level: UInt32 = Feature.newCopyBesideOld.level) {
+        apply(.raiseFeatureLevel(level))
+        claim()
+        take(report())
+        take(.restart(compacted: Revision(5)))
+        take(.mirror([version(1, at: 2), version(2, at: 3)], completing: Revision(5)))
+        #expect(take(.restart(compacted: Revision(20))) == nil)
+        #expect(take(.fill([version(3, at: 10)])) == nil)
+        #expect(take(.mirror([version(4, at: 21)], completing: .zero)) == nil)
+    }
+
+    private mutating func keysAfterTakeover() -> [UInt8]? {
+        guard rejection(of: .migration(.takeOver(source: 1))) == nil else { return nil }
+        return (1...5).filter { state.view.get([$0]) != nil }
+    }
+
+    @Test("a new copy replaces the old one only when it is complete", arguments: [false, true], [false, true])
+    mutating func newCopy(isCompleted: Bool, fromSnapshot: Bool) throws {
+        beginNewCopy()
+        let memory = state.memory
+        #expect(memory.newCopy > 0 && memory.total >= memory.store.current + memory.newCopy)
+        if fromSnapshot { try passThroughSnapshot() }
+        #expect(take(.fill([version(2, at: 3)])) == nil)
+        if isCompleted { #expect(take(.mirror([], completing: Revision(21))) == nil && state.memory.newCopy == 0) }
+        #expect(keysAfterTakeover() == (isCompleted ? [2, 3, 4] : [1, 2]))
+    }
+
+    @Test("a new attempt continues the complete copy, and not the new one")
+    mutating func claimDropsNewCopy() {
+        beginNewCopy()
+        claim()
+        #expect(take(.fill([version(3, at: 10)])) == .stalePlan)
+        #expect(take(.mirror([version(5, at: 6)], completing: Revision(6))) == nil)
+        #expect(keysAfterTakeover() == [1, 2, 5])
+    }
+
+    @Test("no copy is replaced by an older one")
+    mutating func olderCopy() {
+        beginNewCopy()
+        #expect(take(.mirror([], completing: Revision(4))) == .stalePlan)
+        #expect(take(.restart(compacted: Revision(4))) == .stalePlan)
+    }
+
+    @Test("during a new copy the lag is that of the old one")
+    mutating func lagOfOldCopy() {
+        beginNewCopy()
+        apply(.migration(.step(attempt: attempt, number: steps + 1, report())), atSecond: 60)
+        guard case .copying(let copy) = state.migration else { return #expect(state.isMigrating) }
+        #expect(copy.mirror?.lagMilliseconds(at: state.time, unixNanoseconds: 0) ?? 0 >= 60_020)
+        #expect(copy.mirror?.silentMilliseconds(at: state.time) == 0)
+    }
+
+    @Test("in a log of feature level 6 a new copy drops the old one")
+    mutating func newCopyAtLevel6() {
+        beginNewCopy(atLevel: 6)
+        #expect(keysAfterTakeover() == nil)
     }
 
     @Test("versions that are invalid or out of order are no command")

@@ -11,6 +11,8 @@ public struct ClusterHistory: Hashable, Sendable {
     public internal(set) var epoch: UInt64?
     /// Whether the state was restored, and the next ``TimeOfDay`` chooses its revision.
     public internal(set) var awaitsRevision = false
+    /// The revision of the empty store, if the history began with ``CoordinationState/founded``. From feature level 7 on.
+    public internal(set) var foundingRevision: Revision?
 
     public internal(set) var ancestors = Ancestors()
     public internal(set) var timelines = Timelines()
@@ -25,9 +27,9 @@ public struct ClusterHistory: Hashable, Sendable {
     var isPristine: Bool { self == ClusterHistory() }
 }
 
-/// The section of a snapshot: flags (1 awaits its revision, 2 has an epoch, 4 has a data ID, 16 has timelines, 32 inherits locks, 64 has ancestors,
-/// 128 has a longest hold)
-/// · ID · epoch · data ID (8 bytes each) · timelines · revision of the inherited locks (varint) · ancestors · longest hold (varint).
+/// The section of a snapshot: flags (1 awaits its revision, 2 has an epoch, 4 has a data ID, 8 was founded, 16 has timelines, 32 inherits locks,
+/// 64 has ancestors, 128 has a longest hold)
+/// · ID · epoch · data ID (8 bytes each) · founding revision (varint) · timelines · revision of the inherited locks (varint) · ancestors · longest hold (varint).
 extension ClusterHistory {
     func encode() -> [UInt8] {
         var bytes: [UInt8] = [(awaitsRevision ? 1 : 0) | (epoch == nil ? 0 : 2)]
@@ -35,6 +37,10 @@ extension ClusterHistory {
         bytes.appendBigEndian(id)
         if let epoch { bytes.appendBigEndian(epoch) }
         if dataID != 0 { bytes.appendBigEndian(dataID) }
+        if let foundingRevision {
+            bytes[0] |= 8
+            bytes.appendVarint(UInt64(bitPattern: foundingRevision.number))
+        }
         if timelines.current != 0 {
             bytes[0] |= 16
             timelines.encode(to: &bytes)
@@ -55,10 +61,11 @@ extension ClusterHistory {
     }
 
     init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
-        let flags = try reader.flags(255 - 8)
+        let flags = try reader.byte()
         (awaitsRevision, id) = (flags & 1 != 0, try reader.bigEndian(UInt64.self))
         if flags & 2 != 0 { epoch = try reader.bigEndian(UInt64.self) }
         if flags & 4 != 0 { dataID = try reader.bigEndian(UInt64.self) }
+        if flags & 8 != 0 { foundingRevision = try reader.revision(atLeast: .initial) }
         if flags & 16 != 0 { timelines = try Timelines(&reader) }
         if flags & 32 != 0 { inheritsLocksThrough = try reader.revision(atLeast: .initial) }
         if flags & 64 != 0 { ancestors = try Ancestors(&reader) }

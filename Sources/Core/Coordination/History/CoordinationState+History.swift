@@ -60,6 +60,7 @@ extension CoordinationState {
         guard first > revision.number else { return }
         let floor = TopicEnd.floor(from: Revision(first), after: view, mayBeFromEtcd: allows(.offsetsAfterEtcd))
         replaceStore(with: VersionedStore(goingOnFrom: view, at: Revision(first), deleting: [], putting: [floor]).view)
+        if history.foundingRevision != nil { history.foundingRevision = revision }
         func raised(_ counter: UInt64) -> UInt64 {
             counter < first ? UInt64(first) : min(counter, Self.grantsMax) + UInt64(Self.restoreRaiseMin)
         }

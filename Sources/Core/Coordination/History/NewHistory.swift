@@ -41,7 +41,7 @@ extension CoordinationState {
             }
             keys = store(goingOnFrom: keys, at: revision, ending: leased, adding: recovery, time: time).view
         }
-        history.awaitsRevision = new.raisedTo != nil
+        (history.awaitsRevision, history.foundingRevision) = (new.raisedTo != nil, nil)
         leases = new.leases ?? LeaseTable(grants: leases.grants)
         if leases.count > 0 { leases.attach(keys.leasedKeys()) }
         if let rules = new.rules { adopt(rules) }

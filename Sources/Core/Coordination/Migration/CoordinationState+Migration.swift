@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import MVCC
 
 /// Applies the commands of a migration.
@@ -30,7 +34,7 @@ extension CoordinationState {
     private mutating func claim(_ source: UInt64, at place: Place) throws(RegistryError) {
         switch migration {
         case nil:
-            guard revision == .initial, leases.count == 0 else {
+            guard isUnwritten else {
                 throw RegistryError(.exists, "this cluster has been written to; a migration needs a new one")
             }
             // An empty store may have been compacted, and a snapshot does not record that while it holds the copy.
@@ -38,7 +42,7 @@ extension CoordinationState {
             history.dataID = 0
             migration = .copying(MigrationCopy(source: source, attempt: place.index))
         case .copying(var copy) where copy.source == source:
-            (copy.attempt, copy.steps, copy.tables) = (place.index, 0, [])
+            copy.begin(attempt: place.index)
             migration = .copying(copy)
         case .finished(source, _): break
         case .copying(let copy): throw Self.otherSource(copy.source)
@@ -57,20 +61,29 @@ extension CoordinationState {
             throw RegistryError(.staleToken, "the migration has ended, or another `holdfast migrate` has taken it over")
         }
         guard number > copy.steps else { return }
-        guard number - 1 == copy.steps, copy.allows(step) else { throw Self.contradiction }
+        var keepsCopy = copy.mirror != nil && copy.isComplete && allows(.newCopyBesideOld)
+        #if Mutations
+            if keepsCopy, case .restart = step, hasMutation(.newCopyDeletesOldOne) { keepsCopy = false }
+        #endif
+        guard number - 1 == copy.steps, copy.allows(step, keepsCopy: keepsCopy) else { throw Self.contradiction }
         // Leaves `copy` as the only reference, so that its trees are changed in place.
         migration = nil
         switch step {
+        case .restart(let compacted) where keepsCopy: copy.newKeys = KeyspaceImport(compacted: compacted)
         case .restart(let compacted): (copy.keys, copy.complete) = (KeyspaceImport(compacted: compacted), .zero)
         case .add(let versions, let complete):
             for version in versions { _ = copy.keys.add(version) }
             copy.complete = complete
         case .mirror(let versions, let complete):
-            for version in versions { _ = copy.keys.addToItsKeyspace(version) }
+            copy.receive { for version in versions { _ = $0.addToItsKeyspace(version) } }
+            guard complete > .zero else { break }
+            if let keys = copy.newKeys.take() { copy.keys = keys }
             copy.complete = complete
         case .fill(let versions):
-            for version in versions { copy.keys.fill(version) }
-            copy.keys.compact(to: Revision(copy.keys.last.revision))
+            copy.receive { keys in
+                for version in versions { keys.fill(version) }
+                keys.compact(to: Revision(keys.last.revision))
+            }
         case .rules:
             guard let rules = AccessRules(decoding: copy.tables) else {
                 migration = .copying(copy)
@@ -78,12 +91,13 @@ extension CoordinationState {
             }
             (copy.rules, copy.tables) = (rules, [])
         case .report(let report):
-            copy.mirror = MirrorState(report, at: time(at: place))
+            let now = time(at: place)
+            copy.mirror = copy.newKeys == nil ? MirrorState(report, at: now) : copy.mirror?.aged(by: report, at: now)
             // A takeover keeps no history.
             if copy.complete > .zero { copy.keys.compact(to: copy.complete) }
         case .compact(let revision): copy.keys.compact(to: revision)
         case .tables(let piece): copy.tables += piece
-        case .abort: return
+        case .abort: return returnToFounding(at: place)
         case .finish(let revision, let grace):
             guard open(copy, at: revision, leasesFrom: Lease.deadline(grace, from: time(at: place))) else {
                 migration = .copying(copy)
@@ -116,17 +130,28 @@ extension CoordinationState {
         guard case .copying(var copy) = migration else { return true }
         migration = nil
         defer { migration = .copying(copy) }
-        return copy.keys.sweep(budget: budget)
+        guard copy.keys.sweep(budget: budget) else { return false }
+        return copy.newKeys?.sweep(budget: budget) ?? true
     }
 }
 
 extension MigrationCopy {
-    fileprivate func allows(_ step: MigrationStep) -> Bool {
+    /// Changes the keys that receive the steps: those of the new copy, if there is one.
+    fileprivate mutating func receive(_ change: (inout KeyspaceImport) -> Void) {
+        guard var new = newKeys.take() else { return change(&keys) }
+        change(&new)
+        newKeys = new
+    }
+
+    /// - Parameter keepsCopy: whether only a newer copy may replace this one.
+    fileprivate func allows(_ step: MigrationStep, keepsCopy: Bool) -> Bool {
         switch step {
-        case .restart, .abort: true
+        case .restart(let compacted): !keepsCopy || compacted >= complete
+        case .abort: true
         case .add(let versions, let next): mirror == nil && follows(versions, completing: next)
+        case .mirror(_, let next) where newKeys != nil: next == .zero || next >= complete
         case .mirror(let versions, let next): mirror != nil && follows(versions, completing: next)
-        case .fill: mirror != nil && complete == .zero
+        case .fill: mirror != nil && (complete == .zero || newKeys != nil)
         case .rules: mirror != nil
         case .report(let report): mirror.map { $0.report.prefix == report.prefix } ?? (complete == .zero)
         case .compact(let revision): revision <= complete

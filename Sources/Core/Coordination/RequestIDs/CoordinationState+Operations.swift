@@ -131,7 +131,8 @@ extension CoordinationState {
     /// A mirror has the first site's writes, but not their request IDs, which last for up to a day. So have its backups.
     /// The revision began as the microseconds since 1970 at the takeover or the restore, and rises much more slowly than they do.
     private func isHistoryNew(at time: UInt64) -> Bool {
-        guard revision.number >= Self.timedRevisionsMin, allows(.outcomesAfterTakeover),
+        guard revision.number >= Self.timedRevisionsMin, history.foundingRevision == nil,
+            allows(.outcomesAfterTakeover),
             let now = history.unixNanoseconds(at: time)
         else { return false }
         return Int64(now / 1_000) - revision.number < 86_400 * 1_000_000

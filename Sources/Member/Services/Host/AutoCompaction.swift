@@ -31,7 +31,8 @@ struct AutoCompaction {
                 target = oldest.revision
                 samples.removeFirst()
             }
-            return target.flatMap { $0 > view.compacted && $0.number > 1 ? $0 : nil }
+            // A sample from before a migration can be above the revision.
+            return target.flatMap { $0 > view.compacted && $0 <= view.revision && $0.number > 1 ? $0 : nil }
         }
     }
 }

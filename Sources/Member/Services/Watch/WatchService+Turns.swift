@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Coordination
 internal import Determinism
 internal import EtcdAPI
@@ -12,6 +16,8 @@ internal import Replica
 extension WatchService {
     func endTurn() {
         let view = member.node.state.view
+        if view.revision < lastRevision { startAgain(on: view) }
+        lastRevision = view.revision
         writer.beginTurn(member.header())
         if watchers.watcherCount > 0 { watchers.revisionBytesMax = member.memory.roomForRevision }
         let turn = watchers.advance(on: view, to: writer)
@@ -25,6 +31,15 @@ extension WatchService {
         writer.isInTheMiddle = turn.wantsAnother
         if writer.isInTheMiddle { member.loop.requestTurn() }
         writer.endTurn()
+    }
+
+    /// The revision falls only when a migration replaces an empty store that began at the time of day.
+    private func startAgain(on view: StoreView) {
+        #if Mutations
+            if hasMutation(.watchersKeepFoundingRevision) { return }
+        #endif
+        endAll(.closedForMigration)
+        watchers = WatchStreams(after: view, limits: watchers.limits)
     }
 
     /// At most once a second, because it visits all watchers.

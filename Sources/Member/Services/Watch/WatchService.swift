@@ -17,6 +17,8 @@ final class WatchService: Service {
     let writer: WatchResponseWriter
     /// The compaction after which watchers have last got their progress, and when.
     var reportedCompaction: (revision: Revision, at: Instant)
+    /// The revision of the store at the end of the last turn.
+    var lastRevision: Revision
 
     init(_ member: ServiceHost) {
         var limits = WatchLimits()
@@ -25,6 +27,7 @@ final class WatchService: Service {
         )
         (self.member, watchers) = (member, WatchStreams(after: member.node.state.view, limits: limits))
         reportedCompaction = (member.node.state.view.compacted, Instant(nanoseconds: 0))
+        lastRevision = member.node.state.revision
         writer = WatchResponseWriter(
             member, fragmentBytesMax: member.slice(member.settings.requestBytesMax),
             messageBytesMax: member.responseBytesMax)
