@@ -95,7 +95,7 @@ PARTS = [
     *(Part(f"promises-{area}", tests(f"promises/{area}.py"), GATE, after=RELEASE, needs=needs)
       for area, needs in {"locks": ["etcdctl"], "registries": ["curl"], "members": ["etcdctl"],
                           "copies": [*ETCD, "strace"], "users": ["openssl"], "topics": ["curl"], "moves": ETCD,
-                          "backups": [], "clients": [], "positions": [], "relays": [], "turns": []}.items()),
+                          "backups": [], "clients": [], "positions": [], "relays": []}.items()),
     Part("command-line", tests("promises/command_line.py"), GATE, after=RELEASE, needs=["etcd-3.5"]),
     Part("make-mirror", tests("promises/make_mirror.py"), GATE, after=RELEASE, needs=ETCD),
     Part("streams", tests("applications/streams/suite.py"), after=RELEASE, needs=GO),
@@ -103,6 +103,8 @@ PARTS = [
     Part("neighbours", tests("applications/neighbours.py"), after=RELEASE, needs=["neighbours", "etcdctl", "curl"]),
 
     Part("python-core", tests("python/simulated.py"), GATE),
+    Part("python-cursors", tests("python/cursors.py"), GATE),
+    Part("python-restores", tests("python/restores.py"), GATE, after=RELEASE, needs=["etcd-3.5"]),
     Part("python-tokens", tests("python/tokens.py"), GATE, after=RELEASE, needs=["etcd-3.5"]),
     Part("python-client", tests("python/client.py"), GATE, after=RELEASE, needs=["openssl"]),
     Part("python-deployed", tests("python/deployed.py"), GATE, after=RELEASE, needs=["python"],
@@ -135,6 +137,7 @@ PARTS = [
     Part("encrypted-backups", tests("operations/encrypted_backups.py"), GATE, after=RELEASE, needs=["age"],
          full_size_needs=["rclone", "minio"], short=["age_reads", "change_of_keys", "misses"]),
     Part("certificates", tests("operations/certificates.py"), GATE, after=RELEASE, needs=["age", "openssl", "ip"]),
+    Part("founding", tests("operations/founding.py"), GATE, after=RELEASE, needs=["etcd-3.5"]),
     Part("backup", tests("operations/backup.py"), GATE, after=RELEASE, needs=["etcdctl"]),
     Part("runbooks", tests("operations/runbooks.py"), GATE, after=RELEASE, needs=[*ETCD, "strace"],
          short=["restore_w", "killed_restore", "import_beside", "swapped", "etcd_does", "import_from", "moment",

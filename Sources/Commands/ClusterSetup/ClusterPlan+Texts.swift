@@ -2,6 +2,15 @@ internal import LinuxSystem
 internal import ServerConfiguration
 
 extension ClusterPlan {
+    /// That of the package.
+    static let dataDirectory = "/var/lib/holdfast"
+
+    /// Where a member's ``ServerConfiguration/FoundingFile`` is below the directory of `setup`.
+    /// It is not in the member's folder, which is copied again after each renewal, and to a new disk.
+    func foundingFile(of member: PlannedMember) -> (folder: String, name: String) {
+        isInPlace ? ("members/\(member.name)/data", FoundingFile.name) : (FoundingFile.name, member.name)
+    }
+
     /// - Parameter folder: the absolute path of the member's folder.
     func configuration(of member: PlannedMember, in folder: String) -> String {
         func quoted(_ text: String) -> String { "'\(text.replacing("'", with: "''"))'" }
@@ -16,17 +25,18 @@ extension ClusterPlan {
             # `holdfast setup` has written this file, and keeps your changes.
 
             name: \(quoted(member.name))
-            data-dir: \(isInPlace ? file("data") : "/var/lib/holdfast")
+            data-dir: \(isInPlace ? file("data") : Self.dataDirectory)
 
             listen-client-urls: \(listening(member.client))
             listen-peer-urls: \(listening(member.peer))
             advertise-client-urls: \(member.client)
 
-            # These count only at the first start.
+            # These count only while data-dir has no data. The member then joins the running cluster, unless it finds
+            # the file \(FoundingFile.name) there. So a member that has lost its disk does not found a second cluster.
             initial-advertise-peer-urls: \(member.peer)
             initial-cluster: \(initialCluster(of: member))
             initial-cluster-token: \(quoted(token))
-            initial-cluster-state: \(member.joins ? "existing" : "new")
+            initial-cluster-state: existing
 
             # A backup every hour, and the log between them. \(encryption == nil ? "They are not encrypted." : "Only the recipient's private key restores them.")
             backup-directory: \(isInPlace ? file("backups") : "/var/backups/holdfast")

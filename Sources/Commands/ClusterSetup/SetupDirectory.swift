@@ -34,12 +34,13 @@ package struct SetupDirectory {
     /// Creates or updates the directory, and returns what the operator does next.
     ///
     /// - Parameter recovers: accepts folders that are newer than `authority`. `members` is then the whole list.
+    /// - Parameter rebuilds: lets the present members found a new, empty cluster.
     package static func run(
         _ path: String, members: [PlannedMember], removing: [String], days: Int64?, isInPlace: Bool,
-        hasPlainBackups: Bool, recovers: Bool
+        hasPlainBackups: Bool, recovers: Bool, rebuilds: Bool
     ) throws -> String {
         let isNew = try Set(SetupFile.names(in: path)).isDisjoint(with: ["authority", "members", "operator", "users"])
-        if isNew, !recovers {
+        if isNew, !recovers, !rebuilds {
             try create(
                 path, members: members, removing: removing, isInPlace: isInPlace,
                 key: hasPlainBackups ? nil : newBackupKey())
@@ -62,12 +63,15 @@ package struct SetupDirectory {
             if !isNew { try directory.inventory.check(members: listed, optional: removing) }
         }
         if !isNew { try directory.followConfigurations(adding: added) }
+        let founding = isNew ? FoundingFile(token: directory.plan.token) : rebuilds ? try directory.rebuilding() : nil
         let notes = try directory.renew(removing: removing, days: days, recovers: recovers)
+        if let founding { try directory.write(founding) }
         _ = consume lock
         return SetupReport(
             path: path, plan: directory.plan,
             end: try directory.end(of: "members/\(directory.plan.members[0].name)/server"),
-            hasDroppedCA: directory.clients.hasDroppedCA || directory.peers.hasDroppedCA, notes: notes
+            hasDroppedCA: directory.clients.hasDroppedCA || directory.peers.hasDroppedCA, isRebuilt: rebuilds,
+            notes: notes
         ).text(isNew: isNew, added: added, removed: removing, changes: added.isEmpty ? [] : changes)
     }
 
@@ -125,6 +129,27 @@ package struct SetupDirectory {
         (try? CertificateFields.all(in: CredentialText(file, .certificates)))?.first?.keyHash == clients.keyHash
     }
 
+    private static func newToken() -> String { "holdfast-" + String(SystemRandom.seed() >> 16, radix: 16) }
+
+    /// The file for a cluster of all present members. Their own lists are of the times at which they were added.
+    private func rebuilding() throws -> FoundingFile {
+        let list = try plan.members.flatMap { member in
+            let data = SetupFile("\(path)/members/\(member.name)/data", "member")
+            guard try !data.exists else {
+                throw SetupError(unchanged: "\(data.path) exists. Stop the member, and move that folder away.")
+            }
+            let urls = try inventory.urls("initial-advertise-peer-urls", of: member)
+            return (urls.isEmpty ? [member.peer] : urls).map { "\(member.name)=\($0)" }
+        }
+        return FoundingFile(token: Self.newToken(), members: list.joined(separator: ","))
+    }
+
+    private func write(_ founding: FoundingFile) throws {
+        for (folder, name) in plan.members.map(plan.foundingFile) {
+            try SetupFile("\(path)/\(folder)", name).write(founding.text)
+        }
+    }
+
     private static func newBackupKey() throws -> AgeIdentity {
         // If OpenSSL is missing or has no keys for TLS either, the flag would not help.
         _ = try CertificateRequest.newKey()
@@ -140,7 +165,7 @@ package struct SetupDirectory {
     private static func create(
         _ path: String, members: [PlannedMember], removing: [String], isInPlace: Bool, key: AgeIdentity?
     ) throws {
-        let token = "holdfast-" + String(SystemRandom.seed() >> 16, radix: 16)
+        let token = newToken()
         var plan = ClusterPlan(token: token, recipient: key.map { "\($0.recipient)" }, isInPlace: isInPlace)
         _ = try plan.change(adding: members, removing: removing)
         let temporary = "\(path)/.\(token)"

@@ -8,6 +8,7 @@ struct SetupReport {
     let plan: ClusterPlan
     let end: Int64
     let hasDroppedCA: Bool
+    let isRebuilt: Bool
     let notes: [String]
 
     func text(isNew: Bool, added: [PlannedMember], removed: [String], changes: [String]) -> String {
@@ -15,8 +16,9 @@ struct SetupReport {
             "\(isNew ? "Wrote" : "Renewed") the certificates in \(path). They expire on \(SetupTime.day(end))."
         ]
         lines += notes
-        if isNew {
-            lines += ["", "Start the members:"] + plan.members.flatMap(start)
+        if isNew || isRebuilt {
+            lines += ["", isNew ? "Start the members:" : "Stop all members, move their data away, and start them:"]
+            lines += plan.members.flatMap { start($0, founds: true) }
             lines += ["", "Then turn on authentication:", "  . \(word("operator/env"))"]
             lines += ["  holdfast auth enable --add-root"]
         } else if hasDroppedCA {
@@ -43,23 +45,28 @@ struct SetupReport {
             lines += ["", "Wait until these members run, and the cluster has no others: \(earlier)."]
             lines += ["Then add \(member.name), and start it with an empty data directory:"]
             lines += ["  holdfast member add \(member.name) --peer-urls \(ShellWord.quoted("\(member.peer)"))"]
-            lines += start(member)
+            lines += start(member, founds: false)
         }
         let backupKey = plan.recipient == nil ? "" : ", and backup.key for the backups"
         lines += ["", "Make a safe copy of \(path). It has the CAs\(backupKey)."]
         return lines.map { $0.printable + "\n" }.joined()
     }
 
-    private func start(_ member: PlannedMember) -> [String] {
+    private func start(_ member: PlannedMember, founds: Bool) -> [String] {
         guard !plan.isInPlace else {
             return ["  holdfast serve --config-file \(word("members/\(member.name)/holdfast.yaml")) &"]
         }
         let host = member.client.address
-        let target = ShellWord.quoted("root@\(host.contains(":") ? "[\(host)]" : host):/etc/holdfast/")
-        return [
-            "  rsync -a --chown=holdfast:holdfast \(word("members/\(member.name)/")) \(target)",
-            "  ssh root@\(host) systemctl enable --now --no-block holdfast",
-        ]
+        func copy(_ name: String, to place: String, _ flags: String = "") -> String {
+            let target = ShellWord.quoted("root@\(host.contains(":") ? "[\(host)]" : host):\(place)")
+            return "  rsync -a --chown=holdfast:holdfast \(flags)\(word(name)) \(target)"
+        }
+        var lines = [copy("members/\(member.name)/", to: "/etc/holdfast/")]
+        if founds {
+            let (file, place) = (plan.foundingFile(of: member), "\(ClusterPlan.dataDirectory)/\(FoundingFile.name)")
+            lines.append(copy("\(file.folder)/\(file.name)", to: place, "--remove-source-files "))
+        }
+        return lines + ["  ssh root@\(host) systemctl enable --now --no-block holdfast"]
     }
 
     private func word(_ name: String) -> String { ShellWord.quoted("\(path)/\(name)") }

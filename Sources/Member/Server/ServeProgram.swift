@@ -31,6 +31,7 @@ public enum ServeProgram {
                 var (settings, notes) = try request.settings(file)
                 settings.serviceManager = ServiceManager(environment, pid: ThisProcess.id)
                 if let rejectionReason = FormerDirectory.rejectionReason(for: settings.dataDirectory, of: request, file)
+                    ?? Founding.rejectionReason(for: settings, as: dialect)
                 {
                     Terminal.write("holdfast: \(rejectionReason)\n", to: .error)
                     return 1
@@ -48,7 +49,7 @@ public enum ServeProgram {
     }
 
     @_optimize(none)
-    private static func configurationFile(of request: SettingsRequest) throws(SettingsError) -> ConfigurationFile? {
+    package static func configurationFile(of request: SettingsRequest) throws(SettingsError) -> ConfigurationFile? {
         guard let file = request.configurationFile else { return nil }
         let bytes: [UInt8]?
         do throws(SystemError) {

@@ -141,6 +141,14 @@ public struct ServerSettings: Hashable, Sendable {
     /// The peer endpoints of this member, as the cluster has them.
     public var advertisePeerURLs: [Endpoint] { initialCluster.member(named: name)?.peerURLs ?? [] }
 
+    /// Whether the operator has chosen a peer URL for this member, at which other members can reach it.
+    public var hasChosenPeerURL: Bool {
+        advertisePeerURLs != ServerSettings().advertisePeerURLs && !advertisePeerURLs.allSatisfy(\.isUnreachable)
+    }
+
+    /// Whether other machines can reach one of the ports for clients.
+    public var servesOtherMachines: Bool { !(listenClientURLs + listenHTTPURLs).allSatisfy(\.isLoopback) }
+
     /// This member's ID in a new cluster; nil if ``initialCluster`` does not contain its name. In parsed settings it always does.
     public var memberID: MemberID? { initialCluster.member(named: name).map { initialCluster.id(of: $0) } }
 }

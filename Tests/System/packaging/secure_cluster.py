@@ -81,7 +81,7 @@ def fetch_backups() -> list[Path]:
 
 
 def follow_page() -> None:
-    steps = [block(text) for text in ["m1=", "apt install", "auth enable", "cert issue"]]
+    steps = [block(text) for text in ["m1=", "apt install", "new-cluster", "auth enable", "cert issue"]]
     for step in steps:
         shell(step, "operator" if "cert issue" in step else None)
     commands = re.findall(r"^ *(?:ssh \S+ )?(?!rsync|for |done|\. )(\w+ \w+)", "".join(steps), re.MULTILINE)
@@ -89,6 +89,8 @@ def follow_page() -> None:
     shell("holdfast lock shop/nightly -- holdfast put shop/key 'a secret value'", "users/shop")
     expect("the user has no other keys", "permission denied" in shell("! holdfast get other 2>&1", "users/shop"))
     wait_until("`check` finds no problem", is_healthy)
+    expect("no file is left with which a member would found a cluster",
+           [*Path("prod/new-cluster").iterdir(), *Path("machines").glob("*/root/var/lib/holdfast/new-cluster")], [])
 
     # No revision before the first backup can be restored.
     wait_until("the first scheduled backup", fetch_backups)
@@ -113,6 +115,7 @@ def follow_page() -> None:
 
     shell(block("m4="))
     shell(block("apt install").replace("1 2 3", "4"))
+    shell("ssh root@10.9.0.4 systemctl enable --now --no-block holdfast")
     expect("a further member serves",
            shell("holdfast get shop/key --endpoints https://10.9.0.4:2379").split()[1], "later")
     wait_until("`check` finds no problem with four members", is_healthy)

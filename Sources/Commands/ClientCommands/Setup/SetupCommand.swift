@@ -13,6 +13,8 @@ struct SetupCommand: LocalCommand {
         "plain-backups", "for a new cluster: do not encrypt its backups; needed where OpenSSL is in FIPS mode")
     private static let recover = Flag(
         "recover", "update DIRECTORY/authority if it is an old copy, or a member has moved; --members lists all")
+    private static let rebuild = Flag(
+        "rebuild", "let the members found a new, empty cluster, after all have lost their data; the CAs stay")
     static let days = Flag<Int64>(
         "days", .number(in: 1...7_300), "how long certificates are valid (default: as before, at first 730)")
 
@@ -21,12 +23,13 @@ struct SetupCommand: LocalCommand {
         details: """
             Writes a folder for each member, to be copied to its /etc/holdfast, and one for the operator. Peers and clients
             get separate CAs, and backups are encrypted. It connects to nothing, and prints the next steps.
+            The members found their cluster once, with a file that they then delete. Without data they can only join.
 
             Running it again renews all certificates, with new keys, and adds the members that are new. It never replaces a CA,
             the backup key or a configuration file. To correct a cluster that has never started, use a new DIRECTORY.
             --days is for members and for new users. Other users keep their days, which `cert issue --days` changes.
             """,
-        flags: [members, remove, days, inPlace, plainBackups, recover],
+        flags: [members, remove, days, inPlace, plainBackups, recover, rebuild],
         examples: [
             .init("setup prod --members m1=10.0.0.1,m2=10.0.0.2,m3=10.0.0.3", "a new cluster"),
             .init("setup prod --members m4=10.0.0.4", "a further member"),
@@ -41,12 +44,13 @@ struct SetupCommand: LocalCommand {
     private let isInPlace: Bool
     private let hasPlainBackups: Bool
     private let recovers: Bool
+    private let rebuilds: Bool
 
     private init(_ given: GivenArguments) throws(UsageError) {
         path = try SnapshotPath.read(given)
         (removed, validDays) = (try given.value(of: Self.remove) ?? [], try given.value(of: Self.days))
         (isInPlace, recovers) = (try given.has(Self.inPlace), try given.has(Self.recover))
-        hasPlainBackups = try given.has(Self.plainBackups)
+        (hasPlainBackups, rebuilds) = (try given.has(Self.plainBackups), try given.has(Self.rebuild))
         let list = try given.value(of: Self.members) ?? ""
         do throws(SetupError) { added = try PlannedMember.list(list) } catch {
             throw given.problem("--members: \(error)")
@@ -54,11 +58,14 @@ struct SetupCommand: LocalCommand {
         guard !recovers || (removed.isEmpty && !added.isEmpty) else {
             throw given.problem("--recover needs --members with all present members, and no --remove")
         }
+        guard !rebuilds || (removed.isEmpty && added.isEmpty) else {
+            throw given.problem("--rebuild is for the present members; use --members and --remove in a run before it")
+        }
     }
 
     func run() throws -> String {
         try SetupDirectory.run(
             path, members: added, removing: removed, days: validDays, isInPlace: isInPlace,
-            hasPlainBackups: hasPlainBackups, recovers: recovers)
+            hasPlainBackups: hasPlainBackups, recovers: recovers, rebuilds: rebuilds)
     }
 }

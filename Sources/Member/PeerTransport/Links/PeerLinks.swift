@@ -20,6 +20,8 @@ public final class PeerLinks {
     /// Called for each ``ClusterInfoRequest``. Returns the information about the cluster for a member that may join,
     /// at most ``TransportLimits/clusterInfoBytesMax`` bytes; nil if there is none yet.
     public var account: () -> [UInt8]? = { nil }
+    /// For a member that has no cluster yet: gets the sender of each well-formed handshake, of any cluster. All are rejected as not ready.
+    public var observeCaller: ((PeerIdentity) -> Void)?
 
     let loop: EventLoop
     let log: (String) -> Void
@@ -199,6 +201,10 @@ extension PeerLinks {
 
     /// Why the sender of a well-formed hello is rejected; nil if it is accepted.
     func rejectionReason(for hello: Hello) -> HandshakeError? {
+        if let observeCaller {
+            observeCaller(hello.sender)
+            return .notReady
+        }
         guard hello.sender.cluster == identity.cluster else { return .wrongCluster }
         guard hello.to == identity.member, hello.sender.member != identity.member else { return .wrongAddressee }
         let sender = hello.sender

@@ -91,7 +91,8 @@ enum AtomicDirectorySwap {
 
     /// Other files, such as a key for tokens, stay where they are.
     private static func belongsToMember(_ item: DirectoryItem) -> Bool {
-        let others = MemberIdentity.fileNames + [StaleDirectoryMarker.name, FormerPeerURLs.fileName]
+        let others =
+            MemberIdentity.fileNames + [StaleDirectoryMarker.name, FormerPeersMarker.name, FormerPeerURLs.fileName]
         return item.kind == .file && (FileName(item.name).belongsToLog || others.contains(item.name))
             || MemberFolder.hasEtcdFiles([item])
     }

@@ -49,8 +49,7 @@ final class JoinProbe {
         let urls = settings.initialCluster.members.filter { !$0.name.utf8.elementsEqual(settings.name.utf8) }
             .flatMap(\.peerURLs)
         guard !urls.isEmpty else {
-            return end(
-                .rejected("--initial-cluster lists only this member; list the members of the existing cluster too"))
+            return giveUp("--initial-cluster lists only this member; list the members of the existing cluster too")
         }
         words = Array(repeating: "", count: urls.count)
         withoutResponse = urls.count
@@ -95,9 +94,17 @@ final class JoinProbe {
         withoutResponse -= 1
         guard withoutResponse == 0 else { return }
         guard loop.now < giveUpAt else {
-            return end(.rejected("no member of --initial-cluster accepts this one: " + words.joined(separator: "; ")))
+            return giveUp("no member of --initial-cluster accepts this one: " + words.joined(separator: "; "))
         }
         pause = loop.schedule(after: Self.pauseBetweenRounds) { [weak self] in self?.begin() }
+    }
+
+    /// There may be no cluster at all.
+    private func giveUp(_ reason: String) {
+        end(
+            .rejected(
+                "\(reason). \(settings.dataDirectory) has no data, and no file \(FoundingFile.name) from `holdfast setup`, with which the member would found a cluster"
+            ))
     }
 
     private func end(_ outcome: Outcome) {

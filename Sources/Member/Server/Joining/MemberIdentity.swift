@@ -24,6 +24,8 @@ struct MemberIdentity: Hashable {
         case restored = 4
         /// Its data and the list of members are from a data directory of etcd.
         case imported = 5
+        /// It is an initial member by a ``ServerConfiguration/FoundingFile``, which may have another token and list than the flags.
+        case founded = 6
     }
 
     var clusterID: UInt64
@@ -33,10 +35,10 @@ struct MemberIdentity: Hashable {
     var configuration: Configuration
 
     /// An initial member of a new cluster; nil if the list does not contain it.
-    init?(bootstrapping cluster: InitialCluster, as name: String) {
+    init?(bootstrapping cluster: InitialCluster, as name: String, way: Way = .bootstrapping) {
         guard let member = cluster.member(named: name) else { return nil }
         self.init(
-            clusterID: cluster.clusterID, member: cluster.id(of: member), way: .bootstrapping,
+            clusterID: cluster.clusterID, member: cluster.id(of: member), way: way,
             configuration: cluster.configuration)
     }
 
@@ -61,7 +63,7 @@ struct MemberIdentity: Hashable {
 
     var start: ClusterStart {
         switch way {
-        case .bootstrapping, .forced, .restored, .imported: .newCluster(configuration)
+        case .bootstrapping, .forced, .restored, .imported, .founded: .newCluster(configuration)
         case .joining: .existingCluster
         }
     }
@@ -83,6 +85,8 @@ struct MemberIdentity: Hashable {
                 + (settings.clusterState == .new ? ["--initial-cluster-state"] : [])
         // No flag describes a cluster that was started after another was lost.
         case .forced: return []
+        // The flags are for a later start without data, which can only join.
+        case .founded: return []
         }
     }
 

@@ -2,6 +2,7 @@ internal import Coordination
 internal import Determinism
 internal import LinuxSystem
 internal import Observability
+internal import PeerTransport
 internal import Raft
 internal import Reactor
 internal import Replica
@@ -11,22 +12,51 @@ internal import Storage
 
 /// Determines this member's identity: from its directory, from its flags, or from the existing members.
 extension MemberStartup {
-    /// The identity, before anything of the log is read; nil if the other members must be asked.
+    /// What a member does before it reads its log.
+    enum Beginning {
+        /// Nothing: its directory has its identity.
+        case known(MemberIdentity)
+        /// It asks the other members for its identity.
+        case joining
+        /// It listens for former peers, and founds a cluster with this identity if none calls.
+        case foundingAlone(MemberIdentity)
+    }
+
+    /// Call this before anything of the log is read.
     ///
     /// The directory has precedence over the flags, which may be those of the first start or of any other time.
     @_optimize(none)
-    static func origin(
-        in directory: borrowing Directory, _ settings: ServerSettings, _ log: Logger
-    ) throws(StartError) -> MemberIdentity? {
+    static func beginning(
+        in directory: borrowing Directory, _ settings: ServerSettings, _ limits: MemberLimits, _ log: Logger
+    ) throws(StartError) -> Beginning {
         let items: [DirectoryItem]
         do throws(SystemError) {
             items = try directory.items()
         } catch {
             throw StartError("--data-dir: \(error)", code: 1)
         }
-        guard !DurableLog.isUnused(items.map { FileName($0.name) }) else {
-            return try firstOrigin(in: directory, settings, log)
+        let isUnused = DurableLog.isUnused(items.map { FileName($0.name) })
+        let founder = try Founding.identity(byFileOf: settings)
+        guard isUnused else {
+            try FormerPeersMarker.check(in: directory)
+            let origin = try storedOrigin(in: directory, settings, log)
+            if let founder { try Founding.finish(as: founder, beside: origin, settings) }
+            return .known(origin)
         }
+        let listed = try bootstrapping(settings)
+        try PeerURLComparison.check(settings, log)
+        guard let origin = founder ?? (settings.clusterState == .new ? listed : nil) else { return .joining }
+        try FormerPeersMarker.check(in: directory)
+        // Several initial members wait for each other, and one that has data stops the others.
+        if origin.configuration.members.count == 1, settings.hasChosenPeerURL { return .foundingAlone(origin) }
+        try Founding.found(as: origin, in: directory, settings, limits, log)
+        return .known(origin)
+    }
+
+    @_optimize(none)
+    private static func storedOrigin(
+        in directory: borrowing Directory, _ settings: ServerSettings, _ log: Logger
+    ) throws(StartError) -> MemberIdentity {
         let kept = try MemberIdentity.read(in: directory) {
             guard settings.clusterState == .new, settings.firstStartError == nil else { return false }
             log.warn(
@@ -54,17 +84,6 @@ extension MemberStartup {
         return try bootstrapping(settings)
     }
 
-    @_optimize(none)
-    private static func firstOrigin(
-        in directory: borrowing Directory, _ settings: ServerSettings, _ log: Logger
-    ) throws(StartError) -> MemberIdentity? {
-        let bootstrapping = try bootstrapping(settings)
-        try PeerURLComparison.check(settings, log)
-        guard settings.clusterState == .new else { return nil }
-        try keep(bootstrapping, in: directory)
-        return bootstrapping
-    }
-
     private static func bootstrapping(_ settings: ServerSettings) throws(StartError) -> MemberIdentity {
         if let rejectionReason = settings.firstStartError { throw StartError("\(rejectionReason)", code: 2) }
         guard let bootstrapping = MemberIdentity(bootstrapping: settings.initialCluster, as: settings.name) else {
@@ -75,7 +94,7 @@ extension MemberStartup {
 
     /// If the disk is full, the log waits for space. It may then be created without this file, and the next start uses the flags again.
     @_optimize(none)
-    private static func keep(
+    static func keep(
         _ origin: MemberIdentity, in directory: borrowing Directory
     ) throws(StartError) {
         do throws(SystemError) {
@@ -141,6 +160,39 @@ extension MemberStartup {
             ])
     }
 
+    /// Founds a cluster, unless a member of a running one dials this member's peer URL.
+    @_optimize(none)
+    func foundAlone(as origin: MemberIdentity) {
+        do throws(StartError) {
+            listener = try FormerPeerListener(as: origin, process) { [unowned self] caller in
+                listener = nil
+                if let caller { stop(calledBy: caller) } else { found(as: origin) }
+            }
+        } catch {
+            process.stop(.failed(code: error.code, error.message))
+        }
+    }
+
+    @_optimize(none)
+    private func stop(calledBy caller: PeerIdentity) {
+        log.error(
+            "a member of a running cluster has dialed this member's peer URL",
+            ["peer": .identifier(caller.member.rawValue), "cluster": .identifier(caller.cluster)])
+        FormerPeersMarker.leave(in: process.folder, log)
+        process.stop(.failed(code: 1, FormerPeersMarker.message(folder: process.folder)))
+    }
+
+    @_optimize(none)
+    private func found(as origin: MemberIdentity) {
+        do throws(StartError) {
+            let directory = try MemberProcess.openDirectory(process.folder)
+            try Founding.found(as: origin, in: directory, settings, process.limitChanges, log)
+        } catch {
+            return process.stop(.failed(code: error.code, error.message))
+        }
+        startRecovery(as: origin)
+    }
+
     /// Asks the other members for this member's identity, and continues when it is known.
     @_optimize(none)
     func join() {
@@ -163,14 +215,15 @@ extension MemberStartup {
     @_optimize(none)
     private func joined(_ origin: MemberIdentity) {
         do throws(SystemError) {
-            try origin.write(in: try Directory.open(process.folder))
+            let directory = try Directory.open(process.folder)
+            try FormerPeersMarker.remove(in: directory)
+            try origin.write(in: directory)
         } catch {
             return process.stop(.failed(code: 1, "--data-dir: \(error)"))
         }
         log.info(
             "joining the cluster",
             ["id": .identifier(origin.member.rawValue), "cluster": .identifier(origin.clusterID)])
-        self.origin = origin
         startRecovery(as: origin)
     }
 }

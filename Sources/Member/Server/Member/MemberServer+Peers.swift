@@ -41,12 +41,7 @@ extension MemberServer {
             self.host.node.rejectionReason(for: Sender(peer)).map { PeerTransport.HandshakeError($0) }
         }
         links.account = { [unowned self] in self.account() }
-        for endpoint in settings.listenPeerURLs {
-            let address = try endpoint.socketAddress("--listen-peer-urls")
-            _ = try PortBinding.listening(at: address, "--listen-peer-urls") { () throws(SystemError) in
-                try links.listen(on: address, tls: endpoint.isSecure ? process.certificates.peers : nil)
-            }
-        }
+        try process.listenForPeers(with: links)
         connectPeers(knownConfiguration)
     }
 

@@ -214,6 +214,9 @@ extension MemberServer {
             limitTimeToClose()
         case .failed(let failure):
             if case .directoryOutdated = failure { markOutdated(host.node.incarnation) }
+            if case .otherCluster = failure, host.node.raft.configuration.members == [id] {
+                FormerPeersMarker.leave(in: process.folder, log)
+            }
             process.stop(MemberExit(failure, member: id, directory: process.folder))
         case .closed: process.stop(exitWhenClosed)
         }

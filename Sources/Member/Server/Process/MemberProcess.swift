@@ -80,20 +80,20 @@ final class MemberProcess {
         try MemberFolder.finishReplacement(in: directory, self.log)
         try EtcdImport.prepare(directory, settings, self.log)
         try ForceNewCluster.prepare(directory, settings, changes, self.log)
-        let origin = try MemberStartup.origin(in: directory, settings, self.log)
+        let beginning = try MemberStartup.beginning(in: directory, settings, changes, self.log)
         MemberFolder.protect(folder, in: settings.dataDirectory)
         do throws(SystemError) {
             let disk = try DiskThreads(DiskExecutor(directory), on: loop) { [unowned self] completions in
                 if let server { server.host.enqueue(completions: completions) } else { startup?.enqueue(completions) }
             }
             self.disk = disk
-            startup = MemberStartup(of: self, origin: origin, disk: disk, freeBytes: freeBytes, setup: setup)
+            startup = MemberStartup(of: self, beginning: beginning, disk: disk, freeBytes: freeBytes, setup: setup)
         } catch {
             throw StartError("cannot start the disk threads: \(error)", code: 1)
         }
     }
 
-    private static func openDirectory(_ path: String) throws(StartError) -> Directory {
+    static func openDirectory(_ path: String) throws(StartError) -> Directory {
         do throws(SystemError) {
             return try Directory.create(path)
         } catch {
@@ -133,6 +133,7 @@ final class MemberProcess {
             stop(.failed(code: 1, "the event loop failed: \(error)"))
         }
         manager.reportStopping()
+        startup?.listener?.cancel()
         server?.stopClients()
         disk?.stop()
         server?.stopThreads()

@@ -9,11 +9,14 @@ internal import ServerConfiguration
 internal import Services
 internal import Storage
 
-/// A member until it has read its log: it finds its identity, recovers its replica, and hands both to a ``MemberServer``. No port is open yet.
+/// A member until it has read its log: it finds its identity, recovers its replica, and hands both to a ``MemberServer``. No port for clients is open yet.
 final class MemberStartup {
     unowned let process: MemberProcess
-    /// Nil until a joining member has learned its ID.
-    var origin: MemberIdentity?
+    private let beginning: Beginning
+    /// Nil until the member begins to read its log.
+    private var origin: MemberIdentity?
+    /// Set while a member listens for former peers.
+    var listener: FormerPeerListener?
     /// Set while a joining member asks the cluster for its identity.
     var search: JoinProbe?
     private(set) var setup: ServiceSetup
@@ -27,8 +30,9 @@ final class MemberStartup {
     /// A tick has passed, which the replica gets as soon as it exists.
     private var isTickDue = false
 
-    init(of process: MemberProcess, origin: MemberIdentity?, disk: DiskThreads, freeBytes: Int, setup: ServiceSetup) {
-        (self.process, self.origin, self.disk, self.freeBytes, self.setup) = (process, origin, disk, freeBytes, setup)
+    init(of process: MemberProcess, beginning: Beginning, disk: DiskThreads, freeBytes: Int, setup: ServiceSetup) {
+        (self.process, self.beginning) = (process, beginning)
+        (self.disk, self.freeBytes, self.setup) = (disk, freeBytes, setup)
     }
 
     var settings: ServerSettings { process.settings }
@@ -37,10 +41,19 @@ final class MemberStartup {
     /// What the member waits for.
     var obstacle: String {
         if waitsForSpace { return "waiting for free disk space" }
+        if listener != nil { return "listening for former peers" }
         return search == nil ? "reading the log" : "requesting this member's ID from the other members"
     }
 
-    func begin() { if let origin { startRecovery(as: origin) } else { join() } }
+    func begin() {
+        switch beginning {
+        case .known(let origin): startRecovery(as: origin)
+        case .joining: join()
+        // Within the loop, which can only be stopped while it runs.
+        case .foundingAlone(let origin):
+            process.loop.schedule(after: .zero) { [unowned self] in foundAlone(as: origin) }
+        }
+    }
 
     func enqueue(_ completed: [DiskCompletion]) { completions += completed }
 
@@ -55,6 +68,7 @@ final class MemberStartup {
     }
 
     func startRecovery(as origin: MemberIdentity) {
+        self.origin = origin
         let identity = Identity(clusterID: origin.clusterID, memberID: origin.member, storeID: SystemRandom.seed())
         var storage = MemberOptions.storage(settings, in: process.folder, freeBytes: freeBytes)
         process.limitChanges.storage(&storage)

@@ -1,4 +1,5 @@
 internal import LinuxSystem
+internal import PeerTransport
 internal import ServerConfiguration
 
 /// Opens a port of a member.
@@ -23,6 +24,18 @@ enum PortBinding {
             }
             tries += 1
             Clocks.sleep(bindPause)
+        }
+    }
+}
+
+extension MemberProcess {
+    @_optimize(none)
+    func listenForPeers(with links: PeerLinks) throws(StartError) {
+        for endpoint in settings.listenPeerURLs {
+            let address = try endpoint.socketAddress("--listen-peer-urls")
+            _ = try PortBinding.listening(at: address, "--listen-peer-urls") { () throws(SystemError) in
+                try links.listen(on: address, tls: endpoint.isSecure ? certificates.peers : nil)
+            }
         }
     }
 }

@@ -22,6 +22,8 @@ enum RestoredDirectory {
         }
         // The member's first start completes this too.
         _ = try? AtomicDirectorySwap.finish(in: target.directory)
+        // The backup takes the place of the empty cluster that `holdfast setup` has prepared.
+        try? Founding.removeFile(of: settings)
         MemberFolder.protect(target.directory.path, in: settings.dataDirectory)
     }
 

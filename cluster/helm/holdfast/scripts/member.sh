@@ -128,6 +128,8 @@ others_are_empty() {
 }
 
 form_cluster() {
+    # A pod's address may have been one of another cluster, whose members dialed it. The member listens for them again.
+    rm -f "$data/member/former-peers"
     cluster=
     for other in $(seq 0 $((replicas - 1))); do
         cluster=${cluster:+$cluster,}$CHART_NAME-$other=$(peer_url_of "$other")

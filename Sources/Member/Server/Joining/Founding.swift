@@ -1,0 +1,101 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import Coordination
+internal import LinuxSystem
+internal import Observability
+internal import Raft
+internal import ServerConfiguration
+
+/// The first start of an initial member: by `--initial-cluster-state new`, or by a ``ServerConfiguration/FoundingFile``.
+enum Founding {
+    /// The identity that the file in the data directory gives this member; nil without that file.
+    @_optimize(none)
+    static func identity(byFileOf settings: ServerSettings) throws(StartError) -> MemberIdentity? {
+        let bytes: [UInt8]
+        do throws(SystemError) {
+            bytes = try File.contents(of: path(settings), bytesMax: FoundingFile.bytesMax) ?? []
+        } catch {
+            if error.errno == .noSuchFile { return nil }
+            throw StartError("--data-dir: \(error)", code: 1)
+        }
+        guard let cluster = try? FoundingFile(String(decoding: bytes, as: UTF8.self))?.cluster(for: settings),
+            let origin = MemberIdentity(bootstrapping: cluster, as: settings.name, way: .founded)
+        else {
+            throw StartError(
+                "\(path(settings)) is not a file that `holdfast setup` has written for the member \(SettingsText.quoted(settings.name)); nothing was changed; replace it by the right one, or delete it",
+                code: 1)
+        }
+        return origin
+    }
+
+    /// Makes an empty folder that of an initial member.
+    @_optimize(none)
+    static func found(
+        as origin: MemberIdentity, in directory: borrowing Directory, _ settings: ServerSettings,
+        _ limits: MemberLimits, _ log: Logger
+    ) throws(StartError) {
+        log.info(
+            "founding a new, empty cluster",
+            [
+                "cluster": .identifier(origin.clusterID), "members": .count(origin.configuration.members.count),
+                "directory": .text(directory.absolutePath ?? directory.path),
+            ])
+        guard origin.way == .founded else { return try MemberStartup.keep(origin, in: directory) }
+        do throws(SnapshotError) {
+            try RestoredDirectory.commit(.founded, as: origin, in: directory, settings, limits: limits)
+            try SnapshotError.translating { () throws(SystemError) in _ = try AtomicDirectorySwap.finish(in: directory)
+            }
+        } catch {
+            try? AtomicDirectorySwap.removeUnfinished(in: directory)
+            throw StartError("--data-dir: \(error.message)", code: 1)
+        }
+        try finish(as: origin, beside: origin, settings)
+    }
+
+    /// Deletes the file, once the directory has the log that was made for it. The member must not take part before.
+    @_optimize(none)
+    static func finish(as founder: MemberIdentity, beside stored: MemberIdentity, _ settings: ServerSettings)
+        throws(StartError)
+    {
+        guard founder.clusterID == stored.clusterID else {
+            throw StartError(
+                "\(path(settings)) asks for a new cluster, but the directory has the data of another one; nothing was changed; to go on with the data, delete that file; to found an empty cluster, move \(MemberFolder.name)/ away",
+                code: 1)
+        }
+        #if Mutations
+            if hasMutation(.keepsFoundingFile) { return }
+        #endif
+        do throws(SystemError) {
+            try removeFile(of: settings)
+        } catch {
+            throw StartError("--data-dir: \(error)", code: 1)
+        }
+    }
+
+    static func removeFile(of settings: ServerSettings) throws(SystemError) {
+        let directory = try Directory.open(settings.dataDirectory)
+        try directory.remove(FoundingFile.name)
+        try directory.flush()
+    }
+
+    /// Why the flags must not found a cluster in their data directory; nil if they may.
+    ///
+    /// Nothing in an empty directory shows that the same command has used another one. Installers that run `etcd` fix the working directory.
+    @_optimize(none)
+    static func rejectionReason(for settings: ServerSettings, as dialect: ServeDialect) -> String? {
+        let path = settings.dataDirectory
+        guard dialect == .holdfast, !path.hasPrefix("/"), settings.clusterState == .new, settings.servesOtherMachines,
+            MemberFolder.isFirstStart(in: path)
+        else { return nil }
+        let here = (try? Directory.open("."))?.absolutePath ?? ""
+        return """
+            --data-dir: \(path) is relative and has no data, so a start in the wrong working directory would serve an empty cluster \
+            to other machines; nothing was changed; give the absolute path of the member's data, or for a new cluster here \
+            \(here == "/" ? "" : here)/\(path)
+            """
+    }
+
+    private static func path(_ settings: ServerSettings) -> String { "\(settings.dataDirectory)/\(FoundingFile.name)" }
+}
