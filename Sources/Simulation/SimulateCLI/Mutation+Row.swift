@@ -3,7 +3,9 @@
 
     extension Mutation {
         var row: Row {
-            guard let row = coreRow ?? wholeRow ?? clientRow ?? lockRow else { preconditionFailure("\(id) has no row") }
+            guard let row = coreRow ?? wholeRow ?? clientRow ?? lockRow ?? foundingRow else {
+                preconditionFailure("\(id) has no row")
+            }
             return row
         }
 
@@ -209,10 +211,20 @@
                 Row("a consumer commits an offset that the cluster has lost", whole: "set-back", seeds: 40)
             case .setBackRepeatsClientIDs:
                 Row("a cluster that was set back gives two clients one ID", whole: "set-back", seeds: 40)
+            case .restoreCountsAsMove:
+                Row("a reader takes a restore for a move", whole: "readers", seeds: 5)
+            case .takeoverForgetsFirstSite:
+                Row("a second site rejects the clients of the first", whole: "readers", seeds: 5)
+            case .clientFollowsAnyCluster:
+                Row("a client goes on at a rebuilt cluster", whole: "readers", seeds: 5)
+            case .transactionSendsNoCursor:
+                Row("a transaction commits what it has read before a set-back", whole: "readers", seeds: 5)
+            case .usesEndpointsOfSeveralClusters:
+                Row("a client uses the endpoints of separate clusters", whole: "readers", seeds: 5)
             case .ignoresTimelines:
                 Row("a watch goes on in a cluster whose disks were set back", whole: "set-back", seeds: 40)
             case .streamIgnoresHistory:
-                Row("a watch goes on with the changes of a rebuilt cluster", whole: "rebuilt-site", seeds: 40)
+                Row("a reader goes on with the changes of a rebuilt cluster", whole: "readers", seeds: 5)
             case .batchIgnoresFences:
                 Row(
                     "a write in a batch of calls is applied without its fencing tokens",

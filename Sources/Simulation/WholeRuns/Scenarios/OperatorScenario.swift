@@ -2,6 +2,7 @@ internal import Determinism
 internal import Holdfast
 internal import Simulation
 internal import WholeSimulation
+internal import Workloads
 
 /// Commands that the operator runs on spare clusters, beside the plan. No fault hits those, so each result is known exactly.
 enum OperatorScenario: String, CaseIterable, Sendable {
@@ -9,8 +10,12 @@ enum OperatorScenario: String, CaseIterable, Sendable {
     case mirror = "mirror-steps"
     case migrate = "migrate-steps"
     case relay = "relay-steps"
+    /// Only in a focus. The seed chooses a part of ``CopySequences``.
+    case copySequences = "copy-sequences"
     case restore = "restore-steps"
     case members = "member-steps"
+    case readers
+    case founding = "founding-steps"
 
     static func draw(for options: RunOptions) -> [OperatorScenario] {
         guard options.profile == .whole else { return [] }
@@ -20,7 +25,7 @@ enum OperatorScenario: String, CaseIterable, Sendable {
         var random = options.stream(named: "scenario")
         return [
             random.pick([.makeMirror, .mirror, .relay]),
-            random.pick([.makeMirror, .relay, .restore, .migrate, .members]),
+            random.pick([.makeMirror, .relay, .restore, .migrate, .members, .readers, .founding]),
         ]
     }
 
@@ -38,8 +43,14 @@ enum OperatorScenario: String, CaseIterable, Sendable {
             case .mirror: try await commands.withTwoSites { try await MirrorScenario($0).play() }
             case .migrate: try await commands.withTwoSites { try await MigrateScenario($0).play() }
             case .relay:
-                try await commands.withTwoSites { for round in 0..<4 { try await RelayScenario($0, round).play() } }
+                try await commands.withTwoSites { for round in 0..<2 { try await RelayScenario($0, round).play() } }
+            case .copySequences:
+                let report = CopySequences.search(part: Int(run.world.options.seed % 256))
+                run.log("\(report.sequences) sequences of events, of which \(report.stopped) end with a stop")
+                if let finding = report.violation { run.violate(.once, finding) }
             case .restore: try await RestoreScenario(commands).play()
+            case .founding: try await FoundingScenario(commands).play()
+            case .readers: try await ReaderScenario.play(commands)
             case .members: try await MemberScenario(commands).play()
             }
         }

@@ -56,6 +56,8 @@ final class MemberService: Service, @unchecked Sendable {
         machine.root.children[Self.directory] = directory
     }
 
+    func deleteFolder() { machine.root.children[Self.directory]?.children["member"] = Folder() }
+
     /// As the member gets them, with its data directory below this path.
     func settings(below root: String = "") -> ServerSettings? {
         let parsed = ServerSettings.parse(arguments: ["--data-dir=\(root)/\(Self.directory)"] + arguments)

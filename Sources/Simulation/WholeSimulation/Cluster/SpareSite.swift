@@ -54,6 +54,21 @@ package final class SpareSite: @unchecked Sendable {
         return member.settings(below: "/\(member.machine.name)")
     }
 
+    /// Whether it may end with an error.
+    package var mayFail: Bool {
+        get { member.isTemporary }
+        set { member.isTemporary = newValue }
+    }
+
+    /// Gives the stopped member the flags of `holdfast setup`, with which it can only join.
+    package func onlyJoin() { member.joins = true }
+
+    /// Deletes the folder `member/` of the stopped member, and nothing beside it.
+    package func deleteMemberFolder() {
+        member.deleteFolder()
+        member.model = member.world.makeModel()
+    }
+
     /// Copies the disk. The result puts the copy back while the member is stopped.
     package func copyDisk() -> () -> Void {
         { [member, disk = member.data.disk] in (member.data.disk, member.model) = (disk, member.world.makeModel()) }
