@@ -27,6 +27,7 @@ from holdfast_client import (
     _keys,
     _locks,
     _majority,
+    _wire,
 )
 from holdfast_client._settings import Configuration
 from holdfast_client.aio import Core
@@ -422,6 +423,17 @@ def test_mutations_of_scenes(_: Lab) -> None:
         expect(f"a mutation is detected: {found}", finding in found)
 
 
+def without_header(name: str, path: str = "") -> contextlib.AbstractContextManager[object]:
+    """A mutation: the requests whose paths end like this lack a header."""
+    request = _wire.request
+
+    def mutated(host: str, own_path: str, headers: list[str], message: _wire.JSON) -> bytes:
+        kept = [header for header in headers if not (header.startswith(name) and own_path.endswith(path))]
+        return request(host, own_path, kept, message)
+
+    return mock.patch.object(_wire, "request", mutated)
+
+
 def test_mutations(_: Lab) -> None:
     request, remove = _keys._Watch._request, _entries.Entry._remove
 
@@ -430,14 +442,9 @@ def test_mutations(_: Lab) -> None:
             return await remove(entry, *_)
         entry.lease.entries.clear()
 
-    def without_id(send: Callable[..., object]) -> Callable[..., object]:
-        return lambda cluster, exchange, path, headers, *rest: send(
-            cluster, exchange, path, [header for header in headers if "Request-Id" not in header], *rest
-        )
-
     mutations = {
         "is valid": mock.patch.object(_holds, "_SAFE_PART", 1.05),
-        "was applied": mock.patch.object(_cluster.Cluster, "send", without_id(_cluster.Cluster.send)),
+        "was applied": without_header("Holdfast-Request-Id"),
         "NOT_APPLIED": mock.patch.object(
             _cluster, "Outcome", mock.Mock(UNKNOWN=Outcome.NOT_APPLIED, NOT_APPLIED=Outcome.NOT_APPLIED)
         ),
@@ -447,13 +454,14 @@ def test_mutations(_: Lab) -> None:
             lambda watch: {"create_request": {**request(watch)["create_request"], "start_revision": 2}},
         ),
         "keeps an entry": mock.patch.object(_entries.Entry, "_remove", keeps_entry),
-        "another cluster": mock.patch.object(_majority.Majority, "can_outvote", False),
+        "another cluster": mock.patch.object(_majority.Majority, "admit", mock.AsyncMock()),
+        "went to another cluster": without_header("History-Follow"),
     }
     for finding, mutation in mutations.items():
         found = "nothing"
         with mutation:
             try:
-                play(is_minority=finding == "another cluster")
+                play(is_minority="another cluster" in finding)
             except Failure as failure:
                 found = str(failure)
         expect(f"a mutation is detected: {found}", finding in found)

@@ -10,7 +10,8 @@ from collections.abc import Iterator
 from pathlib import Path
 
 # The other tests of deployed.py need packages.
-FILES = [["simulated.py"], ["tokens.py"], ["client.py"], ["deployed.py", "fork", "stall", "examples", "unix"]]
+FILES = [["simulated.py"], ["cursors.py"], ["tokens.py"], ["client.py"], ["restores.py"],
+         ["deployed.py", "fork", "stall", "examples", "unix"]]
 
 
 @contextlib.contextmanager

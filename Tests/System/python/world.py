@@ -212,8 +212,8 @@ class Connection:
         self.arrival.set()
 
 
-def failure(code: int, message: str) -> JSON:
-    return {"code": code, "message": message}
+def failure(code: int, message: str, error_class: str = "") -> JSON:
+    return {"code": code, "message": message, "class": error_class}
 
 
 def fields(message: bytes) -> dict[int, bytes]:
@@ -249,22 +249,27 @@ class Model:
 
     def serve(self, connection: Connection, path: str, headers: dict[str, str], request: JSON) -> None:
         def reply(message: JSON) -> None:
-            body = json.dumps(message if "code" in message else {"header": {"revision": self.revision}, **message})
+            body = json.dumps(message if "code" in message else {**message, "header": self.header(message, headers)})
             status = 200 if "code" not in message else 503 if message["code"] == 14 else 400
-            connection.write(f"HTTP/1.1 {status} -\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
+            head = f"HTTP/1.1 {status} -\r\nHoldfast-Class: {message.get('class', '')}\r\nContent-Length: {len(body)}"
+            connection.write(f"{head}\r\n\r\n{body}".encode())
 
         method = path.split("/", 2)[2].removeprefix("v1/").replace("/", "_")
         self.requests.append(method)
         is_stranger = self.faults[connection.member] == "other cluster"
         if method == "migration_status":
-            reply({"header": {"cluster_id": "2" if is_stranger else "1"}})
+            reply({"header": {"cluster_id": "2"}, "origin": 2} if is_stranger else self.migration_status())
+        elif is_stranger and headers.get("History-Follow", "none") != "none":
+            reply(failure(9, "holdfast: this is another cluster", "give-up/cluster"))
         elif is_stranger:
-            # What the last process had not read ended with it.
-            self.calls_of_stranger += connection.is_open
+            # What the last process had not read ended with it. A probe only asks whether the member is healthy.
+            self.calls_of_stranger += connection.is_open and method != "maintenance_status"
         elif self.faults[connection.member] == "no leader":
             reply(failure(14, "etcdserver: no leader"))
-        elif method == "watch":
-            self.watch(request["create_request"], connection)
+        elif rejection := self.rejection(headers):
+            reply(rejection)
+        elif method in ("watch", "topics_subscribe"):
+            getattr(self, method)(request, connection, headers)
         elif method == "locks_wait":
             self.wait(request["token"], reply)
         elif method == "locks_take" and not self.has_take:
@@ -278,6 +283,18 @@ class Model:
             else:
                 reply(result)
         self.notify()
+
+    def header(self, response: JSON, headers: dict[str, str]) -> JSON:
+        header = {"cluster_id": "1", "revision": self.revision, **response.get("header", {})}
+        is_asked = "History-Cursor" in headers or headers.get("History-Follow") == "none"
+        return {**header, "cursor": f"1-1-{header['revision']}"} if is_asked else header
+
+    def rejection(self, headers: dict[str, str]) -> JSON | None:
+        """This model has one history."""
+        return None
+
+    def migration_status(self) -> JSON:
+        return {"origin": 1}
 
     def notify(self) -> None:
         self.listeners = [listener for listener in self.listeners if listener()]
@@ -301,9 +318,6 @@ class Model:
     def operations_open(self, _: JSON) -> JSON:
         self.acknowledged[len(self.acknowledged) + 1] = 0
         return {"client": len(self.acknowledged)}
-
-    def operations_time(self, _: JSON) -> JSON:
-        return {"history": "1"}
 
     def operations_outcome(self, request: JSON) -> JSON:
         client, sequence, _ = map(int, request["id"].split("/")[1:])
@@ -330,11 +344,15 @@ class Model:
     def kv_range(self, request: JSON) -> JSON:
         return {"kvs": [self.keys[request["key"]]]} if request["key"] in self.keys else {}
 
-    def watch(self, request: JSON, connection: Connection) -> None:
+    def open_stream(self, connection: Connection, headers: dict[str, str]) -> Reply:
         def send(result: JSON) -> None:
-            line = json.dumps({"result": {"header": {"revision": self.revision}, **result}}) + "\n"
+            line = json.dumps({"result": {"header": self.header(result, headers), **result}}) + "\n"
             connection.write(f"{len(line):x}\r\n{line}\r\n".encode())
 
+        connection.write(b"HTTP/1.1 200 -\r\nTransfer-Encoding: chunked\r\n\r\n")
+        return send
+
+    def watch(self, message: JSON, connection: Connection, headers: dict[str, str]) -> None:
         def listener() -> bool:
             for event in self.history[request["start_revision"] - 2 :]:
                 if event["kv"]["key"] == request["key"]:
@@ -342,7 +360,7 @@ class Model:
             request["start_revision"] = self.revision + 1
             return connection.is_open
 
-        connection.write(b"HTTP/1.1 200 -\r\nTransfer-Encoding: chunked\r\n\r\n")
+        request, send = message["create_request"], self.open_stream(connection, headers)
         send({"created": True})
         self.listeners.append(listener)
 

@@ -34,11 +34,12 @@ from .errors import (
     Outcome,
     PermissionDenied,
     Unavailable,
+    WrongCluster,
 )
 
 __all__ = [
     "AsyncClient", "Busy", "Claim", "Client", "Condition", "Conflict", "Delete", "Event", "Get", "HeldLock",
     "HistoryGone", "Hold", "HoldfastError", "InvalidRequest", "KeyValue", "LimitReached", "Listing", "LockLost",
     "Member", "Message", "NotFound", "Outcome", "Partition", "PartitionTable", "PermissionDenied", "Put", "Session",
-    "Settings", "TransactionResult", "Unavailable", "fence_transaction",
+    "Settings", "TransactionResult", "Unavailable", "WrongCluster", "fence_transaction",
 ]

@@ -9,12 +9,13 @@ from dataclasses import dataclass, field
 
 from . import _wire
 from ._calls import SILENCE_SECONDS, Call, Check, seconds_left
-from ._majority import Majority
+from ._cursors import OwnHistory
+from ._majority import Majority, Vote
 from ._runtime import Backoff, Cancelled, Connection, Runtime, Signal
 from ._settings import Configuration
 from ._turns import Turns
 from ._wire import JSON
-from .errors import HoldfastError, InvalidRequest, Outcome, PermissionDenied, Unavailable
+from .errors import HoldfastError, InvalidRequest, Outcome, PermissionDenied, Unavailable, WrongCluster
 
 log = logging.getLogger("holdfast_client")
 
@@ -24,7 +25,7 @@ _IDLE_CONNECTIONS_MAX = 32
 _LOGINS_MAX = 10
 # The cluster rejects a number that is more than 1,024 behind the newest. The rest is for writes that cannot wait.
 _SEQUENCE_SPAN_MAX = 896
-_LOGIN, _OWN_PATHS = "/v3/auth/authenticate", "/holdfast/"
+_LOGIN, _STATUS, _OWN_PATHS = "/v3/auth/authenticate", "/v3/maintenance/status", "/holdfast/"
 
 
 @dataclass
@@ -58,6 +59,8 @@ class Exchange:
     def __init__(self, member: int, connection: Connection, login: str, is_reused: bool) -> None:
         self.member, self.connection, self.login, self.is_reused = member, connection, login, is_reused
         self.response = _wire.Response()
+        #: The cursor of the client that the request has carried.
+        self.followed = ""
 
 
 class Retries:
@@ -66,6 +69,8 @@ class Retries:
     def __init__(self, cluster: "Cluster", check: Check) -> None:
         self._cluster, self._backoff, self._failures = cluster, Backoff(cluster.runtime), 0
         self.member, self._check = cluster.state.member, check
+        #: How many endpoints in a row have belonged to another cluster.
+        self._strangers = 0
 
     @property
     def round(self) -> int:
@@ -77,8 +82,12 @@ class Retries:
         if cluster.state.member == failed:
             cluster.state.member = self.member
 
-    async def next(self, deadline: float) -> None:
+    async def next(self, deadline: float, error: HoldfastError | None = None) -> None:
+        """Raises WrongCluster if it is the result of a vote, or all endpoints have rejected the client."""
         cluster = self._cluster
+        self._strangers = self._strangers + 1 if error and error._class == "give-up/cluster" else 0
+        if isinstance(error, WrongCluster) and self._strangers % cluster.size == 0:
+            raise error
         self.leave()
         if self._failures % cluster.size == 0:
             await self._backoff.pause(min(deadline - cluster.runtime.now(), self._check()))
@@ -87,7 +96,8 @@ class Retries:
 class Cluster:
     def __init__(self, configuration: Configuration, runtime: Runtime) -> None:
         self.configuration, self.runtime, self.size = configuration, runtime, len(configuration.endpoints)
-        self._local, self.majority = runtime.local(), Majority(self.size, runtime.now)
+        self._local, self.history = runtime.local(), OwnHistory()
+        self.majority = Majority(list(map(str, configuration.endpoints)), runtime.now)
         #: Renews the leases, where the application can neither delay nor cancel that.
         self.renewer = self
 
@@ -122,12 +132,12 @@ class Cluster:
                     sequence, _ = await self._turn(turns, deadline, call)
                 try:
                     return await self._attempt(call, retries, deadline)
-                except Unavailable as error:
+                except (Unavailable, WrongCluster) as error:
                     call.trouble = f"{self.configuration.endpoints[retries.member]}: {error.message}"
                     log.debug("retrying %s after %s", call.path, call.trouble)
                     # A call that waits for days meets an expired token after each restart of a member.
                     logins = 0
-                    await retries.next(deadline)
+                    await retries.next(deadline, error)
                 except PermissionDenied as error:
                     logins += 1
                     if not self.may_log_in_again(error, call.login) or logins > _LOGINS_MAX:
@@ -212,6 +222,9 @@ class Cluster:
             elif failure.outcome is Outcome.NOT_APPLIED:
                 call.may_be_applied = was_in_doubt
             raise failure
+        # A mirror serves these two under a history of its own.
+        if call.path not in (_LOGIN, _STATUS):
+            self.history.take(message.get("result", message), exchange.followed)
         state = self.state
         state.heard[exchange.member] = self.runtime.now()
         if call.path.startswith(_OWN_PATHS):
@@ -221,21 +234,21 @@ class Cluster:
     # Connections
 
     async def connect(self, member: int, login: str, seconds: float, check: Check) -> Exchange:
-        """A connection to a member of the right cluster. `seconds` limits connecting, and then finding that out."""
+        """`seconds` limits connecting, and then the vote on the cluster, if the client has no cursor yet."""
         # A member closes idle connections. A write on one of those would have an unknown outcome.
         with contextlib.suppress(IndexError):
             while not (connection := self.state.idle.get(member, []).pop()).is_quiet():
                 connection.close()
             return Exchange(member, connection, login, is_reused=True)
         exchange = await self._dial(member, login, min(seconds, check()))
-        if not self.majority.can_outvote:
+        if self.size == 1 or self.history.is_checked:
             return exchange
         until = self.runtime.now() + seconds
         try:
-            cluster = await self._identify(exchange, until, check)
+            vote = await self._identify(exchange, until, check)
             # The call needs time too.
             until = min(until, self.runtime.now() + min(self.configuration.timeout, check()) / 2)
-            await self.majority.admit(member, cluster, lambda other: self._vote_of(other, until, check))
+            await self.majority.admit(member, vote, lambda other: self._vote_of(other, until, check))
         except BaseException:
             exchange.connection.close()
             raise
@@ -244,8 +257,8 @@ class Cluster:
         exchange.connection.close()
         return await self._dial(member, login, min(seconds, check()))
 
-    async def _identify(self, exchange: Exchange, until: float, check: Check) -> str:
-        """The cluster ID, by the only call that needs neither a login nor a leader. A mirror has no vote."""
+    async def _identify(self, exchange: Exchange, until: float, check: Check) -> Vote:
+        """By the only call that needs neither a login nor a leader."""
         await self._transmit(exchange, "/holdfast/v1/migration/status", [], {"serializable": True}, until)
         try:
             while not exchange.response.is_complete:
@@ -256,10 +269,7 @@ class Cluster:
             raise Unavailable(str(error)) from None
         if status:
             self.state.checking_tokens.add(exchange.connection)
-        if status.get("state") == "COPYING" or not _wire.cluster_id(status):
-            return ""
-        # A first member that has lost its disk starts a cluster with the same ID, but not with the same history.
-        return f"{_wire.cluster_id(status)}/{_wire.number(status, 'history')}"
+        return Vote.of(status)
 
     async def _require_member(self, exchange: Exchange, until: float, check: Check) -> None:
         """The server at an address can change, as in a move back to etcd, so this is for each connection."""
@@ -273,14 +283,14 @@ class Cluster:
             exchange.connection.close()
             exchange.connection = (await self._dial(exchange.member, "", until - self.runtime.now())).connection
 
-    async def _vote_of(self, member: int, until: float, check: Check) -> str:
+    async def _vote_of(self, member: int, until: float, check: Check) -> Vote:
         until = min(until, self.runtime.now() + _VOTE_SECONDS)
         try:
             exchange = await self._dial(member, "", until - self.runtime.now())
             with contextlib.closing(exchange.connection):
                 return await self._identify(exchange, until, check)
         except Unavailable:
-            return ""
+            return Vote()
 
     async def _dial(self, member: int, login: str, seconds: float) -> Exchange:
         endpoint = self.configuration.endpoints[member]
@@ -295,7 +305,11 @@ class Cluster:
     async def send(
         self, exchange: Exchange, path: str, headers: list[str], message: JSON, retries: Retries | None, deadline: float
     ) -> None:
+        """A probe of one member has no retries."""
         headers = list(headers)
+        if retries:
+            exchange.followed = self.history.cursor
+            headers.append(f"History-Follow: {exchange.followed}")
         if exchange.login:
             headers.append(f"Authorization: {exchange.login}")
         # If every member declines, one of them has to serve nevertheless.
@@ -353,7 +367,7 @@ class Cluster:
             return
         exchange = await self.connect(waiting.member, waiting.login, SILENCE_SECONDS, check)
         try:
-            await self.send(exchange, "/v3/maintenance/status", [], {}, None, now + SILENCE_SECONDS)
+            await self.send(exchange, _STATUS, [], {}, None, now + SILENCE_SECONDS)
             while not exchange.response.is_complete:
                 if not await self.listen(exchange, self.runtime.now() + SILENCE_SECONDS, check, probes=False):
                     raise Unavailable("no response")
@@ -444,7 +458,7 @@ class Cluster:
         deadline = self.runtime.now() + self.configuration.timeout
 
         async def ask() -> str:
-            return _wire.cluster_id(await self.call(Call("/v3/maintenance/status", {}, check=check)))
+            return _wire.cluster_id(await self.call(Call(_STATUS, {}, check=check)))
 
         # Once for each ID of the other, because an earlier response may be from before a restore.
         return cluster_id == await self._once(self.state, f"comparison with cluster {cluster_id}", deadline, check, ask)

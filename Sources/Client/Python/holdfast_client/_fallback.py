@@ -2,6 +2,7 @@
 
 from . import _wire
 from ._calls import Check, unchecked
+from ._cursors import Cursor
 from ._entries import LOCKS, Entry
 from ._holds import PASSING
 from ._keys import Keys, KeyValue, key_values
@@ -62,7 +63,7 @@ class OldCandidate(OldLock):
 
     async def _wait_for_turn(self, until: float, backoff: Backoff) -> bool:
         name = self.terms.names[0]
-        queue, revision = await _keys_below(self.client, name, self._check)
+        queue, cursor = await _keys_below(self.client, name, self._check)
         if not any(other.created == self.token and other.key == self.keys[0] for other in queue):
             raise LockLost(f"the key of this candidate for {name} was deleted")
         ahead = [other for other in queue if other.created < self.token]
@@ -74,7 +75,7 @@ class OldCandidate(OldLock):
         if self._runtime.now() >= until:
             raise self._busy()
         if ahead:
-            await self.client._wait_for_change(_wire.key_range(ahead[-1].key, False), revision, until, self._check)
+            await self.client._wait_for_change(_wire.key_range(ahead[-1].key, False), cursor, until, self._check)
         else:
             await backoff.pause(min(until - self._runtime.now(), self._check()))
         return False
@@ -88,12 +89,12 @@ class OldCandidate(OldLock):
         return bool(lock.get("places") or _wire.number(lock, "delayed_milliseconds"))
 
 
-async def _keys_below(client: Keys, name: str, check: Check) -> tuple[list[KeyValue], int]:
+async def _keys_below(client: Keys, name: str, check: Check) -> tuple[list[KeyValue], Cursor]:
     """Keys with a further slash belong to other elections."""
     prefix = f"{name}/".encode()
-    response = await client._read("/v3/kv/range", _wire.key_range(prefix, True), check)
-    own = [found for found in key_values(response) if b"/" not in found.key[len(prefix) :]]
-    return sorted(own, key=lambda found: found.created), _wire.revision(response)
+    response, cursor = await client._read_after(Cursor(), "/v3/kv/range", _wire.key_range(prefix, True), check)
+    own = [found for found in key_values(response, cursor) if b"/" not in found.key[len(prefix) :]]
+    return sorted(own, key=lambda found: found.created), cursor
 
 
 async def leader(client: Keys, name: str) -> KeyValue | None:

@@ -11,7 +11,7 @@ from ._calls import SILENCE_SECONDS, Call, Check, seconds_left, unchecked
 from ._cluster import Cluster, log
 from ._runtime import Backoff, Cancelled, Task
 from ._wire import JSON
-from .errors import HoldfastError, LimitReached, LockLost, NotFound, PermissionDenied, Unavailable
+from .errors import HoldfastError, LimitReached, LockLost, NotFound, PermissionDenied, Unavailable, WrongCluster
 
 # Clocks differ in speed, and stopping takes time.
 _SAFE_PART = 0.95
@@ -304,6 +304,8 @@ class Lease:
             self._trouble = self._trouble if isinstance(error, LockLost) else error.message
             if isinstance(error, PermissionDenied) and self._runtime.now() + self.ttl / 10 >= self._deadline:
                 self._end = self.why_late()
+            if isinstance(error, WrongCluster):
+                self._end = self._end or error.message
             return False
         if _wire.number(response["result"], "TTL") > 0:
             self._renewed(renewal.sent_at, renewal.login)

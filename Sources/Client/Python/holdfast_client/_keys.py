@@ -4,12 +4,13 @@ import collections
 import contextlib
 import math
 from collections.abc import AsyncIterator, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Generic, TypeVar
 
 from . import _wire
 from ._calls import Call, Check
 from ._cluster import Cluster
+from ._cursors import Cursor
 from ._holds import Session
 from ._scopes import Sessions
 from ._streams import Stream
@@ -31,19 +32,27 @@ class KeyValue:
     created: int
     #: 0 if it has none.
     lease: int
+    _cursor: Cursor = field(default=Cursor(), repr=False, compare=False)
 
     @property
     def text(self) -> str:
         return self.value.decode()
 
 
-def _key_value(found: JSON) -> KeyValue:
-    numbers = (_wire.number(found, name) for name in ["mod_revision", "create_revision", "lease"])
-    return KeyValue(_wire.data(found, "key"), _wire.data(found, "value"), *numbers)
+def _key_value(found: JSON, cursor: Cursor) -> KeyValue:
+    modified, created = _wire.number(found, "mod_revision"), _wire.number(found, "create_revision")
+    key, value = _wire.data(found, "key"), _wire.data(found, "value")
+    return KeyValue(key, value, modified, created, _wire.number(found, "lease"), cursor)
 
 
-def key_values(response: JSON) -> list[KeyValue]:
-    return [_key_value(found) for found in response.get("kvs", [])]
+def key_values(response: JSON, cursor: Cursor) -> list[KeyValue]:
+    return [_key_value(found, cursor) for found in response.get("kvs", [])]
+
+
+def _count(keys: JSON, cursor: Cursor, check: Check) -> Call:
+    """A linearizable read that returns little more than a cursor. A learner serves it too."""
+    headers = ["Holdfast-Learner-Read: 1", cursor.header]
+    return Call("/v3/kv/range", {**keys, "count_only": True}, headers=headers, check=check)
 
 
 @dataclass(frozen=True)
@@ -52,6 +61,7 @@ class Listing:
 
     items: list[KeyValue]
     revision: int
+    _cursor: Cursor = field(default=Cursor(), repr=False, compare=False)
 
     def __iter__(self) -> Iterator[KeyValue]:
         return iter(self.items)
@@ -71,6 +81,8 @@ class Event:
 @dataclass(frozen=True)
 class Condition:
     _message: JSON
+    #: That of the read whose revision it compares.
+    _cursor: Cursor | None = field(default=None, repr=False, compare=False)
 
     @staticmethod
     def value(key: Bytes, value: Bytes | None) -> "Condition":
@@ -88,7 +100,8 @@ class Condition:
         """The key has not been written since it was read."""
         if read is None:
             raise TypeError("for a key that was missing, use Condition.value(key, None)")
-        return Condition({"key": _wire.encode(read.key), "target": "MOD", "mod_revision": read.modified})
+        comparison = {"key": _wire.encode(read.key), "target": "MOD", "mod_revision": read.modified}
+        return Condition(comparison, read._cursor._replace(accepts_restore=True))
 
 
 @dataclass(frozen=True)
@@ -144,13 +157,17 @@ class TransactionResult:
 class Reader(Generic[_Item]):
     """Events or messages in order, each once, also when members fail. For one task at a time."""
 
-    def __init__(self, cluster: Cluster, path: str, check: Check) -> None:
+    def __init__(self, cluster: Cluster, path: str, cursor: Cursor, check: Check) -> None:
         self._runtime, self._check = cluster.runtime, check
-        self._stream = Stream(cluster, path, self._request, self._check_open)
+        self._stream = Stream(cluster, path, self._request, self._read, self._check_open)
+        self._stream.cursor = cursor
         self._ready = collections.deque[_Item]()
         self._is_closed = False
 
     def _request(self) -> JSON:
+        raise NotImplementedError
+
+    def _read(self, cursor: Cursor) -> Call:
         raise NotImplementedError
 
     async def _take(self, response: JSON) -> None:
@@ -191,12 +208,15 @@ class Reader(Generic[_Item]):
 
 
 class _Watch(Reader[Event]):
-    def __init__(self, cluster: Cluster, keys: JSON, after: int, check: Check, *headers: str) -> None:
-        super().__init__(cluster, "/v3/watch", check)
+    def __init__(self, cluster: Cluster, keys: JSON, after: int, cursor: Cursor, check: Check, *headers: str) -> None:
+        super().__init__(cluster, "/v3/watch", cursor, check)
         self._keys, self._after, self._stream.headers = keys, after, list(headers)
 
     def _request(self) -> JSON:
         return {"create_request": {**self._keys, "start_revision": self._after + 1, "progress_notify": True}}
+
+    def _read(self, cursor: Cursor) -> Call:
+        return _count(self._keys, cursor, self._check_open)
 
     async def _take(self, response: JSON) -> None:
         if oldest := _wire.number(response, "compact_revision"):
@@ -207,25 +227,12 @@ class _Watch(Reader[Event]):
         if response.get("canceled"):
             return await self._stream.resume(_wire.watch_error(response.get("cancel_reason", "")))
         for event in response.get("events", []):
-            changed = _key_value(event["kv"])
+            changed = _key_value(event["kv"], self._stream.cursor)
             value = None if event.get("type") == "DELETE" else changed.value
             self._ready.append(Event(changed.key, value, changed.modified))
             self._after = changed.modified
         if not response.get("events") and not response.get("created"):
             self._after = max(self._after, _wire.revision(response))
-
-
-class _Wait(_Watch):
-    """Ends when it has resumed, because the cluster may have lost the revision meanwhile."""
-
-    _has_begun = False
-
-    async def _take(self, response: JSON) -> None:
-        await super()._take(response)
-        if response.get("created") and not response.get("canceled"):
-            if self._has_begun:
-                raise HistoryGone("the watch has resumed")
-            self._has_begun = True
 
 
 class Keys(Sessions):
@@ -237,31 +244,35 @@ class Keys(Sessions):
         if found := holdfast.get("config/region"):
             print(found.text)
         """
-        return next(iter(key_values(await self._read("/v3/kv/range", _wire.key_range(key, False)))), None)
+        response, cursor = await self._read_after(Cursor(), "/v3/kv/range", _wire.key_range(key, False))
+        return next(iter(key_values(response, cursor)), None)
 
     async def get_prefix(self, prefix: Bytes) -> Listing:
-        """All keys with this prefix. To follow their changes, watch after the revision of the result."""
+        """All keys with this prefix. To follow their changes, give the result to `watch` as `after`."""
         for _ in range(_LISTINGS_MAX - 1):
-            # A compaction between two pages.
+            # A compaction, a restore or a set-back between two pages.
             with contextlib.suppress(HistoryGone):
                 return await self._get_pages(prefix)
         return await self._get_pages(prefix)
 
     async def _get_pages(self, prefix: Bytes) -> Listing:
         request, items = {**_wire.key_range(prefix, True), "limit": _PAGE_KEYS}, list[KeyValue]()
+        cursor = Cursor()
         while True:
             try:
                 # A healthy member may wait for memory before it rejects a large page.
-                page = await self._cluster.call(Call("/v3/kv/range", request, silence=math.inf))
+                call = Call("/v3/kv/range", request, headers=[cursor.header], silence=math.inf)
+                page = await self._cluster.call(call)
             except LimitReached as error:
                 if error._class not in ("split", "wait/memory") or request["limit"] == 1:
                     raise
                 request["limit"] = max(1, request["limit"] // 8)
                 continue
-            items += key_values(page)
+            cursor = cursor.after(page)
+            items += key_values(page, cursor)
             revision = request.setdefault("revision", _wire.revision(page))
             if not page.get("more"):
-                return Listing(items, revision)
+                return Listing(items, revision, cursor)
             request["key"] = _wire.encode(items[-1].key + b"\0")
 
     async def put(self, key: Bytes, value: Bytes, *, session: Session | None = None) -> int:
@@ -286,16 +297,19 @@ class Keys(Sessions):
 
         ann = holdfast.get("balance/ann")
         holdfast.transaction([Condition.unchanged(ann)], [Put("balance/ann", "90"), Put("balance/bob", "110")])
+
+        Raises HistoryGone if the cluster was set back to before the read of an `unchanged`.
         """
         request = {
             "compare": [condition._message for condition in when],
             "success": [operation._message() for operation in then],
             "failure": [operation._message() for operation in otherwise],
         }
-        response = await self._write("/v3/kv/txn", request)
+        response = await self._write("/v3/kv/txn", request, headers=[(await self._cursor_of(when)).header])
+        cursor = Cursor().after(response)
         ranges = [part["response_range"] for part in response.get("responses", []) if "response_range" in part]
         result = TransactionResult(
-            bool(response.get("succeeded")), _wire.revision(response), list(map(key_values, ranges))
+            bool(response.get("succeeded")), _wire.revision(response), [key_values(part, cursor) for part in ranges]
         )
         # The response to a retry lacks keys that were too large to be stored with the request ID.
         if any(len(keys) < _wire.number(part, "count") for keys, part in zip(result.reads, ranges, strict=True)):
@@ -304,7 +318,7 @@ class Keys(Sessions):
                 reads = []
                 for operation in operations:
                     keys = {**operation._message()["request_range"], "revision": result.revision}
-                    reads.append(key_values(await self._read("/v3/kv/range", keys, self._check())))
+                    reads.append(key_values(*await self._read_after(cursor, "/v3/kv/range", keys, self._check())))
                 return TransactionResult(bool(result), result.revision, reads)
             message = (
                 f"the branch `{branch}` was executed at revision {result.revision}, but the keys that it read are lost"
@@ -312,30 +326,42 @@ class Keys(Sessions):
             raise HoldfastError(message, Outcome.UNKNOWN, "APPLIED")
         return result
 
+    async def _cursor_of(self, when: Sequence[Condition]) -> Cursor:
+        """A request has room for one. A read from before a change of leader needs a check of its own."""
+        keys = {one._cursor: one._message["key"] for one in when if one._cursor and one._cursor.text}
+        checked: list[Cursor] = []
+        for cursor in sorted(keys, key=lambda cursor: -cursor.revision):
+            if not any(newer.covers(cursor) for newer in checked):
+                if checked:
+                    await self._cluster.call(_count({"key": keys[cursor]}, cursor, self._check()))
+                checked.append(cursor)
+        return checked[0] if checked else Cursor()
+
     @contextlib.asynccontextmanager
     async def watch(
-        self, key: Bytes, *, prefix: bool = False, after: int | None = None
+        self, key: Bytes, *, prefix: bool = False, after: Listing | int | None = None
     ) -> AsyncIterator[Reader[Event]]:
-        """The changes after a revision; by default those from the beginning of the block on.
+        """The changes after a listing or a revision; by default those from the beginning of the block on.
 
             with holdfast.watch("config/", prefix=True) as events:
                 for event in events:
                     print(event.key, event.value)
 
-        Reading raises HistoryGone if the next change was compacted.
+        Reading raises HistoryGone if the next change was compacted, or the cluster was restored or set back.
         """
-        keys = _wire.key_range(key, prefix)
-        if after is None:
-            count, headers = {**keys, "count_only": True}, ["Holdfast-Learner-Read: 1"]
-            call = Call("/v3/kv/range", count, headers=headers, check=self._check())
-            after = _wire.revision(await self._cluster.call(call))
-        with contextlib.closing(_Watch(self._cluster, keys, after, self._check_of_reader())) as events:
+        keys, cursor = _wire.key_range(key, prefix), Cursor()
+        if isinstance(after, Listing):
+            cursor, after = after._cursor, after.revision
+        elif after is None:
+            cursor = cursor.after(await self._cluster.call(_count(keys, cursor, self._check())))
+            after = cursor.revision
+        with contextlib.closing(_Watch(self._cluster, keys, after, cursor, self._check_of_reader())) as events:
             await events._stream.begin()
             yield events
 
-    async def _wait_for_change(self, keys: JSON, after: int, until: float, check: Check) -> Event | None:
+    async def _wait_for_change(self, keys: JSON, after: Cursor, until: float, check: Check) -> Event | None:
         """Returns None when the keys may have changed, or at `until`."""
-        with contextlib.closing(_Wait(self._cluster, keys, after, check)) as events:
+        with contextlib.closing(_Watch(self._cluster, keys, after.revision, after, check)) as events:
             events._stream.is_optional = True
             try:
                 return await events.next(until - self._runtime.now())

@@ -10,13 +10,14 @@ from collections.abc import AsyncIterator, Sequence
 from . import _fallback, _wire
 from ._calls import Check
 from ._cluster import log
+from ._cursors import Cursor
 from ._entries import LOCKS, Entry, Terms
 from ._holds import Hold, Session, check_of
 from ._keys import Delete, Keys, KeyValue, Put
 from ._runtime import Backoff, Task
 from ._scopes import SCOPE, current_caller
 from ._wire import Bytes
-from .errors import HoldfastError, InvalidRequest, LockLost, PermissionDenied, Unavailable
+from .errors import HoldfastError, InvalidRequest, LockLost, PermissionDenied, Unavailable, WrongCluster
 
 # Most locks are released before a watch of their entry would have begun.
 _WATCH_DELAY = 0.05
@@ -230,10 +231,10 @@ class Locks(Keys):
         while hold.valid:
             response = None
             try:
-                response = await self._read("/v3/kv/range", keys)
+                response, cursor = await self._read_after(Cursor(), "/v3/kv/range", keys)
                 if response.get("kvs"):
                     # The event decides, because a watch outlives a change of the password, and a new read would fail.
-                    event = await self._wait_for_change(keys, _wire.revision(response), math.inf, check_of(hold))
+                    event = await self._wait_for_change(keys, cursor, math.inf, check_of(hold))
                     if event is None or event.value is not None:
                         continue
                 return hold._lose("its entry was deleted, or its lease has ended")
@@ -244,6 +245,8 @@ class Locks(Keys):
                 if response is None and error._class == "give-up/permission":
                     return hold._lose("the user may no longer read its entry: grant readwrite for it again")
                 await backoff.pause()
+            except WrongCluster as error:
+                return hold._lose(error.message)
             except HoldfastError:
                 await backoff.pause()
 

@@ -8,7 +8,8 @@ from collections.abc import Awaitable, Callable, Mapping
 
 from . import _wire
 from ._calls import Call, Check, seconds_left
-from ._cluster import Cluster, log
+from ._cluster import log
+from ._cursors import Cursor, is_of_other_history
 from ._holds import PASSING, RESTARTING, Hold, Lease, LossEvent, Session, check_of, relying_on
 from ._keys import Keys, _Watch
 from ._routing import PartitionTable
@@ -18,6 +19,7 @@ from ._wire import JSON, Bytes
 from .errors import Conflict, HistoryGone, HoldfastError, LockLost, NotFound, Outcome, Unavailable
 
 _PARTITIONS = "/holdfast/v1/partitions"
+_TABLE = f"{_PARTITIONS}/table"
 _KEYS_REPORTED_MAX, _LOADS_REPORTED_MAX = 16, 512
 #: How often a member looks at its `stop`.
 _POLL_SECONDS = 0.1
@@ -27,10 +29,9 @@ _WARNING_SECONDS = 5
 class Partition(Hold):
     """A partition that this member owns. Its token is its epoch."""
 
-    def __init__(self, cluster: Cluster, session: Session, group: str, number: int, table: PartitionTable) -> None:
-        epoch = table._assignments[number].epoch
-        fence = f"partition/{_wire.escape(group)}/{number}={epoch}"
-        super().__init__(cluster, f"partition {number} of {group}", session, epoch, [fence])
+    def __init__(self, session: Session, group: str, number: int, table: PartitionTable, fence_prefix: str) -> None:
+        cluster, epoch = session._cluster, table._assignments[number].epoch
+        super().__init__(cluster, f"partition {number} of {group}", session, epoch, [f"{fence_prefix}{number}={epoch}"])
         self.number, self._group = number, session
         #: Set when the work has to return: the partition is to move, or is lost. Its writes count until the loss.
         self.stopped: threading.Event = LossEvent(self)
@@ -104,10 +105,12 @@ class _Member:
     """A member of a group during one session."""
 
     def __init__(
-        self, client: "Partitions", session: Session, group: str, name: str, number: int, work: Work, grace: float
+        self, client: "Partitions", session: Session, group: str, name: str, joined: JSON, work: Work, grace: float
     ) -> None:
         self._client, self._session, self._group, self._work = client, session, group, work
-        self._name, self._number, self._grace = name, number, grace
+        self._name, self._number, self._grace = name, int(joined["member"]), grace
+        # Members of 0.3.0 send none.
+        self._fence_prefix = joined.get("fence_prefix") or f"partition/{_wire.escape(group)}/"
         #: What the caller of `join` holds.
         self._outer = client._holds()
         self._check = check_of(session, *self._outer)
@@ -117,6 +120,8 @@ class _Member:
         self._running: dict[int, Partition] = {}
         #: The epoch in which work on each partition last began, also in earlier sessions of its lease.
         self.begun: dict[int, int] = {}
+        #: Covers the tables that it has seen, also in earlier sessions of its lease.
+        self.cursor = Cursor()
         #: The epoch in which each partition was last released. The table shows that later.
         self._released: dict[int, int] = {}
         self._reported_at, self._are_all_cancelled = -math.inf, False
@@ -190,8 +195,13 @@ class _Member:
         client, backoff = self._client, Backoff(self._client._runtime)
         while self._session.valid:
             try:
-                await self._follow_moves(await client.partition_table(self._group))
-            except (*PASSING, HistoryGone):
+                table, self.cursor = await client._read_after(self.cursor, _TABLE, {"group": self._group})
+                await self._follow_moves(PartitionTable(table))
+            except (*PASSING, HistoryGone) as error:
+                # The cluster may have lost its releases, and would give it the same epochs again.
+                if is_of_other_history(error):
+                    self._failure = self._failure or LockLost(error.message)
+                    return
                 await backoff.pause()
             except Exception as error:
                 self._failure = self._failure or error
@@ -201,7 +211,7 @@ class _Member:
         """Its tables are current only for this member's partitions and name."""
         keys, own = _wire.key_range(first._prefix, True), f"Holdfast-Partition-Member: {self._number}"
         table: PartitionTable | None = first
-        watch = _Watch(self._client._cluster, keys, first.revision, check_of(self._session), own)
+        watch = _Watch(self._client._cluster, keys, first.revision, self.cursor, check_of(self._session), own)
         with contextlib.closing(watch) as events:
             while table:
                 self._table = table
@@ -212,7 +222,7 @@ class _Member:
                         partition._lose("it has another owner", is_expected=partition._has_ended)
                 self._wake.set()
                 event = await anext(events)
-                table = table._after(event.key, event.value)
+                table, self.cursor = table._after(event.key, event.value), events._stream.cursor
 
     async def _settle(self, table: PartitionTable, check: Check) -> None:
         """Starts and stops work as the table requires. A partition is released only after its work has returned."""
@@ -235,7 +245,7 @@ class _Member:
                 releases[number] = self._released[number] = assignment.epoch
             else:
                 self.begun[number] = assignment.epoch
-                self._start(Partition(self._client._cluster, self._session, self._group, number, table))
+                self._start(Partition(self._session, self._group, number, table, self._fence_prefix))
         if releases:
             request = {
                 "group": self._group,
@@ -327,7 +337,7 @@ class Partitions(Keys):
 
     async def partition_table(self, group: str) -> PartitionTable:
         """The current owners. A router keeps the table, and reads it again when an owner rejects a key."""
-        return PartitionTable(await self._read(f"{_PARTITIONS}/table", {"group": group}))
+        return PartitionTable(await self._read(_TABLE, {"group": group}))
 
     async def join(
         self,
@@ -382,14 +392,15 @@ class Partitions(Keys):
             _check_open(self._holds())
             return check()
 
-        async def serve(lease: Lease, number: int) -> None:
+        async def serve(lease: Lease, response: JSON) -> None:
             """In one session after the other, for as long as the lease and the member exist."""
             nonlocal joined, errors
-            begun: dict[int, int] = {}
             while True:
                 session = await lease.confirmed(check_of_resumption)
-                joined = _Member(self, session, group, name, number, work, grace)
-                joined.begun, errors = begun, joined.errors
+                earlier, joined = joined, _Member(self, session, group, name, response, work, grace)
+                if earlier:
+                    joined.begun, joined.cursor = earlier.begun, earlier.cursor
+                errors = joined.errors
                 try:
                     return await joined.run(stop)
                 except RESTARTING as error:
@@ -419,15 +430,15 @@ class Partitions(Keys):
         if errors:
             raise min(errors, key=lambda error: isinstance(error, RESTARTING))
 
-    async def _join(self, request: JSON) -> int:
+    async def _join(self, request: JSON) -> JSON:
         try:
             try:
-                return int((await self._write_for_blocks(f"{_PARTITIONS}/join", request))["member"])
+                return await self._write_for_blocks(f"{_PARTITIONS}/join", request)
             except Conflict as error:
                 if error.code != "TAKEN":
                     raise
             log.warning("waiting until the other member with the name %s has left", request["member"]["name"])
-            return int((await self._write_for_blocks(f"{_PARTITIONS}/join", {**request, "wait": True}))["member"])
+            return await self._write_for_blocks(f"{_PARTITIONS}/join", {**request, "wait": True})
         except (Conflict, NotFound) as error:
             # The lease may have expired meanwhile.
             if error.code not in ("EXPIRED", "TAKEN") and error._class != "give-up/lease":

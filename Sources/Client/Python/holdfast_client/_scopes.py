@@ -15,6 +15,7 @@ from typing import TypeVar
 from ._blocks import Block, Caller, OpenBlocks, one_of_each_group
 from ._calls import Call, Check, unchecked
 from ._cluster import Cluster, log
+from ._cursors import Cursor
 from ._holds import PASSING, RESTARTING, Hold, Lease, Session
 from ._runtime import Backoff, Cancelled
 from ._wire import JSON
@@ -203,17 +204,17 @@ class Sessions:
         headers = [f"Holdfast-Fence: {fence}" for fence in fences]
         return Call(path, message, is_write=True, headers=headers, is_fenced=bool(headers), check=check)
 
-    async def _write(self, path: str, message: JSON, takes_id: bool = True) -> JSON:
+    async def _write(self, path: str, message: JSON, takes_id: bool = True, headers: Sequence[str] = ()) -> JSON:
         others = self._holds_without_block()
         try:
-            return await self._write_for_blocks(path, message, takes_id, others)
+            return await self._write_for_blocks(path, message, takes_id, others, headers)
         except LockLost as error:
             if others:
                 error.message += f". This code has no block, so it depends on those of its client: {_WAY_OUT}"
             raise
 
     async def _write_for_blocks(
-        self, path: str, message: JSON, takes_id: bool = True, others: Sequence[Hold] = ()
+        self, path: str, message: JSON, takes_id: bool = True, others: Sequence[Hold] = (), headers: Sequence[str] = ()
     ) -> JSON:
         """A retry has fewer tokens, and none of a block that began after the write. So the retries end."""
         while True:
@@ -222,7 +223,7 @@ class Sessions:
             holds = [*self._holds(), *chosen]
             try:
                 call = await self._write_call(path, message, *chosen)
-                call.takes_id = takes_id
+                call.takes_id, call.headers = takes_id, [*call.headers, *headers]
                 return await self._cluster.call(call)
             except NotFound as error:
                 is_in_session = any(isinstance(hold, Session) for hold in holds)
@@ -235,6 +236,13 @@ class Sessions:
 
     async def _read(self, path: str, message: JSON, check: Check = unchecked) -> JSON:
         return await self._cluster.call(Call(path, message, check=check))
+
+    async def _read_after(
+        self, cursor: Cursor, path: str, message: JSON, check: Check = unchecked
+    ) -> tuple[JSON, Cursor]:
+        """The response, and the cursor that covers it. Raises HistoryGone unless the cluster continues `cursor`."""
+        response = await self._cluster.call(Call(path, message, headers=[cursor.header], check=check))
+        return response, cursor.after(response)
 
     def _until(self, seconds: float | None) -> float:
         return math.inf if seconds is None else self._runtime.now() + seconds

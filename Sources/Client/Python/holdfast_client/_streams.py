@@ -1,54 +1,35 @@
-"""Streams that go on when a member fails, and end when the cluster is rebuilt."""
+"""Streams that go on when a member fails, for as long as the cluster continues their cursor."""
 
-import contextlib
 import math
 from collections.abc import Callable
 
 from . import _wire
 from ._calls import SILENCE_SECONDS, Call, Check
 from ._cluster import Cluster, Exchange, Retries, log
+from ._cursors import Cursor
 from ._runtime import Cancelled
 from ._turns import begin_lasting
 from ._wire import JSON
-from .errors import HistoryGone, HoldfastError, Unavailable
-
-# A restore or a takeover raises revisions above this, so it repeats none.
-_RAISED_REVISIONS_MIN = 1 << 50
-_CHECKS_WITHOUT_HISTORY_MAX = 30
-_READS_AHEAD_MAX = 128
-
-
-def _continues(now: JSON, earlier: JSON) -> bool:
-    """Compares two responses of Time. A cluster that was rebuilt uses the same revisions and offsets for other data."""
-    if now.get("set_back") or now.get("unrelated"):
-        return False
-    if now.get("data_id") and earlier.get("data_id") and now["data_id"] != earlier["data_id"]:
-        return False
-    if now.get("previous_history") == earlier["history"]:
-        return _wire.revision(earlier) <= _wire.number(now, "previous_revision")
-    revision_min = max(_wire.revision(earlier), _RAISED_REVISIONS_MIN)
-    return now.get("history") == earlier["history"] or _wire.revision(now) >= revision_min
+from .errors import HoldfastError, Unavailable, WrongCluster
 
 
 class Stream:
     """The responses of a streaming call. After a failure it resumes at another member, with a new request."""
 
-    def __init__(self, cluster: Cluster, path: str, request: Callable[[], JSON], check: Check) -> None:
-        self._cluster, self._path, self._request, self._check = cluster, path, request, check
+    def __init__(
+        self, cluster: Cluster, path: str, request: Callable[[], JSON], read: Callable[[Cursor], Call], check: Check
+    ) -> None:
+        """`read` makes a linearizable read for which the reader has the permission."""
+        self._cluster, self._path, self._request, self._read, self._check = cluster, path, request, read, check
         self.headers: list[str] = []
+        #: Covers each response that `next` has returned. Replace it only while the stream is closed.
+        self.cursor = Cursor()
         #: Whether its reader can poll instead. It then leaves connections to the application's own streams.
         self.is_optional = False
         self._exchange: Exchange | None = None
-        #: A response of the exchange that waits for a new bookmark.
-        self._received: JSON | None = None
-        #: The response of Time that names the history of the position. None if that is not compared.
-        self._history: JSON | None = None
-        #: The header of the last response since the bookmark, if that is of an earlier term than the bookmark.
-        self._overtaken: JSON = {}
-        self._checks_without_history = 0
-        #: A stream that begins in the first moments of a cluster must ask for the history once more.
-        self._asks_again_at = cluster.runtime.now() + 1
-        self._asked_in_term = 0
+        self._has_responded = False
+        #: The response for which `begin` has waited.
+        self._first: JSON | None = None
         self._heard = cluster.runtime.now()
         self._retries, self._process = Retries(cluster, check), cluster.runtime.process()
 
@@ -57,17 +38,11 @@ class Stream:
         cluster = self._cluster
         while True:
             if self._process != cluster.runtime.process():
-                self._exchange, self._received, self._process = None, None, cluster.runtime.process()
+                self._exchange, self._first, self._process = None, None, cluster.runtime.process()
             self._check()
             try:
-                await self._renew_history()
-                if self._received is None:
-                    self._received = await self._receive(self._exchange or await self._open(until), until)
-                if self._received is not None:
-                    await self._renew_history()
-                    self._note_term(self._received.get("header", {}))
-                result, self._received = self._received, None
-                return result
+                first, self._first = self._first, None
+                return first or await self._receive(self._exchange or await self._open(until), until)
             except (HoldfastError, ValueError) as error:
                 await self.resume(error if isinstance(error, HoldfastError) else Unavailable(str(error)))
             except Cancelled:
@@ -75,34 +50,6 @@ class Stream:
                 raise
             if cluster.runtime.now() >= until:
                 return None
-
-    def _note_term(self, header: JSON) -> None:
-        if self._history and (term := _wire.number(header, "raft_term")):
-            self._overtaken = header if term < _wire.number(self._history, "bookmark_term") else {}
-
-    async def _renew_history(self) -> None:
-        if self._takes_new_history():
-            await self._check_history(self._cluster.runtime.now() + SILENCE_SECONDS)
-            if self._exchange:
-                await self._require_open(self._exchange)
-
-    async def _require_open(self, exchange: Exchange) -> None:
-        """A new bookmark does not cover the unread responses of a member that has ended: they may be lost since."""
-        for _ in range(_READS_AHEAD_MAX):
-            if exchange.response.is_complete:
-                raise Unavailable("the stream has ended")
-            if not await self._cluster.listen(exchange, 0, self._check, probes=False):
-                return
-
-    def _takes_new_history(self) -> bool:
-        """True once if the history had no ID, and once for each term after that of the bookmark."""
-        known = self._history or {}
-        if known and not known.get("history") and self._cluster.runtime.now() > self._asks_again_at:
-            self._asks_again_at = math.inf
-            return True
-        term, earlier = _wire.number(known.get("header", {}), "raft_term"), self._asked_in_term
-        self._asked_in_term = term
-        return bool(known.get("history")) and earlier != term > _wire.number(known, "bookmark_term")
 
     def _leave_if_silent(self) -> None:
         """A reader that is cancelled again and again never completes a probe."""
@@ -117,49 +64,20 @@ class Stream:
         """Raises the error unless another attempt can succeed."""
         login = self._exchange.login if self._exchange else None
         self.close()
-        if not isinstance(error, Unavailable) and not self._cluster.may_log_in_again(error, login):
+        if not isinstance(error, Unavailable | WrongCluster) and not self._cluster.may_log_in_again(error, login):
             raise error
         log.debug("resuming %s after: %s", self._path, error.message)
-        await self._retries.next(math.inf)
+        await self._retries.next(math.inf, error)
 
     async def begin(self) -> None:
         """Sends the request now. Reading repeats it after a failure, and raises the errors."""
-        self._history = {}
-        with contextlib.suppress(HoldfastError, ValueError):
-            await self._open(0)
-
-    def seen(self) -> JSON:
-        """Names what the stream has delivered, for a member to compare."""
-        known = self._history or {}
-        if not (history := _wire.number(known, "history")):
-            return {}
-        header = self._overtaken or known["header"]
-        bookmark = known.get("bookmark") or f"{history & 0xFFFFFFFF:x}-0-0"
-        return {"bookmark": bookmark, "revision": header.get("revision", 0), "term": header.get("raft_term", 0)}
-
-    async def _check_history(self, deadline: float) -> None:
-        if self._history is None:
-            return
-        call = Call("/holdfast/v1/operations/time", self.seen(), check=self._check, deadline=deadline)
         try:
-            now = await self._cluster.call(call)
-        except Unavailable:
-            raise
-        except HoldfastError:
-            # The stream has its own error, if there is one for it.
-            return
-        if self._history.get("history"):
-            # A cluster names its history in its first moments.
-            if not now.get("history") and self._checks_without_history < _CHECKS_WITHOUT_HISTORY_MAX:
-                self._checks_without_history += 1
-                raise Unavailable("the member does not name its history yet")
-            if not _continues(now, self._history):
-                gone = HistoryGone("the cluster was rebuilt or set back, and does not continue this stream: read again")
-                gone._class = "give-up/history"
-                raise gone
-        self._history, self._overtaken, self._checks_without_history = now, {}, 0
-        if not now.get("bookmark"):
-            self._asked_in_term = _wire.number(now.get("header", {}), "raft_term")
+            exchange = await self._open(0)
+            # Without a cursor the reader would not notice a loss before its first read.
+            if not self.cursor.text:
+                self._first = await self._receive(exchange, self._cluster.runtime.now() + SILENCE_SECONDS)
+        except (HoldfastError, ValueError):
+            self.close()
 
     async def _open(self, until: float) -> Exchange:
         begin_lasting(self, self.is_optional)
@@ -169,12 +87,12 @@ class Stream:
         login = await cluster.login(min(deadline, max(until, cluster.runtime.now() + silence)), self._check)
         exchange = await cluster.connect(self._retries.member, login, silence, self._check)
         try:
-            await self._check_history(min(deadline, max(until, cluster.runtime.now() + 2 * silence)))
-            await cluster.send(exchange, self._path, self.headers, self._request(), self._retries, deadline)
+            headers = [*self.headers, self.cursor.header]
+            await cluster.send(exchange, self._path, headers, self._request(), self._retries, deadline)
         except BaseException:
             exchange.connection.close()
             raise
-        self._exchange = exchange
+        self._exchange, self._has_responded = exchange, False
         return exchange
 
     async def _receive(self, exchange: Exchange, until: float) -> JSON | None:
@@ -190,15 +108,27 @@ class Stream:
         if "error" in line:
             raise _wire.error(line["error"])
         result: JSON = line.get("result", {})
-        if self._history and _wire.revision(result) > _wire.revision(self._history):
-            self._history["header"] = result["header"]
-        if not result.get("created") and not result.get("canceled"):
+        is_first, self._has_responded = not self._has_responded, True
+        if is_first:
+            await self._accept(exchange, result)
+        self.cursor = self.cursor.after(result, is_linearizable=False)
+        # A member that opens the stream and then fails must not end the pauses between attempts.
+        if (not is_first or result.get("messages")) and not result.get("canceled"):
             member, self._retries = self._retries.member, Retries(self._cluster, self._check)
             self._retries.member = member
         return result
 
+    async def _accept(self, exchange: Exchange, first: JSON) -> None:
+        self._cluster.history.take(first, exchange.followed)
+        if self.cursor.is_ahead_of(first):
+            try:
+                self.cursor.after(await self._cluster.call(self._read(self.cursor)))
+            except BaseException:
+                self.close()
+                raise
+
     def close(self) -> None:
-        exchange, self._exchange, self._received = self._exchange, None, None
+        exchange, self._exchange, self._first = self._exchange, None, None
         # After a fork the connection is the parent's.
         if exchange and self._process == self._cluster.runtime.process():
             exchange.connection.close()

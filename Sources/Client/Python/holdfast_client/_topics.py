@@ -10,6 +10,7 @@ from typing import Literal
 from . import _wire
 from ._calls import SILENCE_SECONDS, Call, Check
 from ._cluster import Cluster, log
+from ._cursors import Cursor, is_of_other_history
 from ._holds import PASSING
 from ._keys import Reader
 from ._locks import HeldLock, Locks
@@ -21,6 +22,8 @@ _TOPICS = "/holdfast/v1/topics"
 _PARTITIONS_MAX = 1024
 # How often a consumer without messages looks for a reset.
 _RESET_SECONDS = 2.0
+# A restore repeats no offset, so the readers of a topic go on after one.
+_START = Cursor(accepts_restore=True)
 
 
 @dataclass(frozen=True)
@@ -34,13 +37,22 @@ class Message:
         return self.value.decode()
 
 
+def _description(topic: str, cursor: Cursor, check: Check) -> Call:
+    if not topic:
+        raise ValueError("the name of the topic is empty")
+    return Call(f"{_TOPICS}/describe", {"topic": topic}, headers=[cursor.header], check=check)
+
+
 class _Subscription(Reader[Message]):
-    def __init__(self, cluster: Cluster, topic: str, offset: int, check: Check) -> None:
-        super().__init__(cluster, f"{_TOPICS}/subscribe", check)
+    def __init__(self, cluster: Cluster, topic: str, offset: int, cursor: Cursor, check: Check) -> None:
+        super().__init__(cluster, f"{_TOPICS}/subscribe", cursor, check)
         self._topic, self._offset = topic, offset
 
     def _request(self) -> JSON:
         return {"topics": [{"topic": self._topic, "offset": self._offset}]}
+
+    def _read(self, cursor: Cursor) -> Call:
+        return _description(self._topic, cursor, self._check_open)
 
     async def _take(self, response: JSON) -> None:
         for message in response.get("messages", []):
@@ -54,7 +66,7 @@ class Consumer(_Subscription):
 
     def __init__(self, client: "Topics", topic: str, name: str, lock: HeldLock) -> None:
         self._client, self._name = client.under(lock), name
-        super().__init__(client._cluster, topic, 0, self._client._check_of_reader())
+        super().__init__(client._cluster, topic, 0, _START, self._client._check_of_reader())
         #: Has the fencing token.
         self.lock = lock
         # `topic reset` replaces the stored token. Commits also carry the fence of the lock, so its holder can adopt it.
@@ -63,25 +75,25 @@ class Consumer(_Subscription):
 
     async def _start(self) -> None:
         """The token is stored before the position is read, or the first commit could undo a reset."""
-        token, offset = await self._stored()
+        token, offset, self._stream.cursor = await self._stored()
         # Without a stored position it would skip messages that are deleted before its first commit.
         self._delivered = offset if token is None else 0
         await self.commit()
         is_new, start = token is None, offset
-        token, offset = await self._stored()
-        self._move_to(token, offset)
+        token, offset, cursor = await self._stored()
+        self._move_to(token, offset, cursor)
         # In a full topic each publish deletes the oldest message, so the member has to choose it, and at once.
         if is_new and offset == start:
-            status = await self._client._describe(self._topic)
+            status, self._stream.cursor = await self._client._describe(self._topic, cursor)
             self._offset = 0 if status.get("messages") else offset
             await self._stream.begin()
 
-    async def _stored(self, deadline: float | None = None) -> tuple[int | None, int]:
-        """The token and the offset. A new consumer has no token."""
-        status = await self._client._describe(self._topic, deadline)
+    async def _stored(self, deadline: float | None = None) -> tuple[int | None, int, Cursor]:
+        """The token, the offset and their cursor. A new consumer has no token."""
+        status, cursor = await self._client._describe(self._topic, self._stream.cursor, deadline)
         for known in status.get("consumers", []):
             if known["consumer"] == self._name:
-                return _wire.number(known, "token"), _wire.number(known, "offset") or int(status["first"])
+                return _wire.number(known, "token"), _wire.number(known, "offset") or int(status["first"]), cursor
         group = re.compile(rf"{re.escape(self._name)}/([0-9]+)(-of-.*)?", re.DOTALL)
         positions = (group.fullmatch(known["consumer"]) for known in status.get("consumers", []))
         if any(found and int(found[1]) < _PARTITIONS_MAX for found in positions):
@@ -89,18 +101,19 @@ class Consumer(_Subscription):
                 f"topic {self._topic} has a group {self._name}, and a consumer and a group share no position. "
                 "To start with the oldest message, use another name, or delete the group: holdfast topic reset --forget"
             )
-        return None, int(status["first"])
+        return None, int(status["first"]), cursor
 
-    def _move_to(self, token: int | None, offset: int) -> None:
+    def _move_to(self, token: int | None, offset: int, cursor: Cursor) -> None:
         self._stream.close()
+        self._stream.cursor = cursor
         self._ready.clear()
         self._token, self._committed, self._delivered, self._offset = max(token or 0, self._token), -1, offset, offset
 
     async def _follow_reset(self, deadline: float | None = None) -> bool:
-        token, offset = await self._stored(deadline)
+        token, offset, cursor = await self._stored(deadline)
         is_reset = token is not None and token > self._token
         if is_reset:
-            self._move_to(token, offset)
+            self._move_to(token, offset, cursor)
         return is_reset
 
     async def next(self, timeout: float | None = None) -> Message | None:
@@ -111,7 +124,7 @@ class Consumer(_Subscription):
             try:
                 message = await super().next(min(until, self._look_at) - self._runtime.now())
             except HistoryGone as error:
-                if error._class == "give-up/history":
+                if is_of_other_history(error):
                     raise
                 token = self._token
                 if not await self._retry(self._follow_reset, until):
@@ -161,8 +174,8 @@ class Consumer(_Subscription):
 
     async def _try_commit(self, deadline: float) -> None:
         request = {"topic": self._topic, "consumer": self._name, "offset": self._delivered, "token": self._token}
-        commit = await self._client._write_call(f"{_TOPICS}/commit", {**request, "seen": self._stream.seen()})
-        commit.deadline = deadline
+        commit = await self._client._write_call(f"{_TOPICS}/commit", request)
+        commit.deadline, commit.headers = deadline, [*commit.headers, self._stream.cursor.header]
         try:
             await self._client._cluster.call(commit)
             self._committed = self._delivered
@@ -198,11 +211,12 @@ class Topics(Locks):
         """
         if start not in ("oldest", "next") and not (isinstance(start, int) and start > 0):
             raise ValueError('start must be "oldest", "next" or an offset')
-        status = await self._describe(topic)
+        status, cursor = await self._describe(topic, _START)
         # In a topic with messages the member chooses the oldest, because each publish may delete that one.
         is_end = start == "next" or (start == "oldest" and not status.get("messages"))
         offset = start if isinstance(start, int) else int(status["next"]) if is_end else 0
-        with contextlib.closing(_Subscription(self._cluster, topic, offset, self._check_of_reader())) as messages:
+        messages = _Subscription(self._cluster, topic, offset, cursor, self._check_of_reader())
+        with contextlib.closing(messages):
             await messages._stream.begin()
             yield messages
 
@@ -226,9 +240,8 @@ class Topics(Locks):
                 await messages._start()
                 yield messages
 
-    async def _describe(self, topic: str, deadline: float | None = None) -> JSON:
-        if not topic:
-            raise ValueError("the name of the topic is empty")
-        request = Call(f"{_TOPICS}/describe", {"topic": topic}, check=self._check(), deadline=deadline)
-        status: JSON = (await self._cluster.call(request))["topics"][0]
-        return status
+    async def _describe(self, topic: str, cursor: Cursor, deadline: float | None = None) -> tuple[JSON, Cursor]:
+        request = _description(topic, cursor, self._check())
+        request.deadline = deadline
+        response = await self._cluster.call(request)
+        return response["topics"][0], cursor.after(response)

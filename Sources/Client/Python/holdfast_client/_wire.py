@@ -216,14 +216,14 @@ _MEMBER_ERRORS = {
     "holdfast: this member has no memory for so large a response *": "wait/memory",
     "holdfast: the response would take *": "split",
     "holdfast: this needs feature level *": "give-up/level",
-    "holdfast: OFFSET_GONE: the cluster was rebuilt or set back*": "give-up/history",
 }
 _BY_CLASS: dict[str, type[errors.HoldfastError]] = {
     **dict.fromkeys(["retry/unable", "retry/slow", "wait/disk"], errors.Unavailable),
     **dict.fromkeys(["retry/login", "give-up/password", "give-up/permission"], errors.PermissionDenied),
     "wait/quota": errors.LimitReached,
     "split/bytes": errors.InvalidRequest,
-    "give-up/compacted": errors.HistoryGone,
+    **dict.fromkeys(["give-up/compacted", "give-up/history", "give-up/restored"], errors.HistoryGone),
+    "give-up/cluster": errors.WrongCluster,
 }
 
 

@@ -60,7 +60,7 @@ class _Cluster(Cluster):
     def __init__(self, configuration: Configuration) -> None:
         super().__init__(configuration, _Runtime())
         self.renewer = Cluster(configuration, ThreadRuntime())
-        self.renewer.majority = self.majority
+        self.renewer.history, self.renewer.majority = self.history, self.majority
         self._shared: set[asyncio.Task[str]] = set()
 
     async def _outlive_caller(self, work: Coroutine[None, None, str]) -> str:

@@ -47,7 +47,11 @@ class NotFound(HoldfastError):
 
 
 class HistoryGone(HoldfastError):
-    """The revision of a watch was compacted, or the next message of a topic was deleted."""
+    """What a reader needs was compacted or deleted, or the cluster has lost what it has read. Read again."""
+
+
+class WrongCluster(HoldfastError):
+    """The endpoints lead to another cluster than this client has used, or to several. Retries do not help."""
 
 
 class LimitReached(HoldfastError):
