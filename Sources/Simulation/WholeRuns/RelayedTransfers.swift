@@ -31,7 +31,9 @@ struct RelayedTransfers: Sendable {
             }
         }
         // So that it has a position from before the restore, whatever the faults.
-        try await repeating { try await clusters.payees.topic(Self.refusals).relay(to: clusters.payers).reset() }
+        try await repeating {
+            try await clusters.payees.topic(Self.refusals).relay(to: clusters.payers).reset(to: .oldest)
+        }
     }
 
     /// The workloads run already. With few client IDs they can evict this client's until its write times out.

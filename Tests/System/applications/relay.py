@@ -78,9 +78,9 @@ def test_copy(lab: Lab) -> None:
         "a relay into another topic cannot share the position", pair.start("--into=x", "--name=orders").exit_code(), 1
     )
     words = ["relay", "orders", "--name=back"]
-    for source, destination in [(pair.b, pair.a), (pair.a, pair.a)]:
-        loop = attempt(lab.holdfast, *words, "--from", source.endpoints, "--to", destination.endpoints)
-        expect("a loop is rejected", "without end" in loop.stderr)
+    for source, reason in [(pair.b, "has no position"), (pair.a, "without end")]:
+        loop = attempt(lab.holdfast, *words, "--from", source.endpoints, "--to", pair.a.endpoints)
+        expect("a loop is rejected", reason in loop.stderr)
     expect("they stop in order", [relay.stop() for relay in relays], [143, 143])
 
 
@@ -113,27 +113,8 @@ def test_stops_after_restore(lab: Lab) -> None:
     expect("after a reset it copies the new messages", messages(pair.b), pair.sent)
 
 
-def test_stops_after_an_outage_at_its_first_start(lab: Lab) -> None:
-    pair = Pair(lab, "--messages 10")
-    pair.publish(1)
-    pair.b.kill()
-    relay = pair.start()
-    relay.wait_for_output("starts again")
-    for _ in range(3):
-        pair.publish(20)
-    expect("the source shows it", "relay-start/orders: next offset 2" in holdfast(pair.a, "topic info orders"))
-    relay.stop()
-    relay = pair.start()
-    pair.b.start()
-    expect("it stops, and says why", (relay.exit_code(), "were deleted" in relay.output()), (1, True))
-    expect("it does so at each start", pair.start().exit_code(), 1)
-    run(*pair.words, "--reset", "continue")
-    expect("a reset ends that", "relay-start" in holdfast(pair.a, "topic info orders"), False)
-
-
 def test_stops_at_deleted_messages(lab: Lab) -> None:
     pair = Pair(lab, "--messages 10")
-    empty = pair.b.save_backup()
     relay = pair.start()
     pair.wait(pair.publish(3))
     wait_until("the source shows the relay", lambda: "relay/orders" in holdfast(pair.a, "topic info orders"))
@@ -143,12 +124,8 @@ def test_stops_at_deleted_messages(lab: Lab) -> None:
     expect("it stops, and says why", (relay.exit_code(), "were deleted" in relay.output()), (1, True))
     run(*pair.words, "--reset", "continue")
     expect("a wait for a skipped message fails", attempt(*pair.words, "--wait-for", "4").returncode, 1)
-    relay = pair.start()
+    pair.start()
     pair.wait(last)
-    go_back(pair.b, empty)
-    expect("a destination that has lost its position is not taken for a new one", relay.exit_code(), 1)
-    holdfast(pair.a, "topic configure orders --messages 0")
-    expect("also when the topic no longer has limits", pair.start().exit_code(), 1)
 
 
 def test_gap_is_no_loss(lab: Lab) -> None:

@@ -279,11 +279,12 @@ def test_reset_on_busy_topic(lab: Lab) -> None:
     sh.fails(relay, "--reset continue")
     expect("the reset warns", "reset to a later offset" in sh("holdfast topic reset t c 2>&1"))
     sh(f"{relay} --reset continue; {publish}")
-    sh.fails("holdfast topic consume t c -- true", "OFFSET_GONE")
-    sh("holdfast topic reset t c --to 2258")
+    for command in ["holdfast topic consume t c -- true", relay]:
+        sh.fails(command, "OFFSET_GONE")
+    sh(f"holdfast topic reset t c --to 2258; {relay} --reset 2258")
     sh.start("consumer", "holdfast topic consume t c --batch 1000 -- sh -c 'cat >>seen'")
-    sh.start("relay", relay).wait_for_output("and are skipped")
-    sh.until("[ $(wc -l <seen) = 1000 ] && holdfast topic info copy | grep '^2,\\?000 '")
+    sh.start("relay", relay)
+    sh.until("[ $(wc -l <seen) = 1000 ] && holdfast topic info copy | grep '^1,\\?000 '")
 
 
 def end_during_outage(sh: Shell, command: str) -> None:
@@ -358,7 +359,9 @@ def test_new_relay_of_a_busy_topic(lab: Lab) -> None:
     # It has stored its position, and copied nothing.
     sh.fails(relay, "the message at offset 1")
     sh("for n in 1 2; do seq 40 | holdfast topic publish t --lines; done")
-    sh.start("relay", relay).wait_for_output("and are skipped")
+    sh.fails(relay, "OFFSET_GONE")
+    sh(f"{relay} --reset continue")
+    sh.start("relay", relay)
     sh(f"timeout 60 {relay} --wait-for 180")
 
 

@@ -27,16 +27,10 @@ extension Topic {
                 "topic \(name) has no consumer or group \(consumer); a new one gets its position at its first run")
         }
         if !isSingle, start != nil { found += try await missingPositions(of: consumer, beside: found) }
-        if consumer.hasPrefix("relay/"), Self.division(of: consumer, in: "relay") == nil {
-            guard forgets else {
-                throw HoldfastError(
-                    .failedPrecondition, .notApplied,
-                    "consumer \(consumer) only shows the position of a relay, which is stored in its destination: use `holdfast relay --reset`"
-                )
-            }
-            client.configuration.log(
-                .warning,
-                "this stops no relay: one that still runs creates its consumer again at its next message, and until then the source shows no lag for it"
+        if consumer.hasPrefix("relay/"), Self.division(of: consumer, in: "relay") == nil, !forgets {
+            throw HoldfastError(
+                .failedPrecondition, .notApplied,
+                "consumer \(consumer) only shows the position of a relay, which is stored in its destination: use `holdfast relay --reset`"
             )
         }
         let partition = topic.consumers.first { Self.division(of: $0.consumer, in: consumer) != nil }

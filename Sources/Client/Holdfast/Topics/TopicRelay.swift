@@ -1,3 +1,4 @@
+internal import ClientCore
 internal import EtcdAPI
 internal import HoldfastAPI
 
@@ -6,365 +7,265 @@ internal import HoldfastAPI
 /// Its position is the key `holdfast/relays/NAME` of the destination, which changes in the same transaction as the effects.
 /// So any number of processes may run the same relay. The manual has [an example and the limits](../../../Manual/relay.md).
 public struct TopicRelay: Sendable {
+    package static let keyPrefix = "holdfast/relays/"
+
     public let name: String
     let topic: Topic
     let destination: HoldfastClient
 
-    /// An error of the source cluster. All others are the destination's, or the relay's own.
-    struct SourceError: Error { var error: HoldfastError }
-
-    package static let keyPrefix = "holdfast/relays/"
+    var key: Key { Key(Self.keyPrefix + name) }
 
     /// Whether a value is the position of a relay that runs a function. Its effects are keys, and a copy of those needs it.
     package static func isPositionOfFunction(_ value: Value) -> Bool {
-        RelayPosition(value).map { $0.targetTopic == nil } ?? false
+        RelayPosition(value.description)?.copiesTopic == false
     }
 
-    var key: Key { Key(Self.keyPrefix + name) }
-    /// Shows the position in the source, for its metrics.
-    var consumer: String { "relay/\(name)" }
-
     /// The offset of the first message that has not taken effect; nil if the relay has never run.
-    public func position() async throws(HoldfastError) -> Int64? { try await stored()?.next }
+    public func position() async throws(HoldfastError) -> Int64? {
+        try parse(try await destination.get(key).content?.value, into: nil)?.next
+    }
 
     /// Returns when the message with this offset has taken effect. It waits through outages, until the task is cancelled.
     ///
-    /// - Throws: ``HoldfastError/Code/offsetGone`` if the relay began or was reset after that offset, and so may have skipped it,
-    ///   if the source has lost messages during the wait, or if it has deleted this one and the relay does not advance.
-    public func wait(for offset: Int64) async throws {
-        // The history in which the offset has its meaning.
-        var history: StreamHistory?
-        try await retrying {
+    /// - Throws: ``HoldfastError/Code/offsetGone`` if the relay may have skipped the message, or if the source has lost it.
+    public func wait(for offset: Int64) async throws { try await wait(for: offset, into: nil) }
+
+    /// - Parameter target: the topic in the destination, if it is known.
+    package func wait(for offset: Int64, into target: String?) async throws {
+        // In a source that is set back meanwhile, the offset is that of another message.
+        let source = topic.client.reading(ReaderCursor(acceptsRestore: true)).topic(topic.name)
+        func lost(_ reason: String) -> HoldfastError { HoldfastError(.offsetGone, .unknown, reason) }
+        var (last, idleChecks) = (RelayPosition?.none, 0)
+        try await ReaderLoop.run {
             try await requireCurrentClusters()
-            // Otherwise it would wait for ever for a topic that does not exist.
-            _ = try await atSource { try await topic.status() }
-            if history == nil { history = try await atSource { try await StreamHistory(of: topic.client) } }
-            var (lastValue, idleChecks) = (Value?.none, 0)
+            _ = try await source.status()
             while true {
                 let found = try await destination.get(key)
-                if let history, try await atSource({ try await history.isLost(in: topic.client) }) {
-                    throw HoldfastError(
-                        .offsetGone, .unknown,
-                        "the source of relay \(name) was rebuilt or set back, and may have another message at offset \(offset)"
-                    )
-                }
-                if let position = try parse(found.content?.value) {
-                    if try await isSourceRestored(since: position) { throw restoredError(position) }
-                    guard try await !lacksCopies(of: position) || offset >= position.next else {
-                        throw HoldfastError(.offsetGone, .unknown, "relay \(name): \(Self.missingCopies)")
-                    }
-                    if offset < position.since, position.earlier?.contains(offset) == true { return }
+                let (position, end) = (
+                    try parse(found.content?.value, into: target), try await source.status().nextOffset
+                )
+                if let position {
+                    let stop = try await inspect(position, into: nil).stop
+                    if let stop, stop != .gone { throw error(stop, at: position) }
                     guard offset >= position.since else {
-                        throw HoldfastError(
-                            .offsetGone, .unknown,
-                            "relay \(name) may have skipped offset \(offset): it began, was reset or passed a gap at \(position.since)"
-                        )
+                        throw lost("relay \(name) may have skipped offset \(offset): it went on at \(position.since)")
                     }
                     if offset < position.next { return }
                 }
                 // A running relay may have read the message before it was deleted.
-                let isIdle = found.content?.value == lastValue
-                if isIdle, try await sourceLacks(offset) { idleChecks += 1 } else { idleChecks = 0 }
-                lastValue = found.content?.value
+                let isGone =
+                    offset < end ? try await source.countMessages(from: offset, before: offset + 1) == 0 : false
+                (last, idleChecks) = (position, isGone && position == last ? idleChecks + 1 : 0)
                 guard idleChecks < 3 else {
-                    throw HoldfastError(
-                        .offsetGone, .unknown,
-                        "the source of relay \(name) has no message at offset \(offset): it was deleted or lost in a restore, and has not arrived"
-                    )
+                    throw lost("the source of relay \(name) has no message at offset \(offset)")
                 }
                 try await withThrowingTaskGroup(of: Void.self) { race in
                     race.addTask { try await destination.waitForChange(of: .key(key), after: found.revision) }
-                    // A restore of the source changes nothing in the destination.
-                    race.addTask { try await destination.pause(for: Self.checkInterval) }
+                    race.addTask { try await destination.pause(for: StoredPosition.checkInterval) }
                     defer { race.cancelAll() }
                     try await race.next()
                 }
             }
+        } atStop: {
+            throw $0
+        } atRetry: {
+            destination.configuration.log(.warning, "the wait for relay \(name) starts again", ["reason": $0.message])
         }
     }
 
-    /// Whether the source has passed an offset, and has no message there.
-    private func sourceLacks(_ offset: Int64) async throws -> Bool {
-        try await atSource {
-            guard try await offset < topic.status().nextOffset else { return false }
-            return try await topic.countMessages(from: offset, before: offset + 1) == 0
-        }
-    }
-
-    /// Sets the position, and accepts the source as it is now. A relay that has stopped can then be run again.
+    /// Sets the position of a relay that is new or has stopped.
     ///
-    /// - Parameter start: with nil the relay continues with the first stored message that it has not applied.
-    ///   If the source was restored and has also deleted the next messages, it only accepts the restore, and warns. A second reset skips them.
+    /// - Parameter start: with nil the relay accepts the reason for its stop, and continues: after a restore of the source,
+    ///   after deleted messages, or without the copies in a deleted topic. For other reasons it throws the error of the stop.
     /// - Returns: the offset of the next message.
     @discardableResult
     public func reset(to start: Topic.Start? = nil) async throws -> Int64 { try await reset(to: start, into: nil) }
 
-    /// - Parameter target: the topic in the destination, if it is known. A relay without a position then fails now, not at its next run.
     package func reset(to start: Topic.Start?, into target: String?) async throws -> Int64 {
         // The caller's tokens are of one of the two clusters.
         if await destination.staleTokenError() != nil, let error = await topic.client.staleTokenError() { throw error }
-        return try await namingCluster {
+        return try await FencingContext.$current.withValue(FencingContext()) {
             try await requireCurrentClusters()
-            try await checkPermissionToReport()
-            let mayRepeat = start == nil ? try await checkContinuesWithoutPosition(into: target) : false
-            if let target, try await lacksPosition() {
-                try await warnOfOtherDestination(try await reportedPosition(), than: target)
+            return try await destination.transaction { scope in
+                let old = try parse(try await scope.get(key), into: target)
+                let state = try await inspect(old, into: target)
+                let position =
+                    if let start { try await starting(at: start, state) } else { try await continuing(old, state) }
+                if position != old { scope.put(key, Value(position.text)) }
+                return position.next
             }
-            let (stored, oldest): (RelayPosition, Int64) = try await destination.transaction { scope in
-                var old = try parse(try await scope.get(key))
-                // Only now, because a running relay may pass the end that an earlier read has found.
-                let (status, history) = try await sourceState()
-                if let known = old { old = try await followingMove(known, to: history) }
-                let source = try await sourceTime(since: old?.bookmark ?? "")
-                var keepsApplied = !source.setBack && old?.differs(from: history) != true
-                var beforeDeleted: Int64?
-                if start == nil, let old, !keepsApplied {
-                    keepsApplied = try await checkContinues(old, status, source)
-                    if try await hasDeletedMessages(status, from: old.next) { beforeDeleted = old.next }
-                }
-                let offset: Int64 =
-                    switch start {
-                    case nil: beforeDeleted ?? max(old?.next ?? 0, status.firstOffset)
-                    case .oldest: status.firstOffset
-                    case .next: status.nextOffset
-                    case .offset(let offset): offset
-                    case .consumer(let name): status.position(of: name) ?? status.firstOffset
-                    }
-                guard beforeDeleted != nil || (status.firstOffset...status.nextOffset).contains(offset) else {
-                    let reason =
-                        "topic \(topic.name) has no offset \(offset): the oldest is \(status.firstOffset), and the next \(status.nextOffset)"
-                    throw SourceError(error: HoldfastError(.failedPrecondition, .notApplied, reason))
-                }
-                var position = RelayPosition(at: offset, of: status, history: history, after: old)
-                if !keepsApplied { position.forgetApplied() }
-                if let old, old.dataID != 0, source.dataID != 0, old.dataID != source.dataID {
-                    destination.configuration.log(
-                        .warning,
-                        "this reset replaces the position of a relay from another or a rebuilt cluster: if that relay is still in use, give this one another name, and reset that one to its offset",
-                        ["relay": name, "offset": "\(old.next)"])
-                }
-                if let old, let copies = old.targetTopic, try await lacksCopies(of: old) {
-                    position.forgetCopies()
-                    // The next run cannot notice it any more.
-                    if start == nil || offset > status.firstOffset { warnOfMissingCopies(in: copies) }
-                }
-                if old?.targetTopic != nil, position.lastCopyRevision == nil {
-                    position.lastCopyRevision = try await destination.get(key).content?.modified.number
-                }
-                position.accept(source)
-                if case .offset = start {
-                    position.resetRevision = source.header?.revision
-                    position.resetHistory = try await destination.history() ?? 0
-                }
-                let skipsDeleted =
-                    start == .oldest || (start == nil && (offset != old?.next || old?.startsAtOldest == true))
-                position.startsAtOldest = skipsDeleted && beforeDeleted == nil && status.mayDeleteOldest
-                position.isAssumed = mayRepeat && old?.isAssumed ?? true
-                scope.put(key, position.value)
-                return (position, status.firstOffset)
+        }
+    }
+
+    private func starting(at start: Topic.Start, _ state: State) async throws -> RelayPosition {
+        let (first, next) = (state.status.firstOffset, state.status.nextOffset)
+        let offset =
+            switch start {
+            case .oldest: first
+            case .next: next
+            case .offset(let offset): offset
+            case .consumer(let name): state.status.position(of: name).flatMap { $0 == 0 ? nil : $0 } ?? first
             }
-            let next = stored.next
-            if next < oldest {
-                destination.configuration.log(
-                    .warning,
-                    "the source was restored, and has also deleted the next messages: to skip them, reset the relay again",
-                    ["relay": name, "from": "\(next)", "before": "\(oldest)"])
-            }
-            // With an assumed position, the consumer is the only record of how far the relay had come.
-            if !stored.isAssumed { await moveConsumer(to: next) }
-            return next
+        guard (first...next).contains(offset) else {
+            let reason = "topic \(topic.name) has no offset \(offset): the oldest is \(first), and the next \(next)"
+            throw HoldfastError(.failedPrecondition, .notApplied, reason)
         }
+        let (copies, cursor) = (try await prepare(state, at: offset), ReaderCursor())
+        _ = try await destination.reading(cursor).count(.key(key))
+        return RelayPosition(at: offset, of: state.source, into: Self.escaped(state.target), copies)
+            .explicit(from: state.source, to: CopyPlace("", at: cursor.text))
     }
 
-    /// Changes nothing: the member checks the permission first, and then rejects the offset.
-    func checkPermissionToReport() async throws {
-        var request = CommitRequest()
-        (request.topic, request.consumer, request.offset) = (topic.name, consumer, .max)
-        do throws(HoldfastError) { _ = try await topic.client.write(.topicsCommit, request) } catch {
-            if error.kind == .permissionDenied { throw SourceError(error: error) }
+    private func continuing(_ old: RelayPosition?, _ state: State) async throws -> RelayPosition {
+        guard var position = old else { throw error(.needsStart, at: nil) }
+        guard let stop = state.stop else { return position }
+        let copies = stop == .targetDeleted ? try await prepare(state, at: position.next) : state.copies
+        do throws(ReaderStop) { try position.accept(stop, of: state.source, into: copies) } catch {
+            throw self.error(error, at: old)
         }
-    }
-
-    /// The consumer shows the lag, and stops the relay if a restore of the destination loses the position.
-    func moveConsumer(to offset: Int64) async {
-        var request = CommitRequest()
-        (request.topic, request.consumer, request.offset, request.change) = (topic.name, consumer, offset, .reset)
-        do throws(HoldfastError) {
-            request.token = try await topic.description().consumers.first { $0.consumer == consumer }?.token ?? 0
-            _ = try await topic.client.write(.topicsCommit, request)
-            await forgetStart()
-        } catch {
-            warnOfMissingConsumer(after: error)
-        }
-    }
-
-    /// Fails if another history of the source may have had messages before the position that were not applied.
-    ///
-    /// - Returns: whether the applied offsets are known to name no other messages there.
-    private func checkContinues(_ old: RelayPosition, _ status: TopicStatus, _ source: TimeResponse) async throws
-        -> Bool
-    {
-        guard !source.setBack else { throw setBackError }
-        guard old.next > 1 else { return false }
-        let last = try await message(at: old.next - 1)
-        let hasLast = last.map(old.endsWith) == true
-        // Offsets jump after a restore, unless it keeps the revisions.
-        guard status.nextOffset >= 1 << 40 || hasLast, source.mayHaveData(of: old.dataID) else {
-            throw historyError(
-                "was rebuilt, was moved with an outdated backup, or is another cluster, so there is nothing to continue at offset \(old.next): reset it to an offset, or to the oldest message, which applies all stored messages"
-            )
-        }
-        if let last,
-            old.conflicts(withLast: last)
-                || (source.previousHistory != 0 && last.revision.number > source.previousRevision)
-        {
-            throw setBackError
-        }
-        // A backup from another branch of the history may have other messages at any offset.
-        if source.unrelated, !hasLast { throw doubtError(from: status.firstOffset, old) }
-        if let gap = old.gapStart,
-            try await atSource({ try await topic.countMessages(from: gap, before: old.since) }) > 0
-        {
-            throw doubtError(from: max(gap, status.firstOffset), old)
-        }
-        // Without a bookmark the members cannot tell where their history comes from.
-        return hasLast || !old.hasOnlyHistory
-    }
-
-    private func doubtError(from offset: Int64, _ old: RelayPosition) -> HoldfastError {
-        historyError(
-            "may have messages from offset \(offset) on that it lacked earlier: compare the two sides, and reset it to the first offset that the destination lacks. Its position is \(old.next)"
-        )
-    }
-
-    /// Fails if a relay with this name copies into another topic, or runs a function.
-    package func check(copiesInto target: String, waitsThroughOutages: Bool) async throws {
-        @Sendable func check() async throws {
-            if var position = try await stored(), !position.claim(for: target) { throw takenError }
-        }
-        if waitsThroughOutages { try await retrying(check) } else { try await namingCluster(check) }
-    }
-
-    static let missingCopies =
-        "the topic with a relay's copies was deleted, or the position was copied without it; to have each stored message there once, stop the relay, delete that topic, and reset the relay to the oldest message"
-
-    /// Whether the destination's topic lacks copies that the position counts.
-    func lacksCopies(of position: RelayPosition) async throws(HoldfastError) -> Bool {
-        guard let target = position.targetTopic else { return false }
-        do throws(HoldfastError) {
-            return position.lacksCopies(in: try await destination.topic(target).description())
-        } catch {
-            guard error.kind == .notFound else { throw error }
-            return true
-        }
-    }
-
-    func stored() async throws(HoldfastError) -> RelayPosition? {
-        try parse(try await destination.get(key).content?.value)
-    }
-
-    func parse(_ value: Value?) throws(HoldfastError) -> RelayPosition? {
-        guard let value else { return nil }
-        guard let position = RelayPosition(value), position.isOf(topic: topic.name) else { throw takenError }
+        try await report(position.next, at: state.cursor)
         return position
     }
 
-    var takenError: HoldfastError {
-        HoldfastError(
-            .exists, .notApplied,
-            "the key \(key) of the destination belongs to a relay of another topic, or with another effect: give this relay another name"
+    // MARK: Asking the two clusters
+
+    /// What both clusters say about a position.
+    struct State {
+        var cursor: ReaderCursor
+        var status: TopicStatus
+        var source: TopicFacts
+        /// A topic, ``RelayPosition/function``, or empty if it is not known.
+        var target: String
+        var copies: TopicFacts?
+        var stop: ReaderStop?
+    }
+
+    func inspect(_ position: RelayPosition?, into given: String?) async throws -> State {
+        var (cursor, answer) = (ReaderCursor(position?.cursor ?? ""), ReaderStop.Source.continues)
+        let found: (status: TopicStatus, facts: TopicFacts)
+        do throws(HoldfastError) { found = try await Self.describe(topic, at: cursor) } catch {
+            guard let rejection = ReaderStop.Source(error) else { throw error }
+            (cursor, answer) = (
+                ReaderCursor(rejection == .restored ? cursor.text : "", acceptsRestore: true), rejection
+            )
+            found = try await Self.describe(topic, at: cursor)
+        }
+        guard !cursor.isOwn else {
+            let reason = "the source of relay \(name) cannot tell a restore: start its members with this release"
+            throw HoldfastError(.unsupported, .notApplied, reason)
+        }
+        if answer == .continues, let next = position?.next, next < found.status.firstOffset {
+            // Only a subscription tells deleted messages from the gap that a restore leaves. The newest message always stays.
+            let source = topic.client.reading(cursor.copy()).topic(topic.name)
+            let isGone =
+                found.status.messages == 0
+                ? found.facts.initial > next : try await source.firstMessage(from: next) == nil
+            if isGone { answer = .lacksNext }
+        }
+        let target = given ?? position.flatMap { FencingToken("topic/\($0.target)=0")?.subject.name } ?? ""
+        let copies = try await describeTarget(target)
+        guard copies?.place != found.facts.place else { throw error(.circle, at: nil) }
+        return State(
+            cursor: cursor, status: found.status, source: found.facts, target: target, copies: copies,
+            stop: RelayPosition.stop(at: position, answer, into: copies))
+    }
+
+    /// Nil if it is no topic, or does not exist.
+    func describeTarget(_ target: String) async throws(HoldfastError) -> TopicFacts? {
+        guard !target.isEmpty, target != RelayPosition.function else { return nil }
+        do throws(HoldfastError) {
+            return try await Self.describe(destination.topic(target), at: ReaderCursor()).facts
+        } catch {
+            guard error.code == .notFound else { throw error }
+            return nil
+        }
+    }
+
+    private static func describe(_ topic: Topic, at cursor: ReaderCursor) async throws(HoldfastError)
+        -> (status: TopicStatus, facts: TopicFacts)
+    {
+        let found = try await topic.client.reading(cursor).topic(topic.name).description()
+        let facts = TopicFacts(
+            escaped(topic.name), cursor: cursor.text, initial: found.initial,
+            offsets: min(found.first, found.next)..<found.next)
+        return (TopicStatus(found), facts)
+    }
+
+    /// Reports the offset, which shows a missing permission before anything changes, and creates a missing target.
+    func prepare(_ state: State, at offset: Int64) async throws -> TopicFacts? {
+        try await report(offset, at: state.cursor)
+        guard state.copies == nil, !state.target.isEmpty, state.target != RelayPosition.function else {
+            return state.copies
+        }
+        try await destination.topic(state.target).createIfMissing(keeping: state.status.retention)
+        return try await describeTarget(state.target)
+    }
+
+    /// Sets the consumer `relay/NAME` in the source. It is a gauge for the lag, and no relay reads it.
+    func report(_ offset: Int64, at cursor: ReaderCursor) async throws(HoldfastError) {
+        let source = topic.client.reading(cursor.copy())
+        var request = CommitRequest()
+        (request.topic, request.consumer, request.offset, request.change) = (
+            topic.name, "relay/\(name)", offset, .reset
         )
-    }
-
-    /// Whether the position does not fit the history of the source.
-    package static func needsReset(after error: HoldfastError) -> Bool {
-        error.code == .failedPrecondition && error.isOfOtherHistory
-    }
-
-    private func historyError(_ problem: String) -> HoldfastError {
-        var error = HoldfastError(.failedPrecondition, .notApplied, "the source of relay \(name) \(problem)")
-        error.errorClass = .otherHistory
-        return error
-    }
-
-    var setBackError: HoldfastError {
-        historyError(
-            "was set back to an earlier copy, and uses offsets again: compare the two sides, and reset it to the first offset that the destination lacks"
-        )
-    }
-
-    /// Its ``HoldfastError/current`` is the offset at which a reset can continue.
-    func restoredError(_ position: RelayPosition) -> HoldfastError {
-        var error = historyError(
-            "was restored, or is another cluster. The relay has come to offset \(position.next), "
-                + "and the source may have lost messages before that which have taken effect in the destination")
-        error.current = position.next
-        return error
-    }
-
-    // MARK: The two clusters
-
-    func atSource<Success>(
-        isolation: isolated (any Actor)? = #isolation, _ body: () async throws -> Success
-    ) async throws -> Success {
-        do { return try await body() } catch let error as HoldfastError { throw SourceError(error: error) }
+        while true {
+            do throws(HoldfastError) { return _ = try await source.write(.topicsCommit, request) } catch {
+                // A full source must still be read.
+                guard error.kind != .limit else {
+                    return destination.configuration.log(
+                        .warning, "the source's alerts do not show the lag of relay \(name)", ["reason": error.message])
+                }
+                // Release 0.3.0 has given the consumer a token.
+                guard error.code == .staleToken, let token = error.current, token > request.token else { throw error }
+                request.token = token
+            }
+        }
     }
 
     func requireCurrentClusters() async throws {
-        try await atSource { try await topic.client.requireCurrentCluster() }
-        try await destination.requireCurrentCluster()
+        for client in [topic.client, destination] { try await client.requireCurrentCluster() }
     }
 
-    func sourceHistory() async throws -> UInt64 { try await sourceTime().history }
+    static func escaped(_ name: String) -> String { FencingToken.escaped(Array(name.utf8)) }
 
-    func sourceTime(at revision: Revision? = nil, since bookmark: String = "") async throws -> TimeResponse {
-        try await atSource { try await topic.client.timeAndHistory(at: revision, since: bookmark) ?? TimeResponse() }
-    }
-
-    func isSourceRestored(since position: RelayPosition) async throws -> Bool {
-        let time = try await sourceTime(since: position.bookmark)
-        return time.setBack ? true : try await followingMove(position, to: time.history).differs(from: time.history)
-    }
-
-    func sourceState() async throws -> SourceState {
-        (try await atSource { try await topic.status() }, try await sourceHistory())
-    }
-
-    /// Runs `body` without the caller's fencing tokens, which only one of the clusters would know.
-    func namingCluster<Success>(
-        isolation: isolated (any Actor)? = #isolation, _ body: () async throws -> Success
-    ) async throws -> Success {
-        do {
-            return try await FencingContext.$current.withValue(FencingContext()) { try await body() }
-        } catch var failure as SourceError {
-            failure.error.message = "source cluster: \(failure.error.message)"
-            throw failure.error
-        } catch var error as HoldfastError {
-            if ![.offsetGone, .exists, .cancelled].contains(error.code), !Self.needsReset(after: error) {
-                error.message = "destination cluster: \(error.message)"
-            }
-            throw error
+    /// Two relays with one name and different effects would each get a part of the messages.
+    func parse(_ value: Value?, into target: String?) throws(HoldfastError) -> RelayPosition? {
+        guard let text = value?.description, !RelayPosition.isGuess(text) else { return nil }
+        guard let position = RelayPosition(text), position.topic == Self.escaped(topic.name),
+            position.target.isEmpty || position.target == target.map(Self.escaped) ?? position.target
+        else {
+            let reason = "the key \(key) belongs to a relay of another topic or target: give this relay another name"
+            throw HoldfastError(.exists, .notApplied, reason)
         }
+        return position
     }
 
-    /// Runs `body` again after an outage of either cluster, and after a conflict.
-    func retrying(isolation: isolated (any Actor)? = #isolation, _ body: () async throws -> Void) async throws {
-        try await namingCluster {
-            var backoff = Backoff()
-            while true {
-                do {
-                    return try await body()
-                } catch {
-                    guard let cause = (error as? SourceError)?.error ?? error as? HoldfastError,
-                        cause.isPassing || cause.code == .conflict
-                    else { throw error }
-                    let cluster = error is SourceError || cause.isOfOtherHistory ? "source" : "destination"
-                    destination.configuration.log(
-                        .warning, "a relay starts again", ["relay": name, "cluster": cluster, "reason": cause.message])
-                    try await backoff.pause(after: cause)
-                }
+    func error(_ stop: ReaderStop, at position: RelayPosition?) -> HoldfastError {
+        let next = position?.next ?? 0
+        let explicit = "Use --reset with the first offset that the destination lacks, oldest or next"
+        let reason =
+            switch stop {
+            case .restored:
+                "its source was restored, and may have lost messages before offset \(next) that have taken effect. To accept that, use --reset continue"
+            case .diverged:
+                "its source was set back or rebuilt, so offset \(next) may be another message. \(explicit). A relay from another cluster needs another --name"
+            case .gone: "the messages from offset \(next) on were deleted. To skip them, use --reset continue"
+            case .targetDeleted:
+                "the topic with its copies was deleted. Use --reset oldest to copy all stored messages again, or --reset continue for only the further ones"
+            case .needsStart: "it has no position, so it cannot tell which messages the destination has. \(explicit)"
+            case .circle:
+                "its messages have come through its target, and would be copied without end. Copy into another topic, or stop the opposite relay. \(explicit)"
             }
-        }
+        let code: HoldfastError.Code =
+            switch stop {
+            case .restored, .diverged: .failedPrecondition
+            case .gone: .offsetGone
+            case .targetDeleted: .notFound
+            case .needsStart, .circle: .exists
+            }
+        var error = HoldfastError(code, .notApplied, "relay \(name) has stopped: \(reason)")
+        error.current = position?.next
+        return error
     }
 }
 

@@ -10,6 +10,9 @@ public struct FencingToken: Hashable, Sendable, CustomStringConvertible {
     /// The token as in the request metadata `holdfast-fence`.
     public var description: String { "\(resource)=\(number)" }
 
+    init(resource: String, _ number: Int64) { (self.resource, self.number) = (resource, number) }
+
+    /// For a server that returns no tokens as text: etcd, and members of 0.3.0.
     package init(_ kind: String, _ name: [UInt8], _ number: Int64) {
         self.number = number
         let text = Self.escaped(name)
@@ -49,7 +52,7 @@ public struct FencingToken: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// Writes `%`, spaces and all bytes that are not printable ASCII as `%` and two hexadecimal digits.
-    static func escaped(_ name: [UInt8]) -> String {
+    package static func escaped(_ name: [UInt8]) -> String {
         var text = ""
         for byte in name {
             if byte > 0x20, byte < 0x7F, byte != UInt8(ascii: "%") {

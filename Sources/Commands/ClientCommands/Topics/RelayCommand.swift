@@ -27,7 +27,7 @@ struct RelayCommand: TwoClusterCommand {
         FlagValueType(placeholder: "continue|oldest|next|N", allowed: "continue, oldest, next or an offset") { text in
             text == "continue" ? .reset(nil) : Topic.Start(argument: text).map(Goal.reset)
         },
-        "copy nothing; set the position of a relay that has stopped. continue goes on after a restore or deleted messages"
+        "copy nothing; set the position of a relay that has stopped. continue accepts a restore, deleted messages or a deleted target"
     )
 
     static let entry = CommandEntry(
@@ -35,8 +35,8 @@ struct RelayCommand: TwoClusterCommand {
         details: """
             The position is stored in the destination, in the same transaction as the messages. So several relays may run at once, and one repeats what a restore of the destination
             has lost. A new relay starts with the oldest message, and creates the topic with the limits of the source. It waits through outages of both clusters.
-            If the source is restored, or has deleted the next message, the command fails until it is reset. The flags for TLS and users apply to the source; those that begin
-            with --dest- apply to the destination.
+            If it cannot go on without skipping or repeating a message, it fails, and prints the --reset that goes on. The flags for TLS and users apply to the source; those that
+            begin with --dest- apply to the destination.
             """,
         flags: [from, to, into, name, wait, reset] + DestinationCluster.flags,
         examples: [
@@ -72,7 +72,7 @@ struct RelayCommand: TwoClusterCommand {
     }
 
     private var grants: String {
-        "A relay needs `role grant-permission ROLE readwrite --consume \(ShellWord.quoted(topic))` in the source. In the destination it needs readwrite "
+        "A relay needs `role grant-permission ROLE readwrite --consume \(ShellWord.quoted(topic))` and `role grant-permission ROLE read holdfast/relays/ --prefix` in the source. In the destination it needs readwrite "
             + "for the key \(ShellWord.quoted("holdfast/relays/\(name)")) and for --topic \(ShellWord.quoted(target))."
     }
 
@@ -80,20 +80,26 @@ struct RelayCommand: TwoClusterCommand {
         do {
             try await pursueGoal(context)
         } catch let error as HoldfastError where error.code == .permissionDenied {
-            throw CommandError("\(error.codeAndMessage)\n\(grants)")
+            throw Self.failure(error, grants)
+        } catch let error as HoldfastError where error.isLoginFailure {
+            throw Self.failure(error, "Log in to the source with --user, and to the destination with --dest-user.")
         }
         return .done
     }
 
+    private static func failure(_ error: HoldfastError, _ advice: String) -> CommandError {
+        CommandError("\(error.codeAndMessage)\(error.clusterRole.map { " (at \($0))" } ?? "")\n\(advice)")
+    }
+
     private func pursueGoal(_ context: CommandContext) async throws {
-        var other = context
+        var (first, other) = (context, context)
         other.options = try await destination.options(context)
+        (first.options.clusterRole, other.options.clusterRole) = ("the source", "the destination")
+        // A relay is also found by its name alone, whatever its target is.
+        let known = namesTarget ? target : nil
         try await HoldfastClient.connected(with: try other.loggingConfiguration()) { destination in
-            try await context.withClient(of: sourceEndpoints) { source in
+            try await first.withClient(of: sourceEndpoints) { source in
                 let relay = source.topic(topic).relay(to: destination, named: name)
-                if namesTarget, goal != .copy {
-                    try await relay.check(copiesInto: target, waitsThroughOutages: !changesData)
-                }
                 switch goal {
                 case .copy: try await context.interruption.cancelling { try await copy(relay, context) }
                 case .wait(let offset):
@@ -101,11 +107,10 @@ struct RelayCommand: TwoClusterCommand {
                     #if Mutations
                         if offset > 1, hasMutation(.relayWaitEndsEarly) { return try await relay.wait(for: offset - 1) }
                     #endif
-                    try await relay.wait(for: offset)
+                    try await relay.wait(for: offset, into: known)
                 case .reset(let start):
                     let isNew = try await relay.position() == nil
-                    // A relay is also found by its name alone, whatever its target is.
-                    let offset = try await relay.reset(to: start, into: namesTarget || name == target ? target : nil)
+                    let offset = try await relay.reset(to: start, into: known)
                     if isNew {
                         context.note("relay \(name) had no position here; an existing one needs its --name or --into")
                     }
@@ -123,29 +128,10 @@ struct RelayCommand: TwoClusterCommand {
         async let _ = showProgress(of: relay, context)
         do {
             try await relay.copy(into: target)
-        } catch let error as HoldfastError {
-            let advice =
-                switch error.code {
-                case .offsetGone:
-                    "To skip them, run this command once with --reset continue. A relay to another destination needs another --name."
-                case _ where TopicRelay.needsReset(after: error) && error.current == nil:
-                    "For that, run this command once with --reset and the offset."
-                case _ where TopicRelay.needsReset(after: error):
-                    "After a restore, run this command once with --reset continue; for a source that was rebuilt empty, with --reset oldest. "
-                        + "A relay from another cluster needs another --name."
-                case .exists: "See --name, --into and --reset, and `holdfast topic reset --forget`."
-                case _ where (error.code == .invalidArgument || error.isTooLarge) && error.current != nil:
-                    "Raise --max-request-bytes in the destination, or skip the message: run this command once with --reset and the next offset."
-                case .permissionDenied: grants
-                case .invalidArgument where error.isLoginFailure:
-                    "Log in to the source with --user, and to the destination with --dest-user."
-                case .invalidArgument: "See --name and --into."
-                case .notFound:
-                    "The source must have the topic. If that of the destination was deleted, the next run creates it, and copies only the further messages."
-                case .notOwner: "Name another topic with --into."
-                default: "The relay keeps its position."
-                }
-            throw CommandError("\(error.codeAndMessage)\n\(advice)")
+        } catch let error as HoldfastError where error.code == .invalidArgument || error.isTooLarge {
+            guard let offset = error.current else { throw error }
+            throw Self.failure(
+                error, "Raise --max-request-bytes in the destination, or skip the message with --reset \(offset + 1).")
         }
     }
 

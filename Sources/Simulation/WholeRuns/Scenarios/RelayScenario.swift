@@ -2,16 +2,18 @@ internal import Holdfast
 internal import WholeSimulation
 internal import Workloads
 
-/// `relay` copies a new topic, meets one event, and is reset if the manual says so. Each message must arrive once, or be skipped as asked.
+/// `relay` copies a new topic, meets a sequence of events, and is reset if the manual says so. Each message must arrive once, or be skipped as asked.
 struct RelayScenario {
     private enum Event {
         case atSource(SiteEvent)
         case atDestination(SiteEvent)
-        case deletedMessages, deletedPosition, turn
+        case deletedMessages, deletedSource, deletedTarget, deletedPosition, turn
     }
 
-    private let sites: TwoSites
-    private let (topic, target, name): (String, String, String)
+    private var sites: TwoSites
+    private var topic: String
+    private var target: String
+    private var name: String
     private let retention: Topic.Retention
     /// What the topic in the destination must have.
     private let expected = Guarded<[Value]>([])
@@ -35,9 +37,16 @@ struct RelayScenario {
     func play() async throws {
         try await source.connected { try await $0.topic(topic).configure(keeping: retention) }
         try await chooseStart()
+        var scenario = self
+        for _ in 0..<commands.pick([1, 2, 6]) { scenario = try await scenario.meetEvent() }
+        try await scenario.finish()
+    }
+
+    /// Returns the relay that goes on.
+    private func meetEvent() async throws -> RelayScenario {
         let event = commands.pick(
             SiteEvent.allCases.flatMap { [Event.atSource($0), .atDestination($0)] } + [
-                .deletedMessages, .deletedPosition, .turn,
+                .deletedMessages, .deletedSource, .deletedTarget, .deletedPosition, .turn, .turn,
             ])
         var (happen, isRunning, stops): (() async throws -> Void, Bool, Bool) = ({}, false, false)
         var offsets: [Int64] = []
@@ -51,7 +60,7 @@ struct RelayScenario {
             case .atDestination(let change):
                 happen = try await commands.prepare(change, at: destination)
                 isRunning = change != .move && change != .rebuild && commands.happens(oneIn: 2)
-            case .deletedMessages, .deletedPosition, .turn: break
+            case .deletedMessages, .deletedSource, .deletedTarget, .deletedPosition, .turn: break
             }
             offsets = try await catchUp()
             guard isRunning else { return }
@@ -70,7 +79,10 @@ struct RelayScenario {
             commands.require(reported == next, "the source must show the relay at offset \(next ?? 0)", result)
             try await happen()
         }
-        guard try await recover(from: event) else { return }
+        return try await recover(from: event)
+    }
+
+    private func finish() async throws {
         let last = try await commands.running("relay", line()) { _ in try await catchUp() }
         commands.require(last.code == CommandRunner.interrupted, "a relay must run until Ctrl-C", last)
         let limits = try await destination.connected { try await $0.topic(target).status().retention }
@@ -89,8 +101,8 @@ struct RelayScenario {
         if skipped > 0 { try await commands.expect(1, "relay", line() + ["--wait-for=\(offsets[0])"]) }
     }
 
-    /// Does what the manual says. Returns whether the relay can run again.
-    private func recover(from event: Event) async throws -> Bool {
+    /// Does what the manual says. Returns the relay that goes on.
+    private func recover(from event: Event) async throws -> RelayScenario {
         switch event {
         case .atSource(.restart), .atSource(.move): break
         case .atSource(let change):
@@ -120,35 +132,45 @@ struct RelayScenario {
             try await expectStop()
             try await reset(to: nil, gives: offsets[2])
             try await commands.expect(1, "relay", line() + ["--wait-for=\(offsets[1])"])
+        case .deletedSource:
+            _ = try await publish(1)
+            expected.change { $0.removeLast() }
+            try await source.connected { client in
+                try await client.topic(topic).delete()
+                try await client.topic(topic).configure(keeping: retention)
+            }
+            let offsets = try await publish(2)
+            try await expectStop()
+            try await reset(to: nil, gives: offsets[0])
+        case .deletedTarget:
+            let (copiesAll, createsAgain) = (commands.happens(oneIn: 2), commands.happens(oneIn: 2))
+            try await destination.connected { client in
+                try await client.topic(target).delete()
+                if createsAgain { try await client.topic(target).configure(keeping: retention) }
+            }
+            try await commands.expect(1, "relay", line())
+            try await reset(to: copiesAll ? .oldest : nil, gives: nil)
+            let all = copiesAll ? try await source.connected { try await $0.topic(topic).values() } : []
+            expected.change { $0 = all }
         case .deletedPosition:
             try await destination.connected { try await $0.delete(.key(Key(TopicRelay.keyPrefix + name))) }
             let offsets = try await publish(2)
             try await expectStop()
             try await reset(to: .offset(offsets[0]), gives: offsets[0])
-        case .turn:
-            try await turn()
-            return false
+        case .turn: return try await turn()
         }
-        return true
+        return self
     }
 
     /// The opposite relay copies no copy back.
-    private func turn() async throws {
-        let back = try [target, "--into=\(topic)"] + sites.reversed.flags()
-        let before = try await source.connected { try await $0.topic(topic).values() }
-        let forgetsFirst = commands.happens(oneIn: 2)
-        if !forgetsFirst { try await commands.expect(0, "relay", back + ["--reset=next"]) }
-        try await source.connected { try await $0.topic(topic).reset("relay/\(name)", to: nil, forgets: true) }
-        if forgetsFirst {
-            try await commands.expect(1, "relay", back)
-            try await commands.expect(0, "relay", back + ["--reset=next"])
-        }
-        let offset = try await destination.connected { try await $0.topic(target).publish("back") }
-        try await commands.running("relay", back) { _ in
-            try await commands.expect(0, "relay", back + ["--wait-for=\(offset)"])
-        }
-        let after = try await source.connected { try await $0.topic(topic).values() }
-        commands.require(after == before + ["back"], "a turn has made \(after.count) of \(before.count) messages")
+    private func turn() async throws -> RelayScenario {
+        var back = self
+        (back.sites, back.topic, back.target, back.name) = (sites.reversed, target, topic, topic)
+        let before = try await back.copies()
+        expected.change { $0 = before }
+        if commands.happens(oneIn: 2) { try await back.expectStop() }
+        try await back.reset(to: .next, gives: nil)
+        return back
     }
 
     private func tryRejectedRelays() async throws {

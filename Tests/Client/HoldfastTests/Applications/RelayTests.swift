@@ -50,6 +50,24 @@ import TimeTestKit
         }
     }
 
+    @Test func `a relay without a position needs an explicit start for a target with messages`() async throws {
+        try await withClusters { source, destination in
+            for client in [source, destination] {
+                try await client.topic("t").configure()
+                try await client.topic("t").publish("a", "b")
+            }
+            let relay = source.topic("t").relay(to: destination)
+            #expect(try await failure { try await relay.copy() }?.code == .exists)
+            #expect(try await failure { try await relay.reset() }?.code == .exists)
+            #expect(try await relay.position() == nil)
+            try await relay.reset(to: .offset(2))
+            try await during({ try await relay.copy() }) { try await relay.wait(for: 2) }
+            #expect(try await destination.topic("t").status().messages == 3)
+            try await destination.topic("t").delete()
+            #expect(try await failure { try await relay.copy() }?.code == .notFound)
+        }
+    }
+
     @Test func `a relay does not continue with the same offsets of another cluster`() async throws {
         try await withClusters { source, destination in
             try await withTestServer { other in

@@ -1,0 +1,63 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+/// Why a reader with a stored position cannot go on. A relay and `make-mirror` then need a reset, and a feed starts from a snapshot.
+package enum ReaderStop: Error, Hashable, Sendable {
+    /// The source was restored: it may have lost data, but repeats no number.
+    case restored
+    /// The source uses numbers again, or is another cluster.
+    case diverged
+    /// The source has deleted the next message, or compacted the next change.
+    case gone
+    /// The topic with the copies was deleted.
+    case targetDeleted
+    /// There is no position, and the target has data.
+    case needsStart
+    /// The data has come through the target. See ``CopyRoute``.
+    case circle
+
+    /// What the source says about the cursor of a position, and about what comes next.
+    package enum Source: Sendable { case continues, restored, diverged, lacksNext }
+
+    /// The first two rules. Nil if the reader may apply what comes next.
+    ///
+    /// - Parameter source: nil if there is no position.
+    package init?(source: Source?, targetHasData: Bool) {
+        #if Mutations
+            if source == .restored, hasMutation(.relayIgnoresRestoreOfSource) { return nil }
+            if source == .lacksNext, hasMutation(.readerSkipsDeleted) { return nil }
+            if source == nil, targetHasData, hasMutation(.copyNeedsNoExplicitStart) { return nil }
+        #endif
+        switch source {
+        case .continues: return nil
+        case .restored: self = .restored
+        case .diverged: self = .diverged
+        case .lacksNext: self = .gone
+        case nil:
+            guard targetHasData else { return nil }
+            self = .needsStart
+        }
+    }
+}
+
+/// A stored position: words such as `next=17`, separated by spaces.
+struct PositionFields {
+    private let words: [Substring]
+
+    init(_ text: String) { words = text.split(whereSeparator: \.isWhitespace) }
+
+    subscript(name: String) -> String? { all(name).first }
+
+    func all(_ name: String) -> [String] {
+        words.filter { $0.utf8.starts(with: "\(name)=".utf8) }.map { String($0.dropFirst(name.count + 1)) }
+    }
+
+    /// Nil if it is missing or negative.
+    func number(_ name: String) -> Int64? { self[name].flatMap { Int64($0) }.flatMap { $0 < 0 ? nil : $0 } }
+
+    /// The end of a history's ID, as a cursor has it.
+    func history(_ name: String) -> String? {
+        self[name].flatMap { UInt64($0, radix: 16) }.map { String($0 & 0xFFFF_FFFF, radix: 16) }
+    }
+}

@@ -1,0 +1,107 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+package import ClientCore
+internal import HoldfastAPI
+internal import Synchronization
+
+/// The loop of relays, `make-mirror` and change feeds. Each attempt begins at the stored position, and asks the source whether it continues.
+enum ReaderLoop {
+    /// Runs `attempt` until it returns. It waits and starts again after an outage, and after a conflict with another process.
+    ///
+    /// - Parameter atStop: throws to end the reader, or prepares the next attempt.
+    static func run(
+        isolation: isolated (any Actor)? = #isolation, _ attempt: () async throws -> Void,
+        atStop: (ReaderStop) async throws -> Void, atRetry: (HoldfastError) -> Void
+    ) async throws {
+        var backoff = Backoff()
+        while true {
+            do {
+                do { return try await attempt() } catch let stop as ReaderStop { try await atStop(stop) }
+            } catch let error as HoldfastError where error.isPassing || error.code == .conflict {
+                atRetry(error)
+                try await backoff.pause(after: error)
+            }
+        }
+    }
+}
+
+extension ReaderStop.Source {
+    /// What the rejection of a cursor means; nil for another error.
+    package init?(_ error: HoldfastError) {
+        guard error.isOfOtherHistory else { return nil }
+        self = error.isOfRestore ? .restored : .diverged
+    }
+}
+
+/// The key with the position of a copy, in its destination. Each write requires the value that this process knows,
+/// so any number of processes may run the same copy.
+package final class StoredPosition: Sendable {
+    /// How often an idle copy looks for a restore of its destination.
+    static let checkInterval = Duration.seconds(2)
+    /// Ends an attempt. Only the start of the next one decides whether the copy can go on.
+    package static let outdated = HoldfastError(.conflict, .notApplied, "the position has changed")
+
+    static func isOutdated(_ error: HoldfastError) -> Bool { error.message == outdated.message }
+
+    package let key: Key
+    private let client: HoldfastClient
+    private let value = Mutex<Value?>(nil)
+
+    package init(_ key: Key, in client: HoldfastClient) { (self.key, self.client) = (key, client) }
+
+    /// What this process has read or written last.
+    package var known: Value? {
+        get { value.withLock { $0 } }
+        set { value.withLock { $0 = newValue } }
+    }
+
+    package func read() async throws(HoldfastError) -> Value? { try await client.get(key).content?.value }
+
+    /// Runs `attempt` in the ``ReaderLoop``, until the task is cancelled or the copy stops.
+    ///
+    /// - Parameters:
+    ///   - name: for the log.
+    ///   - explain: makes the error of a stop.
+    ///   - regularly: runs beside an attempt, and ends it with the error that it returns.
+    package func follow(
+        as name: String, regularly: @escaping @Sendable () async -> HoldfastError?,
+        isolation: isolated (any Actor)? = #isolation, _ attempt: () async throws -> Void,
+        explain: (ReaderStop) -> any Error
+    ) async throws {
+        try await ReaderLoop.run {
+            known = try await read()
+            try await HoldfastClient.$waitsForRate.withValue(true) {
+                try await client.run(attempt, until: { await self.supervise(regularly) }).get()
+            }
+        } atStop: { stop in
+            // Another process may have passed what this one has found missing.
+            guard try await read() == known else { throw Self.outdated }
+            throw explain(stop)
+        } atRetry: { error in
+            guard !Self.isOutdated(error) else { return }
+            let reason = error.message + (error.clusterRole.map { " (at \($0))" } ?? "")
+            client.configuration.log(.warning, "\(name) starts again", ["reason": reason])
+        }
+    }
+
+    /// A busy copy notices another position at its next write.
+    private func supervise(_ regularly: () async -> HoldfastError?) async -> HoldfastError? {
+        while true {
+            let before = known
+            guard (try? await client.pause(for: Self.checkInterval)) != nil else { return nil }
+            if let error = await regularly() { return error }
+            do throws(HoldfastError) {
+                guard known == before, try await read() != before, known == before else { continue }
+            } catch {
+                guard error.isPassing || error.kind == .cancelled else { return error }
+                continue
+            }
+            #if Mutations
+                if hasMutation(.idleRelayMissesRestore) { continue }
+            #endif
+            return Self.outdated
+        }
+    }
+}
