@@ -36,7 +36,7 @@ package final class FeedWorkload: Workload {
             let (start, end) = Self.source.bounds
             var position = FeedPosition(
                 try await worker.client.count(Self.source).revision.number, start: start, end: end)
-            position.history = 1
+            position.cursor = "1-0-0"
             try await worker.client.put("holdfast/feeds/copy", Value(position.encoded()))
         default:
             let (copy, position) = try await readCopy(worker.client)

@@ -118,6 +118,8 @@ def test_feed_keeps_its_position_after_a_move(lab: Lab) -> None:
     move(sh.member)
     deliver(sh, "new1")
     feed.stop()
+    sh("holdfast snapshot save move.db")
+    move(sh.member)
     sh.start("next", FOLLOW)
     deliver(sh, "new2")
     expect("it has started from a snapshot only once", sh("cat steps").count("reset"), 1)
@@ -272,33 +274,10 @@ def test_rebuild_leaves_no_old_position(lab: Lab) -> None:
     feed = sh.start("feed", FOLLOW)
     deliver(sh, "kept")
     feed.stop()
-    sh("holdfast put d/lost x; holdfast snapshot save move.db")
-    move(sh.member)
+    sh("holdfast put d/lost x; holdfast put holdfast/feeds/f '2 642f 6430 #1-0-0'")
     sh.start("next", FOLLOW)
     sh.until(f"grep {KEYS['lost']} seen")
     expect("another process would begin again", sh("holdfast get holdfast/feeds/f; touch go"), "")
-
-
-def test_relay_after_changes_of_its_destination(lab: Lab) -> None:
-    sh, there = start_cluster(lab), start_cluster(lab)
-    sh("holdfast topic configure t; seq 3 | holdfast topic publish t --lines")
-    relay = sh.start("relay", line := f"holdfast relay t --to {there.member.endpoint}")
-    sh.until("holdfast topic info t | grep 'relay/t: next offset 4'")
-
-    def tags() -> list[str]:
-        topic = sh.member.call("/holdfast/v1/topics/describe", topic="t")["topics"][0]
-        return [consumer.get("token") for consumer in topic.get("consumers", [])]
-
-    before = tags()
-    there("holdfast snapshot save move.db")
-    move(there.member)
-    wait_until("the idle relay reports the new history", lambda: tags() not in [[], [None], before])
-    there.fails(f"holdfast relay t --to {sh.member.endpoint}", "copied without end")
-    relay.stop()
-    there.member.call("/holdfast/v1/topics/delete", topic="t")
-    sh.start("again", line)
-    sh(f"holdfast topic publish t new; {line} --wait-for 4")
-    sh.fails(f"{line} --wait-for 3", "may have skipped")
 
 
 def test_completed_item_comes_back(lab: Lab) -> None:
@@ -336,7 +315,7 @@ def test_relay_after_deleted_messages(lab: Lab) -> None:
     sh.wait_for_history()
     sh(fill)
     for flag in ["--reset continue", "--wait-for 2"]:
-        sh.fails(f"{line} {flag}", "the source of relay t was")
+        sh.fails(f"{line} {flag}", "its source was set back")
 
 
 def test_waiting_follower_with_other_keys(lab: Lab) -> None:

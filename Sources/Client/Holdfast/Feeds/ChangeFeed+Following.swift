@@ -3,7 +3,9 @@
 #endif
 
 internal import Bytes
+internal import ClientCore
 internal import LinuxSystem
+internal import Synchronization
 
 extension ChangeFeed {
     /// Reads the feed until the task is cancelled or a closure throws. It waits through outages, and starts from a snapshot whenever it must.
@@ -60,7 +62,9 @@ extension ChangeFeed {
     ) async throws {
         try await client.repeatingAfterLoss(isolation: isolation) {
             // Another process may get the lock, and does not know what this one has delivered.
-            do throws(HoldfastError) { try await checkCluster(continues: delivered.history) } catch {
+            do throws(HoldfastError) {
+                if delivered.text.withLock({ !$0.isEmpty }) { try await checkDelivered() }
+            } catch {
                 guard error.code == .snapshotNeeded else { throw error }
                 logRestart(after: error)
             }
@@ -87,42 +91,41 @@ extension ChangeFeed {
         isFinal: Bool, isolation: isolated (any Actor)? = #isolation, rebuild: (KeyPages) async throws -> Void,
         apply: (WatchEventBatch, inout Transaction.Operations) async throws -> Void
     ) async throws {
-        var (needsSnapshot, isRebuilding, backoff) = (false, false, Backoff())
-        while true {
-            var hasApplied = false
+        var needsSnapshot = false
+        try await ReaderLoop.run {
+            var isAtSnapshot = needsSnapshot
             do {
                 if needsSnapshot {
                     let snapshot = try await snapshot()
-                    isRebuilding = true
                     try await rebuild(snapshot.keys)
-                    isRebuilding = false
+                    // From here on the stored position decides: a commit with an unknown outcome may have been applied.
+                    needsSnapshot = false
                     try await whenThereIsRoom(isFinal: isFinal) { () throws(HoldfastError) in try await commit(snapshot)
                     }
                 }
-                invariant(!isRebuilding, "no change is applied to half a rebuild")
                 try await withChanges { changes in
                     while true {
                         try await process(changes.next(checksPosition: true), of: changes, isFinal: isFinal, apply)
-                        hasApplied = true
+                        isAtSnapshot = false
                     }
                 }
             } catch let error as HoldfastError {
-                let mustRebuild = error.code == .snapshotNeeded || (needsSnapshot && error.code == .compacted)
-                guard mustRebuild || error.isPassing || error.code == .conflict else { throw error }
-                logRestart(after: error)
-                if needsSnapshot, !hasApplied, !error.isOfOtherHistory,
-                    error.code == .compacted || error.current != nil, mustRebuild
-                {
+                let lacksPages = needsSnapshot && (error.code == .compacted || error.isOfOtherHistory)
+                guard error.code == .snapshotNeeded || lacksPages else { throw error }
+                if isAtSnapshot, !error.isOfOtherHistory, lacksPages || error.current != nil {
                     client.configuration.log(
                         .warning,
                         "a compaction has overtaken the snapshot of a change feed: if that repeats, raise --auto-compaction-retention above the time that a snapshot takes",
                         ["feed": name])
                 }
-                // Changes must not be applied to half a rebuild.
-                // Otherwise the stored position decides: a commit with an unknown outcome may have been applied.
-                needsSnapshot = error.code == .snapshotNeeded || isRebuilding
-                if error.code != .snapshotNeeded { try await backoff.pause(after: error) }
+                if lacksPages { throw HoldfastError(.conflict, .notApplied, error.message) }
+                logRestart(after: error)
+                throw error.isOfOtherHistory ? ReaderStop.diverged : ReaderStop.gone
             }
+        } atStop: { _ in
+            needsSnapshot = true
+        } atRetry: {
+            logRestart(after: $0)
         }
     }
 

@@ -14,7 +14,13 @@ public struct ChangeFeed: Sendable {
     public let name: String
     public let range: KeyRange
     let client: HoldfastClient
-    let delivered = ReaderHistory()
+    let delivered = DeliveredCursor()
+
+    /// Covers all that the feed has delivered in this process. A cluster that is set back has an earlier position,
+    /// but what was derived from its lost data may remain. Only this process knows of that.
+    final class DeliveredCursor: Sendable {
+        let text = Mutex("")
+    }
 
     /// The key of the position. It is outside the client's prefix, where the leader finds it.
     var key: Key { Key(FeedPosition.prefix + client.absolute(Key(name)).bytes) }
@@ -30,6 +36,7 @@ public struct ChangeFeed: Sendable {
     public func withChanges<Result>(
         isolation: isolated (any Actor)? = #isolation, _ body: (FeedChanges) async throws -> Result
     ) async throws -> Result {
+        let cursor = try await client.whenAvailable { () throws(HoldfastError) in try await checkDelivered() }
         let stored = try await client.whenAvailable { () throws(HoldfastError) in try await self.stored() }
         guard let position = stored.position else {
             let state =
@@ -38,20 +45,33 @@ public struct ChangeFeed: Sendable {
         }
         var hasBegun = false
         do {
-            return try await client.withWatch(of: range, after: position) { events in
+            return try await client.reading(cursor).withWatch(of: range, after: position) { events in
                 hasBegun = true
-                try await client.whenAvailable { () throws(HoldfastError) in
-                    try await checkCluster(continues: delivered.history)
-                }
-                delivered.history = events.reader.stream.history
-                delivered.positionWritten.withLock { $0 = stored.written }
                 async let _ = events.keepRequestingProgress()
-                return try await body(FeedChanges(self, events, at: stored))
+                return try await body(FeedChanges(self, events, cursor, at: stored))
             }
         } catch let error as HoldfastError {
             // Later errors are those of `body`. ``FeedChanges`` converts its own.
             throw error.restartAt == nil || hasBegun ? error : behind(error)
         }
+    }
+
+    /// Returns a current cursor if the cluster still has all that was delivered.
+    @discardableResult
+    func checkDelivered() async throws(HoldfastError) -> ReaderCursor {
+        let cursor = ReaderCursor(delivered.text.withLock { $0 })
+        do throws(HoldfastError) { _ = try await client.withoutPrefix.reading(cursor).count(.key(key)) } catch {
+            guard error.isOfOtherHistory else { throw error }
+            try await abandonPosition()
+        }
+        return cursor
+    }
+
+    /// Deletes the position, so that the next reader starts from a snapshot if this one ends before it has done so.
+    func abandonPosition() async throws(HoldfastError) -> Never {
+        _ = try await client.withoutPrefix.delete(.key(key))
+        delivered.text.withLock { $0 = "" }
+        throw HoldfastError.otherHistory(.snapshotNeeded, of: "feed \(name)")
     }
 
     func behind(_ compacted: HoldfastError) -> HoldfastError {
@@ -78,11 +98,11 @@ public struct ChangeFeed: Sendable {
             }
             if case .succeeded = outcome { before.written = Revision(0) } else { before = try await stored() }
         }
-        var keys = try await client.pages(of: range)
+        let cursor = ReaderCursor()
+        var keys = try await client.reading(cursor).pages(of: range)
         keys.hidden = hidden
-        let history = try await StreamHistory(of: client, at: keys.revision)
-        delivered.history = history
-        return FeedSnapshot(keys: keys, before: before, history: history)
+        delivered.text.withLock { $0 = cursor.text }
+        return FeedSnapshot(keys: keys, before: before, cursor: cursor.text)
     }
 
     /// Moves the position to the revision of the snapshot, together with the operations.
@@ -92,7 +112,7 @@ public struct ChangeFeed: Sendable {
     public func commit(
         _ snapshot: FeedSnapshot, with build: (inout Transaction.Operations) -> Void = { _ in }
     ) async throws(HoldfastError) {
-        _ = try await move(to: snapshot.keys.revision, in: snapshot.history, from: snapshot.before, build)
+        _ = try await move(to: snapshot.keys.revision, at: snapshot.cursor, from: snapshot.before, build)
     }
 
     /// Deletes the position. No more history is kept for the feed.
@@ -114,14 +134,11 @@ public struct ChangeFeed: Sendable {
         var events = 0
         /// The revision at which the key was written; 0 if it does not exist.
         var written: Revision
-        /// That of the cluster.
-        var history: UInt64
     }
 
     private func stored() async throws(HoldfastError) -> Stored {
         let response: RangeResponse = try await client.withoutPrefix.read(.kvRange, RangeRequest(key: key.bytes))
-        let history = try await client.history(at: client.revision(response.header)) ?? response.header?.clusterID ?? 0
-        guard let found = response.kvs.first else { return Stored(written: Revision(0), history: history) }
+        guard let found = response.kvs.first else { return Stored(written: Revision(0)) }
         let own = client.absolute(range)
         guard let position = FeedPosition(decoding: found.value), position.start == own.start, position.end == own.end
         else {
@@ -129,28 +146,21 @@ public struct ChangeFeed: Sendable {
                 .failedPrecondition, .notApplied,
                 "feed \(name) exists for other keys: delete it, or choose another name")
         }
-        // A commit comes after the changes that it covers. That is all that shows about a position without a history.
-        var isOwn = (position.history == 0 || position.history == history) && position.revision < found.modRevision
-        // After a planned move. Only the last reader can tell whether the backup has all that it has delivered.
-        if !isOwn, position.history != history, delivered.history != nil,
-            delivered.positionWritten.withLock({ $0?.number }) == found.modRevision
-        {
-            let time = try await client.timeAndHistory(since: TimeRequest.bookmark("", of: position.history))
-            isOwn = time?.continues(position.history, through: position.revision) == true
-        }
+        // A commit comes after the changes that it covers. That is all that shows about a position without a cursor.
+        var isOwn = position.revision < found.modRevision
+        if isOwn { isOwn = try await client.withoutPrefix.continues(ReaderCursor(position.cursor), key) }
         #if Mutations
             if !isOwn, hasMutation(.feedAcceptsForeignPosition) { isOwn = true }
         #endif
         return Stored(
             position: isOwn ? Revision(position.revision) : nil, events: position.events,
-            written: Revision(found.modRevision), history: history)
+            written: Revision(found.modRevision))
     }
 
     func move(
-        to position: Revision, events: Int = 0, in history: StreamHistory?, from before: Stored,
+        to position: Revision, events: Int = 0, at cursor: String, from before: Stored,
         _ build: (inout Transaction.Operations) -> Void
     ) async throws(HoldfastError) -> Stored {
-        try await checkCluster(continues: history)
         var own = Transaction()
         own.then { operations in
             build(&operations)
@@ -159,20 +169,29 @@ public struct ChangeFeed: Sendable {
         for item in own.items { try item.queue.check(isOf: client) }
         let (derived, keys) = (client.addingPrefix(to: own.request).success, client.absolute(range))
         var value = FeedPosition(position.number, start: keys.start, end: keys.end)
-        (value.events, value.history) = (events, before.history)
+        (value.events, value.cursor) = (events, cursor)
         invariant(events == 0 || before.position != nil, "a feed begins with a whole revision")
-        let outcome = try await client.withoutPrefix.transaction {
-            $0.when(.revision(key, equals: before.written))
-            $0.then {
-                $0.requests = derived
-                $0.put(key, Value(value.encoded()))
+        let reader = ReaderCursor(cursor)
+        #if Mutations
+            if hasMutation(.feedIgnoresSetBack) { reader.clear() }
+        #endif
+        let outcome: Transaction.Outcome
+        do throws(HoldfastError) {
+            outcome = try await client.withoutPrefix.reading(reader).transaction {
+                $0.when(.revision(key, equals: before.written))
+                $0.then {
+                    $0.requests = derived
+                    $0.put(key, Value(value.encoded()))
+                }
             }
+        } catch {
+            guard error.isOfOtherHistory else { throw error }
+            try await abandonPosition()
         }
         guard case .succeeded(let revision, _) = outcome else {
             throw HoldfastError(.conflict, .notApplied, "another reader has moved or deleted feed \(name)")
         }
-        delivered.positionWritten.withLock { $0 = revision }
-        return Stored(position: position, events: events, written: revision, history: before.history)
+        return Stored(position: position, events: events, written: revision)
     }
 }
 
@@ -180,7 +199,7 @@ public struct ChangeFeed: Sendable {
 public struct FeedSnapshot: Sendable {
     public let keys: KeyPages
     let before: ChangeFeed.Stored
-    let history: StreamHistory?
+    let cursor: String
 }
 
 /// The state of a feed.
@@ -205,7 +224,12 @@ extension HoldfastClient {
     public func changeFeeds() async throws(HoldfastError) -> [FeedStatus] {
         let start = FeedPosition.prefix + Array(prefix.utf8)
         let found = try await withoutPrefix.readableKeys(beginningWith: start)
-        let history = found.content.isEmpty ? 0 : try await history(at: found.revision) ?? 0
+        var continues: [UInt32: Bool] = [0: true]
+        for keyValue in found.content {
+            let history = FeedPosition.history(in: keyValue.value.bytes)
+            guard continues[history] == nil else { continue }
+            continues[history] = try await withoutPrefix.continues(ReaderCursor(history: UInt64(history)), keyValue.key)
+        }
         return found.content.compactMap { keyValue in
             guard let revision = FeedPosition.revision(in: keyValue.value.bytes) else { return nil }
             let position = FeedPosition(decoding: keyValue.value.bytes)
@@ -213,8 +237,17 @@ extension HoldfastClient {
                 name: String(decoding: keyValue.key.bytes.dropFirst(start.count), as: UTF8.self),
                 range: KeyRange(start: position?.start ?? [], end: position?.end ?? []), position: Revision(revision),
                 lag: max(0, found.revision.number - revision),
-                isOfOtherHistory: history != 0 && ![0, history].contains(position?.history ?? 0))
+                isOfOtherHistory: continues[FeedPosition.history(in: keyValue.value.bytes)] == false)
         }
+    }
+
+    /// - Parameter key: one that the user may read.
+    fileprivate func continues(_ cursor: ReaderCursor, _ key: Key) async throws(HoldfastError) -> Bool {
+        do throws(HoldfastError) { _ = try await reading(cursor).count(.key(key)) } catch {
+            guard error.isOfOtherHistory else { throw error }
+            return false
+        }
+        return true
     }
 }
 

@@ -21,12 +21,13 @@ public final class FeedChanges: AsyncSequence, Sendable {
 
     private let feed: ChangeFeed
     private let events: WatchEvents
+    /// That of the watch.
+    private let cursor: ReaderCursor
     private let stored: Mutex<ChangeFeed.Stored>
     private let reading: Mutex<Reading>
 
-    init(_ feed: ChangeFeed, _ events: WatchEvents, at stored: ChangeFeed.Stored) {
-        self.feed = feed
-        self.events = events
+    init(_ feed: ChangeFeed, _ events: WatchEvents, _ cursor: ReaderCursor, at stored: ChangeFeed.Stored) {
+        (self.feed, self.events, self.cursor) = (feed, events, cursor)
         self.stored = Mutex(stored)
         reading = Mutex(Reading(delivered: stored.position ?? Revision(0), committed: stored.events))
     }
@@ -49,17 +50,16 @@ public final class FeedChanges: AsyncSequence, Sendable {
     func commit(through revision: Revision, andEvents count: Int, with build: (inout Transaction.Operations) -> Void)
         async throws(HoldfastError)
     {
-        var before = stored.withLock { $0 }
-        let history = reading.withLock { $0.history }
-        // After a planned move the watch continues in another history.
-        if let history, history.hasID { before.history = history.time.history }
-        #if Mutations
-            if count > 0, before.position == revision, before.events > 0, hasMutation(.feedForgetsEarlierParts) {
-                before.events = 0
-            }
-        #endif
+        let before = stored.withLock { stored in
+            #if Mutations
+                if count > 0, stored.position == revision, stored.events > 0, hasMutation(.feedForgetsEarlierParts) {
+                    stored.events = 0
+                }
+            #endif
+            return stored
+        }
         let events = count + (before.position == revision ? before.events : 0)
-        let after = try await feed.move(to: revision, events: events, in: history, from: before, build)
+        let after = try await feed.move(to: revision, events: events, at: cursor.text, from: before, build)
         invariant(after.position == revision && after.events >= count, "the position is that of the last commit")
         stored.withLock { $0 = after }
     }
@@ -87,9 +87,7 @@ public final class FeedChanges: AsyncSequence, Sendable {
                 if error.isOfOtherHistory { try await feed.abandonPosition() }
                 throw error.code == .compacted ? feed.behind(error) : error
             }
-            let history = events.reader.stream.history
-            feed.delivered.history = history
-            reading.withLock { $0.history = history }
+            feed.delivered.text.withLock { $0 = cursor.text }
             let isProgress = batch.events.isEmpty
             if let hidden = feed.hidden { batch.events.removeAll { hidden.contains($0.key) } }
             if reading.withLock({ $0.add(batch) }) { return batch }
@@ -134,7 +132,6 @@ public final class FeedChanges: AsyncSequence, Sendable {
         /// Events of the first revision that an earlier reader has committed.
         var committed: Int
         var waiting: ArraySlice<WatchEvent> = []
-        var history: StreamHistory?
 
         /// Returns whether the batch is to be delivered as progress.
         mutating func add(_ batch: WatchEventBatch) -> Bool {
