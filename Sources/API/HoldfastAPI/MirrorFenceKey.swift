@@ -1,4 +1,4 @@
-/// The ordinary keys that each transaction of `make-mirror` compares in its destination.
+/// The ordinary keys with the positions of `make-mirror`. Each of its transactions compares one in the destination.
 package enum MirrorFenceKey {
     package static let prefix = Array("holdfast/mirrors/".utf8)
 }

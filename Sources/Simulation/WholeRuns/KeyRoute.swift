@@ -1,3 +1,4 @@
+internal import ClientCore
 internal import Holdfast
 internal import HoldfastAPI
 internal import MVCC
@@ -31,10 +32,19 @@ struct KeyRoute: Sendable {
         return contents
     }
 
-    /// What the destination has, apart from the keys of the runs.
+    /// What the destination has, apart from the positions.
     static func contents(of destination: KeyVersions, at revision: Int64) -> Contents {
         let pairs = destination.list(.all, at: revision).filter { !$0.key.starts(with: MirrorFenceKey.prefix) }
         return Dictionary(uniqueKeysWithValues: pairs.map { ($0.key, $0.value) })
+    }
+
+    /// The revision up to which the destination's position says that all changes are copied; nil while it says none.
+    static func copiedRevision(of destination: KeyVersions, at revision: Int64) -> Int64? {
+        let stored = destination.list(.prefix(MirrorFenceKey.prefix), at: revision).first
+        guard let position = stored.flatMap({ MirrorPosition(String(decoding: $0.value, as: UTF8.self)) }) else {
+            return nil
+        }
+        return position.revision > 0 && position.unfinished == nil ? position.revision : nil
     }
 
     /// What is wrong with a copy of all changes up to a revision. Each key may also have had later changes.
@@ -49,17 +59,6 @@ struct KeyRoute: Sendable {
         return differing.min { $0.lexicographicallyPrecedes($1) }.map { key in
             "the copy of revision \(revision) has \(found[key]?.text ?? "no key") for \(key.text), and not \(expected[key]?.text ?? "no key")"
         }
-    }
-}
-
-extension CommandOutput {
-    /// The value of `--rev` with which `make-mirror` can be continued, and the last revision that it has copied.
-    var continuation: (flag: String, copied: Int64)? {
-        guard let start = errors.firstRange(of: "continue with --rev ")?.upperBound,
-            case let value = errors[start...].prefix(while: { $0 != "\n" }).dropLast(),
-            let next = Int64(value.prefix(while: \.isNumber))
-        else { return nil }
-        return ("--rev=\(value)", next - 1)
     }
 }
 

@@ -3,15 +3,14 @@ internal import Simulation
 internal import WholeSimulation
 internal import Workloads
 
-/// Runs `make-mirror` to a second cluster, which loses power. The command has the faults of clients, and is continued as it says.
+/// Runs `make-mirror` to a second cluster, which loses power. The command has the faults of clients, and is started again and again.
 extension Operator {
     /// For the copy to catch up after the faults.
     private static let copyingTimeMax = Duration.seconds(90)
 
     /// What the operator knows between two runs of the command.
     private struct Copying {
-        /// The flag `--rev`; nil if the next run must copy all keys.
-        var continuation: String?
+        var needsNewCopy = false
         var lastCompaction = Duration.zero
         var isCatchingUp = false
         var isOver = false
@@ -64,10 +63,12 @@ extension Operator {
     ) async throws {
         try await sleep(for: part(of: .seconds(2)))
         try await ignoringOutage {
-            let start = state.value.continuation
-            if start == nil { _ = try await HoldfastClient.connected(with: second) { try await $0.delete(.all) } }
+            if state.value.needsNewCopy {
+                _ = try await HoldfastClient.connected(with: second) { try await $0.delete(.all) }
+                state.change { $0.needsNewCopy = false }
+            }
             let flags =
-                second.endpoints + route.flags + source.configuration.flags() + [start].compactMap(\.self)
+                second.endpoints + route.flags + source.configuration.flags()
                 + (world.user == nil ? [] : ["--allow-no-auth"]) + commands.some(of: ["--max-txn-ops=16"])
             let end = world.elapsed + part(of: .seconds(20))
             let result = try await commands.running("make-mirror", flags) { command in
@@ -75,16 +76,17 @@ extension Operator {
                     try await sleep(for: .milliseconds(250))
                 }
             }
-            let losses = ["restored", "has taken over", "opposite direction", "the same cluster"]
+            let losses = ["restored", "rebuilt", "no position", "opposite direction", "the same cluster"]
             commands.require(
                 [1, CommandRunner.interrupted].contains(result.code) && !losses.contains { result.errors.contains($0) },
                 "only an outage, a compaction or Ctrl-C may end `make-mirror`", result)
-            if let (flag, copied) = result.continuation {
-                state.change { $0.continuation = flag }
+            if let copy = world.historyOfSecondSite?.keys, let copied = KeyRoute.copiedRevision(of: copy, at: copy.last)
+            {
                 let finding = difference(of: route, through: copied)
                 commands.require(finding == nil, finding ?? "", result)
-            } else if (world.history?.moments.last?.compacted.users ?? 0) > 1, start == nil || result.asksForNewCopy {
-                state.change { [now = world.elapsed] in ($0.continuation, $0.lastCompaction) = (nil, now) }
+            }
+            if (world.history?.moments.last?.compacted.users ?? 0) > 1, result.errors.contains("has compacted them") {
+                state.change { [now = world.elapsed] in ($0.needsNewCopy, $0.lastCompaction) = (true, now) }
             }
         }
     }
@@ -94,9 +96,4 @@ extension Operator {
             run.logFailure(error)
         }
     }
-}
-
-extension CommandOutput {
-    /// Whether `make-mirror` says that it cannot be continued.
-    var asksForNewCopy: Bool { errors.contains("start again without --rev") }
 }

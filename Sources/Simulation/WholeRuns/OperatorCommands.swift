@@ -8,11 +8,14 @@ enum OperatorCommands {
         "snapshot list": ["write-out", "identity"],
         "snapshot restore": [
             "name", "data-dir", "initial-cluster", "initial-cluster-token", "initial-advertise-peer-urls",
-            "single-member", "to-time", "to-revision", "bump-revision", "keep-revisions", "expire-leases",
+            "config-file", "single-member", "to-time", "to-revision", "bump-revision", "keep-revisions",
+            "expire-leases",
             "keep-registries", "drop-registries", "allow-no-auth", "skip-hash-check", "mark-compacted",
-            "initial-memory-map-size", "wal-dir", "identity",
+            "initial-memory-map-size", "wal-dir", "identity", "config-file",
         ],
-        "make-mirror": ["prefix", "rev", "max-txn-ops", "dest-prefix", "no-dest-prefix", "allow-no-auth"] + destination,
+        "make-mirror": [
+            "prefix", "rev", "reset", "name", "max-txn-ops", "dest-prefix", "no-dest-prefix", "allow-no-auth",
+        ] + destination,
         "mirror start": ["from", "to", "prefix", "allow-no-auth"] + destination,
         "mirror status": ["to"] + destination,
         "mirror takeover": ["from", "to", "force"] + destination,

@@ -23,9 +23,11 @@ extension ServedCommands {
                     }
                     _ = await there.run("put", "b/own", "stays")
                     let mirror = TestShell(endpoint: source.endpoint)
-                    let running = Task.onOwnThread {
-                        await mirror.run("make-mirror", "--prefix", "a/", "--dest-prefix", "b/", target.endpoint)
-                    }
+                    let line = ["make-mirror", "--prefix", "a/", "--dest-prefix", "b/", target.endpoint]
+                    let rejected = await here.run(line)
+                    #expect(rejected.code == 1 && rejected.errors.contains("--reset"))
+                    #expect(await here.run(line + ["--reset"]).code == 0)
+                    let running = Task.onOwnThread { await mirror.run(line) }
                     func waitFor(_ key: String, _ value: String) async throws {
                         while await there.run("get", key, "--print-value-only").output != value {
                             try await Task.sleep(for: .milliseconds(20))
@@ -46,16 +48,10 @@ extension ServedCommands {
             }
         }
 
-        @Test func `a mirror that fails prints where to continue`() async throws {
+        @Test func `a mirror rejects a wrong command line`() async throws {
             try await TestServer.run { server in
                 let shell = TestShell(endpoint: server.endpoint)
-                _ = await shell.run("put", "a", "1")
-                await retryWithLongerTimes(from: .milliseconds(500)) { timeout in
-                    let failed = await shell.run(
-                        "make-mirror", "--rev", "2", "127.0.0.1:1", "--timeout", timeout.asArgument)
-                    #expect(failed.code == 1)
-                    return failed.errors.contains("continue with --rev 2")
-                }
+                #expect(await shell.run("make-mirror", "127.0.0.1:1", "--rev", "2", "--reset").code == 2)
                 for wrong in [[], ["nowhere"], ["127.0.0.1:1", "--dest-prefix", "a", "--no-dest-prefix"]] {
                     #expect(await shell.run(["make-mirror"] + wrong).code == 2)
                 }

@@ -6,7 +6,7 @@ import signal
 from functools import partial
 from pathlib import Path
 
-from holdfast_client import Client, HistoryGone
+from holdfast_client import Client, WrongCluster
 from shell import Shell
 
 from harness import Lab, Member, expect, programs, rejection, wait_until
@@ -26,10 +26,10 @@ def test_mirror_of_rebuilt_etcd(lab: Lab) -> None:
     mirror = sh.start("mirror", line)
     mirror.wait_for_output("and following")
     rebuild(first)
-    mirror.wait_for_output("it has lost data")
+    mirror.wait_for_output("does not continue the copy")
     for _ in range(3):
         first.put("new")
-    sh.fails(line, "was rebuilt")
+    sh.fails(line, "does not continue the copy")
 
 
 def test_mirror_without_root(lab: Lab) -> None:
@@ -56,17 +56,14 @@ def test_make_mirror(lab: Lab) -> None:
     for flags in ["", "--prefix app/ --no-dest-prefix"]:
         sh.fails(f"holdfast make-mirror {sh.member.endpoint} {flags}", "the same cluster")
     sh.member.put("app/")
-    for event, text in [("stop", "continue with --rev"), ("rebuild", "was rebuilt")]:
-        copy = sh.start(event, f"holdfast make-mirror {second.endpoint} --prefix app/ --no-dest-prefix")
-        for key in [f"{event}-copied", f"{event}-followed"]:
-            sh.member.put(f"app/{key}")
-            wait_until("it arrives", lambda key=key: second.get(key))
-        if event == "stop":
-            copy.stop()
-        else:
-            rebuild(sh.member)
-        copy.wait_for_output(text)
-    sh.fails(f"holdfast make-mirror {second.endpoint} --rev 5", "was rebuilt")
+    copy = sh.start("copy", line := f"holdfast make-mirror {second.endpoint} --prefix app/ --no-dest-prefix")
+    for key in ["copied", "followed"]:
+        sh.member.put(f"app/{key}")
+        wait_until("it arrives", lambda key=key: second.get(key))
+    rebuild(sh.member)
+    expect("it ends", copy.exit_code(), 1)
+    for flag in ["", "--rev 5"]:
+        sh.fails(f"{line} {flag}", "was rebuilt")
 
 
 def test_relay(lab: Lab) -> None:
@@ -82,7 +79,7 @@ def test_relay(lab: Lab) -> None:
         sh.fails(f"{line} --into other {flag}", "another name")
     rebuild(sh.member)
     sh(fill)
-    sh.fails(f"{line} --reset continue", "nothing to continue")
+    sh.fails(f"{line} --reset continue", "was set back or rebuilt")
     sh("holdfast snapshot save other.db")
     sh.member.kill()
     shutil.rmtree(sh.member.directory)
@@ -90,7 +87,7 @@ def test_relay(lab: Lab) -> None:
     flags = f"--name {sh.member.name} --initial-cluster {sh.member.name}={url} --initial-advertise-peer-urls {url}"
     sh(f"holdfast snapshot restore other.db --data-dir {sh.member.directory} {flags}")
     sh.member.start()
-    sh.fails(f"{line} --reset continue", "nothing to continue")
+    sh.fails(f"{line} --reset continue", "was set back or rebuilt")
     sh(f"{line} --reset next")
     sh.fails(f"{line} --wait-for 1", "may have skipped")
 
@@ -132,9 +129,9 @@ def test_streams_of_rebuilt_cluster(lab: Lab) -> None:
         for stream in [events, messages]:
             try:
                 result = str(stream.next(60))
-            except HistoryGone as error:
-                result = error.message
-            expect("Python notices it", "was rebuilt" in result)
+            except WrongCluster:
+                result = "another cluster"
+            expect("Python notices it", result, "another cluster")
     for reader in readers:
         reader.send_signal(signal.SIGCONT)
         reader.wait_for_output("was rebuilt")
@@ -163,22 +160,13 @@ def test_deleted_backup(lab: Lab) -> None:
 
 def test_make_mirror_into_rebuilt_cluster(lab: Lab) -> None:
     sh, second = Shell(lab.member().start()), lab.member().start()
-    copy = sh.start("copy", f"holdfast make-mirror {second.endpoint}")
-    for key in ["first", "second"]:
-        sh.member.put(key)
-        wait_until("it arrives", lambda key=key: second.get(key))
+    copy = sh.start("copy", line := f"holdfast make-mirror {second.endpoint}")
+    sh.member.put("first")
+    wait_until("it arrives", lambda: second.get("first"))
     rebuild(second)
-    for _ in range(9):
-        second.put("own")
-    sh.member.put("third")
-    copy.wait_for_output("the destination was restored or rebuilt")
-    copy = sh.start("again", f"holdfast make-mirror {second.endpoint} 2>notes")
-    for key in ["fourth", "fifth"]:
-        sh.member.put(key)
-        wait_until("it arrives", lambda key=key: second.get(key))
-    copy.stop()
-    rebuild(second)
-    sh.fails(f"holdfast make-mirror {second.endpoint} $(grep -o -e '--rev [^.]*' notes)", "restored or rebuilt")
+    expect("it ends", copy.exit_code(), 1)
+    sh.start("again", line)
+    wait_until("a new run copies all keys", lambda: second.get("first"))
 
 
 def test_deleted_log(lab: Lab) -> None:
@@ -331,10 +319,9 @@ def test_make_mirror_at_a_compacted_deletion(lab: Lab) -> None:
     first.put("followed")
     wait_until("it follows", lambda: sh.member.get("followed"))
     copy.stop()
-    start = copy.wait_for_output("--rev [^.]*")[0]
     sh(f"holdfast del revoked; holdfast compaction --physical {first.revision() + 1}")
     first.put("later")
-    again = sh.start("again", f"{line} {start}")
+    again = sh.start("again", line)
     wait_until("it copies or ends", lambda: sh.member.get("later") or not again.is_running())
     expect("it says that changes are lost", "are lost" in again.output())
 

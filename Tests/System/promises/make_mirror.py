@@ -1,26 +1,103 @@
-"""`make-mirror` beside other runs, and with a destination that has lost data."""
+"""`make-mirror` across restarts, beside other runs, and with a cluster that has lost data."""
 
 import signal
 
-from moves import copy_disks, move, set_back
+from moves import copy_disks, move, restore, set_back
 from shell import Shell
 
 from harness import Lab, expect, programs, rejection, wait_until
 
 
-def test_into_a_cluster_that_was_set_back(lab: Lab) -> None:
-    sh, second = Shell(lab.member().start()), lab.member().start()
-    Shell(second).wait_for_history()
-    copy_disks(second.cluster)
-    copy = sh.start("copy", line := f"holdfast make-mirror {second.endpoint}")
-    for key in ["lost", "next"]:
-        sh.member.put(key)
-        Shell(second).until(f"holdfast get {key} | grep {key}")
-    copy.stop()
-    set_back(second.cluster)
-    for _ in range(5):
-        second.put("other")
-    sh.fails(f"{line} {copy.wait_for_output('--rev [^.]*')[0]}", "the destination was restored or rebuilt")
+def arrives(sh: Shell, there: Shell, key: str) -> None:
+    sh.member.put(key)
+    wait_until(f"{key} arrives", lambda: there.member.get(key))
+
+
+def keys(sh: Shell) -> list[str]:
+    return sh("holdfast get k/ --prefix --keys-only").split()
+
+
+def test_restart_continues(lab: Lab) -> None:
+    for number, server in enumerate([None, programs.etcd_3_5()]):
+        sh, there = (Shell((lab.member(server=server) if server else lab.member()).start()) for _ in range(2))
+        for flag in ["", f"--rev {sh.member.put('first') + 1}"]:
+            killed = sh.start(f"killed{number}", line := f"holdfast make-mirror {there.member.endpoint} --prefix k/ {flag}")
+            arrives(sh, there, "k/deleted")
+            killed.stop(signal.SIGKILL)
+            sh("holdfast del k/deleted")
+            copy = sh.start(f"copy{number}", line)
+            arrives(sh, there, "k/last")
+            copy.stop()
+            expect("the deleted key is gone", keys(there), ["k/last"])
+            sh("holdfast del k/last")
+            there("holdfast del '' --prefix")
+
+
+def test_repeats_what_the_destination_has_lost(lab: Lab) -> None:
+    sh, there = Shell(lab.member().start()), Shell(lab.member().start())
+    sh.start("copy", f"holdfast make-mirror {there.member.endpoint} --prefix k/")
+    arrives(sh, there, "k/deleted")
+    copy_disks(there.member.cluster)
+    sh("holdfast del k/deleted")
+    arrives(sh, there, "k/lost")
+    set_back(there.member.cluster)
+    wait_until("the idle run notices it", lambda: keys(there) == ["k/lost"])
+
+
+def test_stops_until_it_is_reset(lab: Lab) -> None:
+    sh, there = Shell(lab.member().start()), Shell(lab.member().start())
+    there.member.put("k/own")
+    sh.fails(line := f"holdfast make-mirror {there.member.endpoint} --prefix k/", "no position of this copy")
+    sh(f"{line} --reset; holdfast snapshot save move.db")
+    copy = sh.start("copy", line)
+    arrives(sh, there, "k/lost")
+    restore(sh.member)
+    expect("it stops", (copy.exit_code(), "was restored" in copy.output()), (1, True))
+    sh.fails(line, "was restored")
+    there("holdfast del k/lost")
+    sh(f"{line} --reset")
+    sh.start("again", line)
+    arrives(sh, there, "k/new")
+    expect("the destination keeps its own key", keys(there), ["k/new", "k/own"])
+
+
+def test_two_sources(lab: Lab) -> None:
+    sh, other, there = (Shell(lab.member().start()) for _ in range(3))
+    sh.start("first", line := f"holdfast make-mirror {there.member.endpoint}")
+    arrives(sh, there, "k/first")
+    other.fails(line, "another --name")
+    other(f"{line} --name other --reset")
+    other.start("second", f"{line} --name other")
+    arrives(other, there, "k/second")
+    arrives(sh, there, "k/third")
+
+
+def test_continues_at_the_rev_of_0_3_0(lab: Lab) -> None:
+    sh, there = Shell(lab.member().start()), Shell(lab.member().start())
+    words = f"make-mirror {there.member.endpoint} --prefix k/"
+    older = sh.start("older", f"{programs.released('681333c0')} {words}")
+    for key in ["k/deleted", "k/followed"]:
+        arrives(sh, there, key)
+    older.stop()
+    start = older.wait_for_output("--rev [^.]*")[0]
+    Shell(lab.member().start()).fails(f"holdfast {words} {start}", "is another cluster")
+    sh("holdfast del k/deleted")
+    sh.start("copy", f"holdfast {words} {start}")
+    arrives(sh, there, "k/last")
+    expect("no change is left out", keys(there), ["k/followed", "k/last"])
+
+
+def test_circle_of_three(lab: Lab) -> None:
+    sites = [Shell(lab.member().start()) for _ in range(3)]
+    lines = [f"holdfast make-mirror {sites[(number + 1) % 3].member.endpoint}" for number in range(3)]
+    copies = []
+    for site, line in zip(sites, lines):
+        copies.append(site.start(f"copy{len(copies)}", f"{line} --rev {site.member.put('own') + 1}"))
+        sites[len(copies) % 3].until("holdfast get holdfast/mirrors/ --prefix | grep revision")
+    sites[0]("holdfast del own; holdfast put key value")
+    expect("the last one stops", (copies[2].exit_code(), "opposite direction" in copies[2].output()), (1, True))
+    wait_until("the others go on", lambda: sites[2].member.get("key"))
+    expect("the key was written once", '"version":1' in sites[0]("holdfast get key -w json"))
 
 
 def test_copies_the_largest_value(lab: Lab) -> None:
@@ -62,21 +139,16 @@ def test_divides_what_the_destination_rejects(lab: Lab) -> None:
     expect("it has nothing to report", (copy.is_running(), copy.output().strip("0123456789\n")), (True, ""))
 
 
-def test_warns_of_an_earlier_copy(lab: Lab) -> None:
+def test_waits_through_an_outage(lab: Lab) -> None:
     sh, there = Shell(lab.member().start()), Shell(lab.member().start())
-    sh.member.put("k/1")
-    killed = sh.start("killed", line := f"holdfast make-mirror {there.member.endpoint} --prefix k/")
-    there.until("holdfast get k/1 | grep value")
-    killed.stop(signal.SIGKILL)
-    copy = sh.start("copy", f"{line} --timeout 5s")
-    copy.wait_for_output("already has 1 key in this range")
-    sh.member.put("k/2")
-    there.until("holdfast get k/2 | grep value")
+    copy = sh.start("copy", f"holdfast make-mirror {there.member.endpoint} --timeout 5s")
+    arrives(sh, there, "k/1")
     there.member.process.send_signal(signal.SIGSTOP)
-    sh.member.put("k/3")
-    expect("an outage ends it", copy.exit_code(), 1)
+    sh.member.put("k/2")
+    copy.wait_for_output("starts again.*at the destination")
     there.member.process.send_signal(signal.SIGCONT)
-    expect("it gives no advice for the wrong cluster", "holdfast outcome" in copy.output(), False)
+    arrives(sh, there, "k/3")
+    expect("it has every key", keys(there), keys(sh))
 
 
 def test_protects_what_it_copies(lab: Lab) -> None:
@@ -84,6 +156,9 @@ def test_protects_what_it_copies(lab: Lab) -> None:
     sh.log_in_as_root()
     sh.add_user("reader", "read k/ --prefix")
     sh.member.put("k/1")
+    sh.fails(f"holdfast make-mirror {lab.member().start().endpoint} --prefix k/ --user reader:pw --allow-no-auth",
+             "grant-permission ROLE read holdfast/mirrors/ --prefix")
+    sh("holdfast role grant-permission reader read holdfast/mirrors/ --prefix")
     for number, server in enumerate([None, programs.etcd_3_4(), programs.etcd_3_5()]):
         there = Shell((lab.member(server=server) if server else lab.member()).start())
         line = f"holdfast make-mirror {there.member.endpoint} --prefix k/ --user reader:pw"
@@ -93,7 +168,7 @@ def test_protects_what_it_copies(lab: Lab) -> None:
         there.until("holdfast get k/1 | grep value")
         copy.stop()
 
-        there("holdfast del k/1")
+        there("holdfast del '' --prefix")
         there.log_in_as_root()
         there.add_user("writer", "readwrite k/ --prefix")
         sh.fails(line := f"{line} --dest-user writer:pw", "grant-permission ROLE readwrite holdfast/mirrors/ --prefix")
@@ -122,21 +197,20 @@ def test_ends_if_it_cannot_tell_the_clusters_apart(lab: Lab) -> None:
     sh.fails(f"holdfast make-mirror {member.endpoint}", "space")
 
 
-def test_ends_an_earlier_run(lab: Lab) -> None:
+def test_late_run_replaces_no_newer_value(lab: Lab) -> None:
     for number, second in enumerate([lab.member().start(), lab.cluster(1, server=programs.etcd_3_5()).start()[0]]):
         sh, line = Shell(lab.member().start()), f"holdfast make-mirror {second.endpoint}"
-        sh.wait_for_history()
-        sh.member.put("key", "first")
         earlier = sh.start(f"earlier{number}", line)
-        Shell(second).until("holdfast get key | grep first")
+        arrives(sh, Shell(second), "first")
         earlier.send_signal(signal.SIGSTOP)
         sh("holdfast put key old; holdfast put key new")
-        sh.start(f"later{number}", line)
+        later = sh.start(f"later{number}", line)
         Shell(second).until("holdfast get key | grep new")
-        before = second.put("other")
+        later.stop()
+        before = Shell(second)("holdfast get key -w json | grep -o '.kvs.*'")
         earlier.send_signal(signal.SIGCONT)
-        expect("the earlier run ends", (earlier.exit_code(), "taken over" in earlier.output()), (1, True))
-        expect("and has written nothing", second.put("other"), before + 1)
+        arrives(sh, Shell(second), "last")
+        expect("the earlier run repeats nothing", Shell(second)("holdfast get key -w json | grep -o '.kvs.*'"), before)
 
 
 def test_rejected_runs_end_no_other(lab: Lab) -> None:
@@ -147,7 +221,7 @@ def test_rejected_runs_end_no_other(lab: Lab) -> None:
     sh.start("copy", line := f"holdfast make-mirror {there.member.endpoint} --prefix p/")
     there.until("holdfast get p/k | grep first")
     sh.fails(f"{line} --rev 2", "compacted")
-    there.fails(f"holdfast make-mirror {sh.member.endpoint}", "in the opposite direction")
+    there.fails(f"holdfast make-mirror {sh.member.endpoint}", "no position of this copy")
     there.start("back", f"holdfast make-mirror {sh.member.endpoint} --prefix q/")
     there.member.put("q/k", "back")
     sh.until("holdfast get q/k | grep back")
@@ -157,19 +231,16 @@ def test_rejected_runs_end_no_other(lab: Lab) -> None:
 
 def test_loop_after_a_move(lab: Lab) -> None:
     sh, there = Shell(lab.member().start()), Shell(lab.member().start())
-    sh.wait_for_history()
-    copy = sh.start("copy", f"holdfast make-mirror {there.member.endpoint}")
+    there(f"holdfast make-mirror {sh.member.endpoint} --reset")
+    line = f"holdfast make-mirror {there.member.endpoint}"
+    sh(f"{line} --reset")
+    sh.start("copy", line)
     for key in ["first", "second"]:
-        sh.member.put(key)
-        there.until(f"holdfast get {key} | grep value")
+        arrives(sh, there, key)
         sh("rm -f move.db; holdfast snapshot save move.db")
         move(sh.member)
-        sh.wait_for_history()
         there.fails(f"holdfast make-mirror {sh.member.endpoint}", "in the opposite direction")
-        sh.member.put("moved", key)
-        there.until(f"holdfast get moved | grep {key}")
-    copy.stop()
-    expect("no run leaves its key", [side("holdfast get holdfast/mirrors/ --prefix") for side in [sh, there]], ["", ""])
+        arrives(sh, there, f"after-{key}")
 
 
 def test_debug_hides_passwords(lab: Lab) -> None:

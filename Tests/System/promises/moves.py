@@ -154,9 +154,9 @@ def test_mirror_remembers_a_first_site_that_was_set_back(lab: Lab) -> None:
     shutil.rmtree(first.directory)
     shutil.copytree("copy", first.directory)
     first.start()
-    mirror.wait_for_output("it has lost data")
+    mirror.wait_for_output("does not continue the copy")
     sh("holdfast put new 1; holdfast put new 2")
-    sh.fails(line, "it has lost data")
+    sh.fails(line, "does not continue the copy")
 
 
 def test_readers_of_a_cluster_that_was_set_back_end(lab: Lab) -> None:
@@ -183,9 +183,8 @@ def test_readers_of_a_cluster_that_was_set_back_end(lab: Lab) -> None:
             expect("Python delivers nothing", events.next(), None)
     watch.send_signal(signal.SIGCONT)
     expect("the watch fails", watch.exit_code(), 1)
-    sh.fails(f"holdfast mirror start --from {first.endpoint} --to {second.member.endpoint}", "it has lost data")
-    start = readers[1].output().split("--rev ")[1].split(".")[0]
-    sh.fails(f"holdfast make-mirror {third.endpoint} --rev {start}", "was restored or rebuilt")
+    sh.fails(f"holdfast mirror start --from {first.endpoint} --to {second.member.endpoint}", "does not continue the copy")
+    sh.fails(f"holdfast make-mirror {third.endpoint}", "was rebuilt or set back")
     sh.fails(f"holdfast relay t --to {third.endpoint}", "was set back")
     sh.fails(f"holdfast relay t --to {third.endpoint} --reset continue", "was set back")
 
@@ -265,7 +264,7 @@ def test_source_uses_offsets_again_and_is_restored(lab: Lab) -> None:
         restore(first, *(flags or []))
         sh.wait_for_history()
         sh.fails(line, "was set back")
-        sh.fails(f"{line} --reset continue", "uses offsets again")
+        sh.fails(f"{line} --reset continue", "was set back")
 
 
 def test_readers_miss_two_moves(lab: Lab) -> None:
@@ -303,7 +302,7 @@ def test_watches_end_when_a_restore_is_undone(lab: Lab) -> None:
     for name, flags in [("moved", ["--keep-revisions"]), ("restored", [])]:
         sh = Shell(first := lab.member().start())
         sh.wait_for_history()
-        sh("holdfast snapshot save move.db")
+        sh("rm -f move.db; holdfast snapshot save move.db")
         restore(first)
         sh("holdfast put key kept; holdfast snapshot save move.db")
         first.stop()
@@ -357,7 +356,7 @@ def test_no_mirror_is_ahead_of_its_bookmark(lab: Lab) -> None:
             return status if int(status["revision"]) >= revision else None
 
         status = wait_until("the mirror is level", level_status)
-        expect("the bookmark covers its copy", int(status["source_bookmark"].split("-")[-1]) >= revision)
+        expect("the bookmark covers its copy", int(status["source_bookmark"].split("-")[2]) >= revision)
     wait_until("the key arrives", lambda: third.get("key4"))
     readers[1].stop()
     start = readers[1].output().split("--rev ")[1].split(".")[0]
@@ -411,7 +410,7 @@ def test_restore_after_an_outdated_move(lab: Lab) -> None:
     move(first)
     sh("holdfast topic publish t new; holdfast snapshot save move.db")
     restore(first)
-    sh.fails(f"{line} --reset continue", "uses offsets again")
+    sh.fails(f"{line} --reset continue", "was set back")
 
 
 def test_retrying_mirror_does_not_undo_a_drop(lab: Lab) -> None:
@@ -437,4 +436,4 @@ def test_restore_after_an_undone_move(lab: Lab) -> None:
     set_back(first.cluster)
     sh("holdfast topic publish t new; holdfast snapshot save move.db")
     restore(first)
-    sh.fails(f"{line} --reset continue", "compare the two sides")
+    sh.fails(f"{line} --reset continue", "was set back")

@@ -1,22 +1,31 @@
 internal import EtcdAPI
 internal import Holdfast
+internal import Synchronization
 
 /// `make-mirror`: copies keys to another cluster, and then all further changes.
 struct MakeMirrorCommand: TwoClusterCommand {
     private static let prefix = Flag("prefix", .text("PREFIX"), "copy only keys with this prefix (default: all keys)")
     private static let revision = Flag<MakeMirrorCopy.Start>(
         "rev",
-        FlagValueType(placeholder: "N", allowed: "a revision, or the value that an earlier run has printed") { text in
-            let parts = text.split(separator: ":", omittingEmptySubsequences: false)
-            let histories = parts.dropFirst().prefix(2).compactMap { UInt32($0, radix: 16) }
-            guard let number = FlagValueType<Int>.number(in: 0...Int.max).read(String(parts[0])),
+        FlagValueType(placeholder: "N", allowed: "a revision") { text in
+            // Release 0.3.0 has printed REVISION:HISTORY:HISTORY:CURSOR:CURSOR, the source's first.
+            let parts = text.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
+            let histories = parts.dropFirst().prefix(2).compactMap { UInt64($0, radix: 16) }
+            guard let number = FlagValueType<Int>.number(in: 0...Int.max).read(parts[0]),
                 parts.count == 1 || (parts.count <= 5 && histories.count == 2)
             else { return nil }
+            let cursors = histories.enumerated().map { index, history in
+                parts.dropFirst(3 + index).first.flatMap { $0.isEmpty ? nil : $0 }
+                    ?? ReaderCursor(history: history).text
+            }
             return MakeMirrorCopy.Start(
-                revision: Int64(number), histories: histories, bookmark: parts.dropFirst(3).prefix(1).joined(),
-                destinationBookmark: parts.dropFirst(4).joined())
+                revision: Int64(number), cursor: cursors.first ?? "", destinationCursor: cursors.last ?? "")
         },
-        "copy only the changes since this revision (default: all keys, then their changes)")
+        "begin with the changes of this revision (default: continue, or else copy all keys)")
+    private static let reset = Flag(
+        "reset", "copy nothing; make the next run copy all keys, beside those that the destination has")
+    private static let name = Flag(
+        "name", .text("NAME"), "tells apart copies from several clusters that have the same prefixes (default: none)")
     private static let operationsMax = Flag(
         "max-txn-ops", .number(in: 1...10_000), "maximum number of keys in a transaction (default: 128)")
     private static let newPrefix = Flag(
@@ -30,9 +39,10 @@ struct MakeMirrorCommand: TwoClusterCommand {
         "make-mirror", ["DESTINATION"], "copy keys to another cluster, and follow their changes",
         details: """
             DESTINATION is the endpoint of the other cluster, or several, separated by commas. Keys that exist only in the destination are kept. Leases are not copied: a key that
-            expires is deleted in both. It prints the number of copied changes every 30 seconds, and runs until Ctrl-C or an error; the message then names the revision from which to continue.
+            expires is deleted in both. The position is stored in the destination, so the same command continues after a restart. It waits through outages, and prints the
+            number of copied changes every 30 seconds. If the source is restored, or has compacted the next change, the command fails until it is reset.
             """,
-        flags: [prefix, revision, operationsMax, newPrefix, hasNoPrefix, allowsNoAuthentication]
+        flags: [prefix, revision, reset, name, operationsMax, newPrefix, hasNoPrefix, allowsNoAuthentication]
             + DestinationCluster.flags,
         examples: [
             .init("make-mirror 10.1.0.1:2379", "copy all keys to a second cluster"),
@@ -43,7 +53,9 @@ struct MakeMirrorCommand: TwoClusterCommand {
     ) { line throws(UsageError) in try MakeMirrorCommand(line) }
 
     private let prefix: Key
-    private let start: MakeMirrorCopy.Start
+    private let start: MakeMirrorCopy.Start?
+    private let resets: Bool
+    private let name: String
     private let operationsMax: Int
     private let destination: DestinationCluster
     /// The prefix that replaces the source's prefix.
@@ -53,7 +65,10 @@ struct MakeMirrorCommand: TwoClusterCommand {
     init(_ line: ParsedArguments) throws(UsageError) {
         let prefix = Key(try line.bytes(of: Self.prefix) ?? [])
         self.prefix = prefix
-        start = try line.value(of: Self.revision) ?? MakeMirrorCopy.Start(revision: 0)
+        try line.reject([Self.revision, Self.reset])
+        // As in etcdctl, the first revision stands for all keys.
+        start = try line.value(of: Self.revision).flatMap { $0.revision > 1 ? $0 : nil }
+        (resets, name) = (try line.has(Self.reset), try line.value(of: Self.name) ?? "")
         operationsMax = try line.value(of: Self.operationsMax) ?? 128
         allowsNoAuthentication = try line.has(Self.allowsNoAuthentication)
         try line.reject([Self.newPrefix, Self.hasNoPrefix])
@@ -66,12 +81,24 @@ struct MakeMirrorCommand: TwoClusterCommand {
     }
 
     var formats: [OutputFormat] { [.simple] }
+    var changesData: Bool { resets }
 
     func run(in context: CommandContext) async throws -> ExitCode {
         var (source, target) = (context, context)
         target.options = try await destination.options(context)
         (source.options.clusterRole, target.options.clusterRole) = ("the source", "the destination")
-        return try await copy(from: source, to: target)
+        do {
+            try await copy(from: source, to: target)
+        } catch let error as HoldfastError where error.code == .permissionDenied {
+            throw CommandError(
+                """
+                \(error.codeAndMessage) (at \(error.clusterRole ?? "the source"))
+                The users need to read the keys in the source, and to read and write them in the destination. For the positions of copies, grant
+                  in the source:       holdfast role grant-permission ROLE read holdfast/mirrors/ --prefix
+                  in the destination:  holdfast role grant-permission ROLE readwrite holdfast/mirrors/ --prefix
+                """)
+        }
+        return .done
     }
 
     /// Two clusters can have the same ID, but only one has a new lease.
@@ -114,10 +141,9 @@ struct MakeMirrorCommand: TwoClusterCommand {
         }
     }
 
-    private func copy(from context: CommandContext, to other: CommandContext) async throws -> ExitCode {
-        try await context.withClient { source in
-            try await other.withClient { target in
-                // The clients outlive the cancellation, so that the run can delete its fence.
+    private func copy(from context: CommandContext, to other: CommandContext) async throws {
+        try await HoldfastClient.connected(with: try other.loggingConfiguration()) { target in
+            try await context.withClient { source in
                 try await context.interruption.cancelling {
                     try await target.withoutTokens(of: source) { try await copy(from: source, to: target, context) }
                 }
@@ -125,31 +151,26 @@ struct MakeMirrorCommand: TwoClusterCommand {
         }
     }
 
-    private func copy(from source: HoldfastClient, to target: HoldfastClient, _ context: CommandContext) async throws
-        -> ExitCode
-    {
-        let destination = MakeMirrorDestination(target, since: start.destinationBookmark)
+    private func copy(from source: HoldfastClient, to target: HoldfastClient, _ context: CommandContext) async throws {
+        try await check(source, target)
         let copy = MakeMirrorCopy(
-            source: source, target: target, destination, prefix: prefix, newPrefix: newPrefix,
-            operationsMax: operationsMax
-        ) { context.note($0) }
-        return try await withThrowingTaskGroup(of: Void.self) { group in
+            source: source, target: target, prefix: prefix, newPrefix: newPrefix, name: name,
+            operationsMax: operationsMax)
+        guard !resets else {
+            try await copy.reset()
+            return try context.write(Lines("The next run copies all keys"))
+        }
+        try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask {
                 while true {
                     try await source.clock.sleep(for: .seconds(30))
-                    try context.write(Lines("\(copy.count)"))
+                    try context.write(Lines("\(copy.copied.load(ordering: .relaxed))"))
                 }
             }
-            group.addTask { try await destination.watch() }
-            group.addTask {
-                try await copy.run(from: start) {
-                    try await check(source, target)
-                }
-            }
+            group.addTask { try await copy.run(from: start) }
             defer { group.cancelAll() }
-            // All tasks run until an error occurs, which this line throws.
+            // Both tasks run until an error occurs, which this line throws.
             try await group.next()
-            return .done
         }
     }
 }

@@ -1,394 +1,179 @@
-#if Mutations
-    internal import Mutations
-#endif
-
 internal import Bytes
-internal import EtcdAPI
+internal import ClientCore
 internal import Holdfast
 internal import HoldfastAPI
 internal import Synchronization
 
-/// Copies keys from one cluster to another: first all existing ones, then every change.
+/// Copies keys from one cluster to another: first all existing ones, then every change. Its position is a key of the destination.
 final class MakeMirrorCopy: Sendable {
-    /// The value of `--rev`: a revision, and after colons the ends of the history IDs of source and destination, and their bookmarks.
-    struct Start: Sendable, CustomStringConvertible {
+    /// The value of `--rev`. Release 0.3.0 has printed it with a cursor of each cluster.
+    struct Start: Sendable {
         var revision: Int64
-        /// 0 for etcd, which names no history.
-        var histories: [UInt32] = []
-        var bookmark = ""
-        var destinationBookmark = ""
-
-        var description: String {
-            var parts = ["\(revision)"] + histories.map { String($0, radix: 16) } + [bookmark, destinationBookmark]
-            while parts.last == "" { parts.removeLast() }
-            return parts.joined(separator: ":")
-        }
+        var cursor = ""
+        var destinationCursor = ""
     }
 
-    private static let pageKeys = 256
-    /// The maximum size of a transaction, far below the size limit of requests. A single value may be larger.
-    private static let transactionBytes = 512 << 10
+    /// A position that only passes changes of other keys is stored this often, so that a compaction does not overtake it.
+    private static let idleInterval = Duration.seconds(10)
 
-    private let source: HoldfastClient
-    private let target: HoldfastClient
-    private let prefix: Key
-    private let newPrefix: Key
-    private let operationsMax: Int
-    private let copied = Atomic(0)
-    /// Receives warnings, and after a failure the revision from which to continue.
-    private let note: @Sendable (String) -> Void
-    private let hasTakenOver = Atomic(false)
-    private let fence = Mutex<MakeMirrorFence?>(nil)
-    private let destination: MakeMirrorDestination
+    let source: HoldfastClient
+    let target: HoldfastClient
+    let prefix: Key
+    let newPrefix: Key
+    let operationsMax: Int
+    let stored: StoredPosition
+    /// The number of puts and deletions so far.
+    let copied = Atomic(0)
 
-    init(
-        source: HoldfastClient, target: HoldfastClient, _ destination: MakeMirrorDestination, prefix: Key,
-        newPrefix: Key, operationsMax: Int, note: @escaping @Sendable (String) -> Void
-    ) {
-        (self.destination, self.note) = (destination, note)
+    /// - Parameter name: tells apart copies with the same prefixes.
+    init(source: HoldfastClient, target: HoldfastClient, prefix: Key, newPrefix: Key, name: String, operationsMax: Int)
+    {
         (self.source, self.target) = (source, target)
         (self.prefix, self.newPrefix, self.operationsMax) = (prefix, newPrefix, operationsMax)
+        var hash = StableHash()
+        for part in [prefix.bytes, newPrefix.bytes, Array(name.utf8)] { hash.add(part) }
+        stored = StoredPosition(Key(MirrorFenceKey.prefix + String(hash.value, radix: 16).utf8), in: target)
     }
 
-    /// The number of puts and deletions copied so far.
-    var count: Int { copied.load(ordering: .relaxed) }
-
-    /// Runs until it is cancelled or fails.
-    ///
-    /// - Parameters:
-    ///   - start: the first revision to copy; below 2 it copies all keys first.
-    ///   - check: rejects the clusters before anything is written.
-    func run(from start: Start, after check: () async throws -> Void) async throws {
-        do {
-            try await HoldfastClient.$waitsForRate.withValue(true) {
-                try await copy(from: start, after: check)
-            }
-        } catch {
-            if let fence = fence.withLock({ $0 }) {
-                await withoutCancellation { await fence.release() }
-            }
-            throw error
+    /// Runs until it is cancelled or stops.
+    func run(from start: Start?) async throws {
+        var start = start
+        try await stored.follow(as: "make-mirror", regularly: { nil }) {
+            var writer = try await MakeMirrorWriter(self)
+            if let given = start, writer.position?.start != given.revision { try await begin(at: given, &writer) }
+            start = nil
+            try await attempt(&writer)
+        } explain: {
+            Self.error($0)
         }
     }
 
-    private func createFence() async throws {
-        let own = MakeMirrorFence(source: source, target: target, prefix: prefix, newPrefix: newPrefix)
-        // A write that fails may be applied.
-        fence.withLock { $0 = own }
-        try await own.create()
-        try await own.rejectLoop()
+    /// Makes the next run copy all keys, whatever the destination has.
+    func reset() async throws {
+        stored.known = try await stored.read()
+        var writer = try await MakeMirrorWriter(self)
+        try await begin(at: Start(revision: 0), &writer)
     }
 
-    /// They may be from an earlier run that was killed, or whose `--rev` was not used.
-    private func warnOfExistingKeys() async throws {
-        var count = 0
-        do throws(HoldfastError) { count = try await target.count(.prefix(newPrefix)).content } catch {
-            guard error.code == .permissionDenied else { throw error }
-        }
-        guard count > 0 else { return }
-        note(
-            "warning: the destination already has \(count == 1 ? "1 key" : "\(count) keys") in this range. Without --rev, copies of keys that the source has deleted stay there"
-        )
+    private func begin(at start: Start, _ writer: inout MakeMirrorWriter) async throws {
+        let cursor = ReaderCursor(start.cursor)
+        let answer = try await ask(cursor, after: max(start.revision - 1, 0))
+        if let stop = ReaderStop(source: answer, targetHasData: false) { throw stop }
+        _ = try await target.reading(ReaderCursor(start.destinationCursor)).count(.key(stored.key))
+        let (from, to) = places(cursor, writer)
+        let current = try await positionsInSource(cursor).revision
+        try await writer.store(
+            MirrorPosition(from: from, at: cursor.text, to: to)
+                .explicit(at: start.revision, from: from, current: current.number, to: to))
     }
 
-    private func copy(from first: Start, after checkClusters: () async throws -> Void)
-        async throws
-    {
-        var done = first.revision > 1 ? Revision(first.revision - 1) : nil
-        // Copied, but a later run could not tell whether the destination still has it.
-        var unconfirmed: Revision?
-        var next = first
-        do {
-            try await checkClusters()
-            let bookmark = TimeRequest.bookmark(first.bookmark, of: UInt64(first.histories.first ?? 0))
-            let time = try await source.timeAndHistory(since: bookmark) ?? TimeResponse()
-            guard !time.setBack else { throw Self.replaced("the source") }
-            try await destination.confirmWrites()
-            var known = (source: time.history, target: destination.history)
-            next.bookmark = time.bookmark
-            next.histories = [known.source, known.target].map { UInt32(truncatingIfNeeded: $0) }
-            let isMoved =
-                first.histories.first == UInt32(truncatingIfNeeded: time.previousHistory)
-                && time.continues(time.previousHistory, through: first.revision - 1)
-            for (index, earlier) in first.histories.enumerated() where ![0, next.histories[index]].contains(earlier) {
-                guard index > 0 || !isMoved else { continue }
-                throw Self.replaced(index == 0 ? "the source" : "the destination")
-            }
-            if done == nil { try await warnOfExistingKeys() }
-            try await createFence()
-            let start = if let done { done } else { try await copyAll() }
-            known.source = try await checkSource(continues: known.source, through: start, &next)
-            try await destination.confirmWrites()
-            done = start
+    /// Whether the source continues the cursor, and has all changes after a revision.
+    private func ask(_ cursor: ReaderCursor, after revision: Int64) async throws -> ReaderStop.Source {
+        let (source, range) = (source.reading(cursor), KeyRange.prefix(prefix))
+        do throws(HoldfastError) {
+            guard try await source.currentRevision(readableIn: range).number >= revision else { return .diverged }
             // etcd may omit deletions from a watch that begins at the compacted revision. This read then fails.
-            if known.source == 0 {
-                _ = try await source.count(.key(Key(KeyRange.prefix(prefix).bounds.key)), at: start)
-            }
-            try await source.withWatch(of: .prefix(prefix), after: start) { changes in
-                async let _ = changes.keepRequestingProgress()
-                var latest = TimeResponse()
-                while true {
-                    guard let batch = try await changes.nextUnlessResumed(joining: true) else {
-                        latest = TimeResponse()
-                        known.source = try await checkSource(continues: known.source, through: done ?? start, &next)
-                        // An idle run does not end at an outage of the destination.
-                        try? await fence.withLock { $0 }?.update()
-                        continue
-                    }
-                    var checked = next
-                    // A later run can verify only what the bookmark covers. One bookmark serves a whole backlog.
-                    if known.source != 0, batch.revision.number > latest.header?.revision ?? 0 {
-                        let now = try? await source.timeAndHistory(at: batch.revision, since: next.bookmark)
-                        if let now, !now.setBack, now.history == known.source {
-                            (checked.bookmark, latest) = (now.bookmark, now)
-                        } else {
-                            latest = TimeResponse()
-                            known.source = try await checkSource(
-                                continues: known.source, through: batch.revision, &checked)
-                        }
-                    }
-                    try await check(changes, before: latest)
-                    next = checked
-                    var rest = batch.events[...]
-                    #if Mutations
-                        if !rest.isEmpty, hasMutation(.mirrorCountsUnwritten) { done = batch.revision }
-                    #endif
-                    while !rest.isEmpty {
-                        let events = Self.firstRevisions(of: rest, atMost: operationsMax)
-                        invariant(!events.isEmpty, "each transaction copies a change")
-                        rest = rest.dropFirst(events.count)
-                        try await write(revisions: events) { unconfirmed = $0 }
-                    }
-                    if unconfirmed != nil { try await destination.confirmWrites() }
-                    unconfirmed = nil
-                    done = max(done ?? batch.revision, batch.revision)
-                }
-            }
-        } catch var error as HoldfastError {
-            // The next run repeats the write safely, and `holdfast outcome` would ask the source.
-            error.request = nil
-            if let unconfirmed, !error.isPassing,
-                await withoutCancellation({ [destination] in (try? await destination.confirmWrites()) != nil })
-            {
-                done = unconfirmed
-            }
-            guard !destination.isReplaced else { throw error }
-            next.destinationBookmark = destination.bookmark
-            if next.histories.last == 0 { next.histories[1] = UInt32(truncatingIfNeeded: destination.history) }
-            if let done, error.code == .compacted {
-                note(
-                    "The changes after revision \(done) are lost. Delete the copied keys in the destination, and start again without --rev."
-                )
-            } else if let done {
-                next.revision = done.number + 1
-                #if Mutations
-                    if hasMutation(.mirrorContinuesTooLate) { next.revision += 1 }
-                #endif
-                note("All changes up to revision \(done) were copied: continue with --rev \(next).")
-            } else if count > 0 {
-                note(
-                    "Only some keys were copied. Delete them in the destination before you start again: a new run misses their deletions."
-                )
-            }
-            throw error
-        }
-    }
-
-    /// Whole revisions that one transaction can copy without leaving out a change; the first revision in any case.
-    private static func firstRevisions(of events: ArraySlice<WatchEvent>, atMost count: Int) -> ArraySlice<WatchEvent> {
-        var (keys, bytes) = (Set<Key>(), 0)
-        let beyond = events.first { event in
-            if case .put(let pair, _) = event { bytes += pair.value.bytes.count }
-            bytes += event.key.bytes.count
-            return !keys.insert(event.key).inserted || keys.count > count || bytes > transactionBytes
-        }
-        guard let end = beyond?.revision else { return events }
-        return events.prefix { $0.revision < end || $0.revision == events.first?.revision }
-    }
-
-    /// Writes the events of a revision in one transaction, as in the source.
-    ///
-    /// - Parameter written: gets the last revision that is copied.
-    private func write(revisions events: ArraySlice<WatchEvent>, written: (Revision) -> Void) async throws {
-        guard let first = events.first?.revision, let last = events.last?.revision else { return }
-        // etcd can delete and put a key in one revision, which a transaction may not name twice.
-        var keys = Set<Key>()
-        let operations = events.reversed().filter { keys.insert($0.key).inserted }.reversed().map(Operation.init)
-        do {
-            try await write(operations, mayDivide: first == last)
-            written(last)
-        } catch let error as HoldfastError where first < last && error.needsSplit {
-            let middle = events[events.startIndex + events.count / 2].revision
-            let half = events.prefix { $0.revision < middle || $0.revision == first }
-            for part in [half, events.dropFirst(half.count)] { try await write(revisions: part, written: written) }
-        }
-    }
-
-    /// Waits through outages.
-    private func check(_ changes: WatchEvents, before time: TimeResponse) async throws {
-        var backoff = Backoff()
-        while true {
-            do throws(HoldfastError) { return try await changes.checkDelivered(before: time) } catch {
-                guard error.isPassing else { throw error }
-                try await source.clock.sleep(for: backoff.next())
-            }
-        }
-    }
-
-    /// A cluster that was started again without its data has the same ID, and uses the same revisions for other changes.
-    ///
-    /// - Returns: the history from now on, which is another one after a planned move.
-    private func checkSource(continues history: UInt64, through revision: Revision, _ next: inout Start) async throws
-        -> UInt64
-    {
-        var backoff = Backoff()
-        while true {
-            do throws(HoldfastError) {
-                let now = try await source.count(.key(Key(KeyRange.prefix(prefix).bounds.key))).revision
-                let bookmark = TimeRequest.bookmark(next.bookmark, of: history)
-                let present = try await source.timeAndHistory(at: now, since: bookmark) ?? TimeResponse()
-                let isSame = now >= revision && !present.setBack && (history == 0 || present.history == history)
-                guard isSame || present.continues(history, through: revision.number) else { break }
-                if isSame || present.history != 0 {
-                    (next.histories[0], next.bookmark) = (UInt32(truncatingIfNeeded: present.history), present.bookmark)
-                    return present.history
-                }
-                throw HoldfastError(.unavailable, .notApplied, "the source does not name its history yet")
-            } catch {
-                guard error.isPassing else { throw error }
-                try await source.clock.sleep(for: backoff.next())
-            }
-        }
-        throw CommandError(
-            "the source was rebuilt or restored: its changes do not continue those up to revision \(revision)")
-    }
-
-    /// Copies all keys as of one revision, and returns that revision.
-    private func copyAll() async throws -> Revision {
-        var (revision, range) = (Revision?.none, KeyRange.prefix(prefix))
-        var pages = PageSize(keysMax: Self.pageKeys, bytes: 8 * Self.transactionBytes)
-        while true {
-            let (page, rest) = try await pages.page(of: range, at: revision, from: source)
-            revision = revision ?? page.revision
-            var (group, bytes) = ([Operation](), 0)
-            for pair in page.content {
-                let size = pair.key.bytes.count + pair.value.bytes.count
-                if !group.isEmpty, bytes + size > Self.transactionBytes {
-                    try await write(group)
-                    (group, bytes) = ([], 0)
-                }
-                group.append(.put(pair.key, pair.value))
-                bytes += size
-            }
-            try await write(group)
-            guard let rest else { return page.revision }
-            range = rest
-        }
-    }
-
-    private enum Operation {
-        case put(Key, Value)
-        /// With the destination's value, if the key is that of a relay.
-        case delete(Key, Value? = nil)
-
-        var key: Key {
-            switch self {
-            case .put(let key, _), .delete(let key, _): key
-            }
-        }
-
-        init(_ change: WatchEvent) {
-            self =
-                switch change {
-                case .put(let pair, _): .put(pair.key, pair.value)
-                case .deleted(let key, _, _): .delete(key)
-                }
-        }
-    }
-
-    private func write(_ operations: [Operation], mayDivide: Bool = true) async throws {
-        var operations = operations
-        for case (let index, .delete(let key, _)) in operations.enumerated()
-        where renamed(key).bytes.starts(with: TopicRelay.keyPrefix.utf8) {
-            do throws(HoldfastError) {
-                operations[index] = .delete(key, try await target.get(renamed(key)).content?.value)
-            } catch {
-                guard error.code == .permissionDenied else { throw error }
-            }
-        }
-        if !hasTakenOver.load(ordering: .relaxed),
-            let key = operations.lazy.filter({ !self.isPosition($0) }).map({ self.renamed($0.key) }).first(where: {
-                !$0.bytes.isEmpty
-            })
-        {
-            // A run that cannot copy must end no other. This branch does not run, but needs the permission.
-            _ = try await target.transaction { $0.otherwise { $0.put(key, "") } }
-            try await fence.withLock { $0 }?.endEarlierRuns()
-            hasTakenOver.store(true, ordering: .relaxed)
-        }
-        for first in stride(from: 0, to: operations.count, by: operationsMax) {
-            try await writeInParts(operations[first...].prefix(operationsMax), mayDivide: mayDivide)
-        }
-    }
-
-    /// The destination's limits are not known here.
-    private func writeInParts(_ part: ArraySlice<Operation>, mayDivide: Bool = true) async throws {
-        do {
-            let fence = fence.withLock { $0 }
-            invariant(fence != nil, "a run has created its key before it copies")
-            invariant(part.count <= operationsMax, "a transaction has at most --max-txn-ops keys")
-            let outcome = try await target.transaction {
-                if let fence { $0.when(fence.isHeld) }
-                $0.then {
-                    for operation in part where !isPosition(operation) {
-                        switch operation {
-                        // The prefix itself has no name in the destination.
-                        case .put(prefix, _) where newPrefix.bytes.isEmpty,
-                            .delete(prefix, _) where newPrefix.bytes.isEmpty:
-                            continue
-                        case .put(let key, let value): $0.put(renamed(key), value)
-                        case .delete(let key, _): $0.delete(.key(renamed(key)))
-                        }
-                    }
-                }
-            }
-            if case .succeeded(let revision, _) = outcome {
-                try destination.wrote(revision)
-            } else if let fence {
-                try await destination.check()
-                throw await fence.loss()
-            }
-            copied.wrappingAdd(part.count, ordering: .relaxed)
-        } catch let error as HoldfastError {
-            guard error.needsSplit, mayDivide else { throw error }
-            guard part.count > 1 else {
-                var error = error
-                if case .put(let key, _) = part.first {
-                    error.message += "; to copy \(UsageError.quoted("\(key)")), raise --max-request-bytes"
-                }
+            if revision > 0 { _ = try await source.count(.key(Key(range.bounds.key)), at: Revision(revision)) }
+            return .continues
+        } catch {
+            guard let answer = ReaderStop.Source(error) ?? (error.code == .compacted ? .lacksNext : nil) else {
                 throw error
             }
-            for half in [part.prefix(part.count / 2), part.dropFirst(part.count / 2)] { try await writeInParts(half) }
+            return answer
         }
     }
 
-    static func replaced(_ cluster: String) -> CommandError {
-        CommandError(
-            "\(cluster) was restored or rebuilt, so the copy may lack changes: delete the copied keys, and start again without --rev"
-        )
-    }
-
-    /// The position of a feed counts the revisions of its own cluster, and that of a relay counts messages, which are not copied.
-    /// A fence belongs to its cluster too.
-    private func isPosition(_ operation: Operation) -> Bool {
-        let (key, value): (Key, Value?) =
-            switch operation {
-            case .put(let key, let value): (renamed(key), value)
-            case .delete(let key, let value): (renamed(key), value)
+    private func attempt(_ writer: inout MakeMirrorWriter) async throws {
+        let cursor = ReaderCursor(writer.position?.cursor ?? "")
+        let answer = try await ask(cursor, after: writer.position?.revision ?? 0)
+        let hasKeys = writer.position == nil ? try await targetHasKeys() : false
+        if let stop = ReaderStop(source: writer.position == nil ? nil : answer, targetHasData: hasKeys) { throw stop }
+        let (from, to) = places(cursor, writer)
+        var position = writer.position ?? MirrorPosition(from: from, at: cursor.text, to: to)
+        do {
+            if position.needsAllKeys {
+                let current = try await source.reading(cursor).currentRevision(readableIn: .prefix(prefix)).number
+                try await admit(since: 0, &position, cursor, writer)
+                position = position.copyingAllKeys(
+                    of: position.revision > 0 ? position.revision : current, at: cursor.text)
+                try await writer.copyAllKeys(of: source.reading(cursor), as: position)
             }
-        return key.bytes.starts(with: FeedPosition.prefix) || key.bytes.starts(with: MirrorFenceKey.prefix)
-            || (key.bytes.starts(with: TopicRelay.keyPrefix.utf8) && value.map(TopicRelay.isPositionOfFunction) != true)
+            try await follow(cursor, &writer)
+        } catch let error as HoldfastError {
+            if error.isOfOtherHistory { throw StoredPosition.outdated }
+            throw error.code == .compacted ? ReaderStop.gone : error
+        }
     }
 
-    private func renamed(_ key: Key) -> Key { Key(newPrefix.bytes + key.bytes.dropFirst(prefix.bytes.count)) }
+    private func follow(_ cursor: ReaderCursor, _ writer: inout MakeMirrorWriter) async throws {
+        let start = Revision(writer.position?.revision ?? 0)
+        try await source.reading(cursor).withWatch(of: .prefix(prefix), after: start) { changes in
+            async let _ = changes.keepRequestingProgress()
+            var due = source.clock.now
+            while var position = writer.position {
+                guard let batch = try await changes.nextUnlessResumed(joining: true) else { continue }
+                let events = try await writer.copied(of: batch.events)
+                if let first = events.first {
+                    try await admit(since: first.revision.number, &position, cursor, writer)
+                    try await writer.write(events[...], after: position, at: cursor.text)
+                } else if batch.revision.number > position.revision, source.clock.now >= due {
+                    try await writer.store(position.complete(through: batch.revision.number, at: cursor.text))
+                    due = source.clock.now + Self.idleInterval
+                }
+            }
+        }
+    }
+
+    /// Holdfast's own keys do not count.
+    private func targetHasKeys() async throws -> Bool {
+        let (range, own) = (KeyRange.prefix(newPrefix), Array("holdfast/".utf8))
+        guard !newPrefix.bytes.starts(with: own) else { return try await target.count(range).content > 0 }
+        let all = try await target.count(range)
+        guard all.content > 0, own.starts(with: newPrefix.bytes) else { return all.content > 0 }
+        return try await target.count(.prefix(Key(own)), at: all.revision).content < all.content
+    }
+
+    private func admit(
+        since revision: Int64, _ position: inout MirrorPosition, _ cursor: ReaderCursor, _ writer: MakeMirrorWriter
+    ) async throws {
+        let others = try await positionsInSource(cursor).content.compactMap { key in
+            MirrorPosition(key.value.description).map { (position: $0, written: key.modified.number) }
+        }
+        let (from, to) = places(cursor, writer)
+        try position.admit(since: revision, from: from, beside: others, to: to)
+    }
+
+    private func positionsInSource(_ cursor: ReaderCursor) async throws -> Read<[KeyValue]> {
+        try await source.reading(cursor.copy()).list(.prefix(Key(MirrorFenceKey.prefix)))
+    }
+
+    private func places(_ cursor: ReaderCursor, _ writer: MakeMirrorWriter) -> (from: CopyPlace, to: CopyPlace) {
+        func place(_ prefix: Key, _ cursor: ReaderCursor, _ client: HoldfastClient) -> CopyPlace {
+            var hash = StableHash()
+            for endpoint in client.configuration.endpoints.sorted() { hash.add(Array(endpoint.utf8)) }
+            let address = String(hash.value & 0xFFFF_FFFF, radix: 16)
+            return CopyPlace(FencingToken.escaped(prefix.bytes), at: cursor.text, address: address)
+        }
+        return (place(prefix, cursor, source), place(newPrefix, writer.cursor, target))
+    }
+
+    private static func error(_ stop: ReaderStop) -> CommandError {
+        let again = "Delete the copied keys in the destination, and run this command once with --reset."
+        return switch stop {
+        case .restored: CommandError("the source was restored, and may lack changes that were copied. \(again)")
+        case .diverged:
+            CommandError(
+                "the source was rebuilt or set back, or is another cluster. \(again) A copy from another cluster needs another --name."
+            )
+        case .gone, .targetDeleted: CommandError("the next changes are lost: the source has compacted them. \(again)")
+        case .needsStart:
+            CommandError(
+                "the destination has keys in this range, and no position of this copy. Nothing was copied. Delete those keys, or run this command once with --reset to keep them. With --rev it continues an earlier copy."
+            )
+        case .circle:
+            CommandError(
+                "these keys have come from the destination, so old values would replace new ones. Stop the copy in the opposite direction, and use --rev with the first revision after its last write, or --reset."
+            )
+        }
+    }
 }

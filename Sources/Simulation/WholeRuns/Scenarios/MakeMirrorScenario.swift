@@ -5,7 +5,7 @@ internal import Simulation
 internal import WholeSimulation
 internal import Workloads
 
-/// `make-mirror` copies, follows, ends, and is continued after something has happened to one of its clusters.
+/// `make-mirror` meets a sequence of events. After each one the same command line must continue, or stop until it is reset.
 struct MakeMirrorScenario {
     let sites: TwoSites
 
@@ -23,11 +23,12 @@ struct MakeMirrorScenario {
             }
         }
         guard !commands.happens(oneIn: 10) else { return try await checkCount() }
-        for _ in 0..<3 {
+        for _ in 0..<2 {
             let prefix = commands.pick(["", "k/", "k/"])
             let round = Round(
                 sites: sites, route: KeyRoute(prefix: prefix, newPrefix: commands.pick([prefix, "eu/", ""])),
-                operationsMax: commands.pick(count > 0 ? [16, 128] : [1, 4, 16, 128]))
+                operationsMax: commands.pick(count > 0 ? [16, 128] : [1, 4, 16, 128]),
+                name: commands.some(of: ["--name=eu"], oneIn: 4))
             try await round.play()
         }
     }
@@ -50,13 +51,21 @@ struct MakeMirrorScenario {
 }
 
 private struct Round {
+    private enum Event {
+        case atSource(SiteEvent)
+        case atDestination(SiteEvent)
+        case compaction, deletedPosition, turn, outage, secondProcess
+    }
+
     let sites: TwoSites
     let route: KeyRoute
     let operationsMax: Int
+    let name: [String]
 
     private var commands: CommandRunner { sites.commands }
     private var source: SpareSite { sites.source }
     private var destination: SpareSite { sites.destination }
+    private var back: KeyRoute { KeyRoute(prefix: route.newPrefix, newPrefix: route.prefix) }
     /// A key that only the destination has.
     private var foreign: [UInt8] { Array("\(route.newPrefix)foreign".utf8) }
 
@@ -65,103 +74,110 @@ private struct Round {
     }
 
     private func line(_ sites: TwoSites, _ route: KeyRoute) throws -> [String] {
-        try [sites.destination.endpoint] + sites.source.configuration().flags() + sites.login + route.flags
+        try [sites.destination.endpoint] + sites.source.configuration().flags() + sites.login + route.flags + name
             + (operationsMax == 128 ? [] : ["--max-txn-ops=\(operationsMax)"])
             + (Self.needsPermission(sites) ? ["--allow-no-auth"] : [])
     }
 
     func play() async throws {
-        try await destination.connected { client in
-            _ = try await client.delete(.all)
-            try await client.put(Key(foreign), "kept")
-        }
         try await sites.changeKeys()
-        let flags = try line(sites, route)
-        if Self.needsPermission(sites) { try await expectRejection(flags.dropLast(), sites) }
+        try await beginAgain()
+        if Self.needsPermission(sites) { try await expectRejection(line(sites, route).dropLast(), sites) }
         if commands.happens(oneIn: 4) {
             try await expectRejection(
                 line(sites.looped, KeyRoute(prefix: "k/", newPrefix: commands.pick(["k/", "k/a", "k"]))), sites.looped)
         }
-        let (event, site) = (commands.pick(SiteEvent.allCases), commands.pick([source, destination]))
-        let continues = event == .restart || (event == .move && site === source)
-        let (isRunning, isOutage) = commands.pick([(true, false), (false, false), (false, true)])
-        let (histories, began) = ([source.history, destination.history], destination.revision)
-        var (happen, following, kept): (() async throws -> Void, Int64, KeyRoute.Contents) = ({}, 0, [:])
-        let first = try await commands.running("make-mirror", flags) { command in
+        let events =
+            SiteEvent.allCases.flatMap { [Event.atSource($0), .atDestination($0)] } + [
+                .compaction, .deletedPosition, .turn, .outage, .secondProcess,
+            ]
+        for _ in 0..<commands.pick([1, 2, 6]) { try await meet(commands.pick(events)) }
+        try await run { _ in try await catchUp() }
+    }
+
+    /// Deletes the copy, and resets the command. Its first copy may be interrupted.
+    private func beginAgain() async throws {
+        try await destination.connected { client in
+            _ = try await client.delete(.all)
+            try await client.put(Key(foreign), "kept")
+        }
+        try await expectRejection(line(sites, route), sites)
+        try await commands.expect(0, "make-mirror", line(sites, route) + ["--reset"])
+        guard commands.happens(oneIn: 2) else { return }
+        let began = destination.revision
+        try await run { _ in try await commands.sleep(for: .milliseconds(commands.run.choose(below: 60))) }
+        checkTransactions(after: began)
+        try await sites.changeKeys()
+    }
+
+    private func meet(_ event: Event) async throws {
+        var (happen, isRunning, stops): (() async throws -> Void, Bool, Bool) = ({}, false, false)
+        var kept = KeyRoute.Contents()
+        let (began, flags) = (destination.revision, try line(sites, route))
+        let result = try await commands.running("make-mirror", flags) { command in
             try await catchUp()
-            following = destination.revision
-            happen = try await commands.prepare(event, at: site)
-            if commands.happens(oneIn: 4) {
-                let back = KeyRoute(prefix: route.newPrefix, newPrefix: route.prefix)
-                try await expectRejection(line(sites.reversed, back), sites.reversed)
+            switch event {
+            case .atSource(let change):
+                happen = try await commands.prepare(change, at: source)
+                (isRunning, stops) = (commands.happens(oneIn: 2), change.losesWrites)
+            case .atDestination(let change):
+                happen = try await commands.prepare(change, at: destination)
+                isRunning = change != .rebuild && commands.happens(oneIn: 2)
+            case .outage:
+                destination.stop()
+                try await sites.changeKeys()
+                try await commands.sleep(for: .seconds(commands.pick([1, 12])))
+                try await commands.start(destination)
+            case .secondProcess: try await run { _ in for _ in 0..<3 { try await catchUp() } }
+            case .compaction, .deletedPosition, .turn: stops = true
             }
+            if commands.happens(oneIn: 4) { try await expectRejection(line(sites.reversed, back), sites.reversed) }
             try await catchUp()
             try await commands.sleep(for: .milliseconds(500))
+            checkTransactions(after: began)
             kept = destination.contents
             commands.require(!command.hasEnded, "`make-mirror` has ended without a cause")
-            if isRunning { try await happen() }
-            if isOutage { destination.stop() }
-            guard isRunning || isOutage else { return }
-            try await sites.changeKeys()
-            if isOutage || !continues { return try await commands.waitForEnd(of: command, "a cluster is gone") }
-            try await commands.waitUntilNil { command.hasEnded ? nil : difference(through: source.revision) }
-            try await commands.sleep(for: .milliseconds(500))
-        }
-        if isOutage { try await commands.start(destination) }
-        let mustFail = isOutage || (isRunning && !continues)
-        commands.require(
-            first.code == 1 ? mustFail || isRunning : first.code == CommandRunner.interrupted && !mustFail,
-            "`make-mirror` has the wrong exit code", first)
-        if !isRunning {
-            let finding = first.continuation.map { difference(through: $0.copied) } ?? "it must print --rev"
-            commands.require(finding == nil, finding ?? "", first)
-            commands.require(isOutage || runKeys == 0, "`make-mirror` must delete its key", first)
+            guard isRunning else { return }
             try await happen()
+            guard stops else { return try await catchUp() }
+            try await commands.waitForEnd(of: command, "its source has lost changes")
         }
+        commands.require(
+            result.code == (isRunning && stops ? 1 : CommandRunner.interrupted), "wrong end of `make-mirror`", result)
+        if !isRunning { try await happen() }
         try await sites.changeKeys()
-        if continues {
-            commands.require(first.continuation != nil, "`make-mirror` must print --rev", first)
-            try await resume(flags, at: first.continuation?.flag ?? "")
-            if zip(histories, [source.history, destination.history]).allSatisfy({ $0 === $1 }) {
-                checkTransactions(after: began, wholeAfter: following)
-            }
-        } else if let (flag, copied) = first.continuation {
-            try await expectRejection(flags + [flag], sites)
-            if event == .move { try await resume(flags, at: "--rev=\(copied + 1)") }
+        switch event {
+        case .atDestination(.rebuild): return try await beginAgain()
+        case .compaction: try await source.connected { try await $0.compact(to: .init(source.revision)) }
+        case .deletedPosition:
+            try await destination.connected { try await $0.delete(.prefix(Key(MirrorFenceKey.prefix))) }
+        case .turn: return try await turn()
+        case .atSource, .atDestination, .outage, .secondProcess: break
         }
-        if site === source, event.losesWrites {
-            commands.require(destination.contents == kept, "`make-mirror` has copied from another history")
-        }
-        if continues, commands.happens(oneIn: 2) { try await handOver(flags) }
+        guard stops else { return }
+        try await expectRejection(flags, sites)
+        commands.require(destination.contents == kept, "`make-mirror` has copied although it must stop")
+        try await beginAgain()
     }
 
-    /// Continues with a backlog.
-    private func resume(_ flags: [String], at start: String) async throws {
-        let result = try await commands.running("make-mirror", flags + [start]) { _ in
-            try await catchUp()
-            try await commands.sleep(for: .milliseconds(500))
+    /// The opposite copy takes one key back. The first one must not return it.
+    private func turn() async throws {
+        let flags = try line(sites.reversed, back) + ["--rev=\(destination.revision + 1)"]
+        let value = Value("\(commands.run.choose(below: .max))")
+        try await destination.connected { try await $0.put(Key("\(route.newPrefix)back"), value) }
+        try await commands.running("make-mirror", flags) { _ in
+            try await commands.waitUntilNil {
+                source.contents[Array("\(route.prefix)back".utf8)] == value.bytes ? nil : "the turned copy lacks a key"
+            }
         }
+        let result = try await commands.expect(1, "make-mirror", line(sites, route))
+        commands.require(result.errors.contains("opposite direction"), "a circle must be rejected", result)
+        try await beginAgain()
+    }
+
+    private func run(_ body: (CommandRunner.Running) async throws -> Void) async throws {
+        let result = try await commands.running("make-mirror", line(sites, route), body)
         commands.require(result.code == CommandRunner.interrupted, "`make-mirror` must run until Ctrl-C", result)
-        commands.require(runKeys == 0, "`make-mirror` must delete the keys of earlier runs", result)
-    }
-
-    /// A new run ends an earlier one. It cannot be continued after a compaction.
-    private func handOver(_ flags: [String]) async throws {
-        let start = "--rev=\(source.revision + 1)"
-        try await commands.running("make-mirror", flags + [start]) { earlier in
-            try await catchUp()
-            let later = try await commands.running("make-mirror", flags + ["--rev=\(source.revision + 1)"]) { _ in
-                try await commands.waitUntilNil {
-                    try await catchUp()
-                    return earlier.hasEnded ? nil : "two runs of `make-mirror` copy the same keys"
-                }
-                try await catchUp()
-            }
-            commands.require(later.code == CommandRunner.interrupted, "the later run must go on", later)
-        }
-        try await source.connected { try await $0.compact(to: .init(source.revision)) }
-        let result = try await expectRejection(flags + [start], sites)
-        commands.require(result.asksForNewCopy && result.continuation == nil, "the changes are compacted", result)
     }
 
     @discardableResult
@@ -170,10 +186,6 @@ private struct Round {
         let result = try await commands.expect(1, "make-mirror", flags)
         commands.require(sites.destination.contents == before, "a rejected `make-mirror` must copy nothing", result)
         return result
-    }
-
-    private var runKeys: Int {
-        destination.history?.keys.list(.prefix(MirrorFenceKey.prefix), at: destination.revision).count ?? 0
     }
 
     private func catchUp() async throws {
@@ -187,20 +199,21 @@ private struct Round {
         return source.history.flatMap { route.difference(of: found, from: $0.keys, through: revision) }
     }
 
-    /// No transaction is too large. After the first copy, the destination goes through states of the source in their order.
-    private func checkTransactions(after first: Int64, wholeAfter following: Int64) {
+    /// No transaction is too large, and each position is exactly the state of the source that the copy has.
+    private func checkTransactions(after first: Int64) {
         guard let original = source.history?.keys, let copy = destination.history?.keys else { return }
-        var state = original.last
-        for revision in (first...copy.last).dropFirst().reversed() {
+        for revision in (max(first, copy.first)...copy.last).dropFirst() {
             let changes = copy.changes(at: revision)
             commands.require(changes.count <= operationsMax, "a transaction has \(changes.count) keys")
             commands.require(changes.allSatisfy { $0.current.lease == .none }, "a copy has a lease")
-            // A revision of the source has at most 4 changes.
-            guard revision > following, operationsMax >= 4 else { continue }
+            guard let copied = KeyRoute.copiedRevision(of: copy, at: revision), copied >= original.first else {
+                continue
+            }
             var found = KeyRoute.contents(of: copy, at: revision)
             found[foreign] = nil
-            while state >= original.first, route.copies(of: original, at: state) != found { state -= 1 }
-            commands.require(state >= original.first, "revision \(revision) of the copy is no state of the source")
+            commands.require(
+                copied <= original.last && found == route.copies(of: original, at: copied),
+                "revision \(revision) of the copy is not revision \(copied) of the source")
         }
     }
 }
