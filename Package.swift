@@ -436,7 +436,7 @@ let memberTests = inFolder(
                 "Coordination", "Determinism", "EtcdAPI", "GRPC", "HTTP2", "HoldfastAPI", "LinuxSystem", "MVCC",
                 "Observability", "Protobuf", "Raft", "Reactor", "Replica", "Credentials", "ServerConfiguration",
                 "Services",
-                "Storage", "StorageTestKit", "Bytes", "JSONAPI", "JSON", "MVCCTestKit",
+                "Storage", "StorageTestKit", "Bytes", "JSONAPI", "JSON", "MVCCTestKit", "ClientCore",
             ]),
         tests(
             "ServerTests",
@@ -491,7 +491,7 @@ let simulationTests = inFolder(
             "WholeSimulationTests",
             [
                 "EtcdAPI", "Holdfast", "HoldfastAPI", "HoldfastTestKit", "LinuxSystem", "Simulation", "TimeTestKit",
-                "WholeRuns",
+                "WholeRuns", "WholeSimulation",
                 "Workloads",
             ]),
         tests("ModelCheckingTests", ["ModelChecking", "Raft"]),
