@@ -14,6 +14,8 @@ JSON = dict[str, Any]
 Bytes = str | bytes
 
 _HEAD_BYTES_MAX = 1 << 16
+# With arguments, `json.dumps` makes an encoder for each call.
+_ENCODER = json.JSONEncoder(separators=(",", ":"))
 
 
 def to_bytes(value: Bytes) -> bytes:
@@ -84,7 +86,7 @@ def if_missing(key: Bytes) -> str:
 
 
 def request(host: str, path: str, headers: list[str], message: JSON) -> bytes:
-    body = json.dumps(message, separators=(",", ":")).encode()
+    body = _ENCODER.encode(message).encode()
     lines = [f"POST {path} HTTP/1.1", f"Host: {host}", "Content-Type: application/json", f"Content-Length: {len(body)}"]
     return "\r\n".join([*lines, *headers, "", ""]).encode() + body
 
@@ -154,7 +156,7 @@ class Response:
 
 
 def _object(text: bytearray) -> JSON:
-    message = json.loads(text)
+    message = json.loads(text.decode())
     if not isinstance(message, dict):
         raise ValueError("the response is no JSON object")
     return message
