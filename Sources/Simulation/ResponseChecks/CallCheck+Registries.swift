@@ -243,7 +243,8 @@ extension CallCheck {
             )
             guard !request.blocks else { return }
             let claims = keys.list(
-                .prefix(ClaimName.claims(in: Array(request.namespace.utf8)) + request.prefix.utf8), at: revision
+                .prefix(ClaimName.claims(in: Array(request.namespace.utf8)) + request.prefix.utf8),
+                at: request.revision > 0 ? request.revision : revision
             )
             .compactMap(Claim.init).filter { claim in
                 request.after.utf8.lexicographicallyPrecedes(claim.name.value)

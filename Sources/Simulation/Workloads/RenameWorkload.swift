@@ -40,6 +40,10 @@ package final class RenameWorkload: Workload {
             where known.name == "handles" && known.claims != Self.count {
                 host.violate(.allOrNone, "the namespace counts \(known.claims) claims, not \(Self.count)")
             }
+            // A list fails while the rules change, or if its revision is compacted.
+            if let all = try? await names.list(), all.count != Self.count || Set(all.map(\.owner)).count != Self.count {
+                host.violate(.allOrNone, "a list has the claims \(all.map(\.value)) of \(all.map(\.owner))")
+            }
             host.log("changed the claim of \(claim.value)")
         }
     }

@@ -40,5 +40,12 @@ import Testing
         request.after = second.next
         let last = try reader.list(request)
         #expect(last.claims.map(\.value) == ["20002"] && last.next.isEmpty)
+
+        // The last page of that revision stays the same.
+        request.revision = state.revision.number
+        claim(20_003..<20_005, .init())
+        #expect(try ClaimReader(view: state.view, time: 2_000_000_000).list(request) == last)
+        request.revision = state.revision.number + 1
+        #expect(throws: RequestError.self) { try ClaimReader(view: state.view, time: 0).list(request) }
     }
 }

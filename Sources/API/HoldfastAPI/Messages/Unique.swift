@@ -176,6 +176,8 @@ public struct ListClaimsRequest: DescribedMessage {
     public var serializable = false
     /// Return blocks and quarantines instead of claims.
     public var blocks = false
+    /// The revision to read; 0 for the latest. For a list of one state, send the header's revision of the first page with the others.
+    public var revision: Int64 = 0
 
     public init() {}
 
@@ -183,7 +185,7 @@ public struct ListClaimsRequest: DescribedMessage {
     public static let fields: MessageFields<Self> = [
         .string(1, "namespace", \.namespace), .string(2, "owner", \.owner), .string(3, "prefix", \.prefix),
         .string(4, "after", \.after), .int64(5, "limit", \.limit), .bool(6, "serializable", \.serializable),
-        .bool(7, "blocks", \.blocks),
+        .bool(7, "blocks", \.blocks), .int64(8, "revision", \.revision),
     ]
 }
 

@@ -84,12 +84,19 @@ extension UniqueNames {
 
     /// Returns the current definition of the namespace; nil if it does not exist.
     public func definition() async throws(HoldfastError) -> NamespaceDefinition? {
+        try await definitionAndRevision()?.definition
+    }
+
+    /// The same with the revision at which it was read.
+    package func definitionAndRevision() async throws(HoldfastError) -> (
+        definition: NamespaceDefinition, revision: Int64
+    )? {
         // That request would list all namespaces.
         guard !namespace.isEmpty else { return nil }
         var request = NamespacesRequest()
         request.name = namespace
         let response: NamespacesResponse = try await client.read(.uniqueNamespaces, request)
-        return response.namespaces.first.map(NamespaceDefinition.init)
+        return response.namespaces.first.map { (NamespaceDefinition($0), response.header?.revision ?? 0) }
     }
 }
 

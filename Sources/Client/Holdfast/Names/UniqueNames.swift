@@ -210,12 +210,13 @@ extension UniqueNames {
         if let failure { throw failure }
     }
 
-    /// Returns claims, ordered by ``Claim/normalized``. Claims that are made or released during the call may be missing or included.
+    /// Returns the claims of one revision, ordered by ``Claim/normalized``.
     ///
     /// - Parameters:
     ///   - prefix: only claims whose normalized value begins with this.
     ///   - owner: only claims of this owner. The namespace must have ``NamePolicy/indexesOwners``.
     ///   - limit: the maximum number of claims.
+    /// - Throws: ``HoldfastError/Code/compacted`` if that revision is compacted before the last page is read.
     public func list(
         beginningWith prefix: String = "", of owner: String? = nil, limit: Int = .max
     ) async throws(HoldfastError) -> [Claim] {
@@ -230,11 +231,15 @@ extension UniqueNames {
         return found
     }
 
-    /// Reads a page of this namespace, and sets the request's `after` for the next one. That is empty after the last.
+    /// Reads a page of this namespace, and prepares the request for the next one, of the same revision. Its `after` is empty after the last.
     package func page(_ request: inout ListClaimsRequest) async throws(HoldfastError) -> [ClaimMessage] {
         request.namespace = namespace
         let response: ClaimsResponse = try await client.read(.uniqueList, request)
         request.after = response.next
+        #if Mutations
+            if !response.next.isEmpty, hasMutation(.listOfNamesMixesRevisions) { return response.claims }
+        #endif
+        if request.revision == 0 { request.revision = response.header?.revision ?? 0 }
         return response.claims
     }
 }

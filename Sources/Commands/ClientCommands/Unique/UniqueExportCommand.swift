@@ -12,7 +12,7 @@ struct UniqueExportCommand: ClientCommand {
         "export", ["NAMESPACE"], "write the rules, names and blocks of a namespace as CSV",
         details: """
             `holdfast unique import` rebuilds the namespace from it, with metadata, reservations, leases and quarantines. Only the fencing tokens are new.
-            A name that is claimed, renamed or released during the export may be missing or included.
+            The export is of one revision, while clients continue. It fails if that revision is compacted before its end.
             """,
         examples: [.init("unique export users > users.csv", "to standard output")]
     ) { line throws(UsageError) in UniqueExportCommand(namespace: line.words[0]) }
@@ -24,7 +24,7 @@ struct UniqueExportCommand: ClientCommand {
     func run(in context: CommandContext) async throws -> ExitCode {
         try await context.withClient { client in
             let names = client.uniqueNames(in: namespace)
-            guard let definition = try await names.definition() else {
+            guard let (definition, revision) = try await names.definitionAndRevision() else {
                 throw CommandError("namespace \(namespace) does not exist")
             }
             var head = Lines(NameExport.titles.joined(separator: ","))
@@ -36,7 +36,7 @@ struct UniqueExportCommand: ClientCommand {
                     if isOfBlocks, hasMutation(.exportOmitsBlocks) { break }
                 #endif
                 var (request, count) = (ListClaimsRequest(), 0)
-                request.blocks = isOfBlocks
+                (request.blocks, request.revision) = (isOfBlocks, revision)
                 repeat {
                     let page = try await names.page(&request)
                     try context.write(Self.rows(page))
@@ -44,9 +44,6 @@ struct UniqueExportCommand: ClientCommand {
                     guard !context.console.isTerminal(.output) else { continue }
                     context.showProgress(isOfBlocks ? "\(count) blocks" : "\(count) of \(definition.claims) names")
                 } while !request.after.isEmpty
-            }
-            guard try await names.definition()?.version == definition.version else {
-                throw CommandError("the rules of \(namespace) have changed during the export: run it again")
             }
             var end = Lines()
             end.add(NameExport.row(.end))

@@ -152,8 +152,13 @@ struct ClaimReader {
     }
 
     func list(_ request: ListClaimsRequest) throws(RequestError) -> ClaimsResponse {
-        let namespace = try self.namespace(request.namespace)
-        let name = Array(request.namespace.utf8)
+        let (name, revision) = (Array(request.namespace.utf8), Revision(request.revision))
+        let namespace: UniqueNamespace
+        if let stored = try get(ClaimName.namespaceKey(name), at: revision) {
+            namespace = UniqueNamespace(stored.value)
+        } else {
+            namespace = try self.namespace(request.namespace)
+        }
         let owner = Array(request.owner.utf8)
         // A claim that moves could be listed twice, or not at all.
         guard !namespace.isConverting else { throw RequestError(UniqueNamespace.beingChanged) }
@@ -171,49 +176,54 @@ struct ClaimReader {
             if KeyRange.precedes(range.key, next) { range.key = next }
         }
         let limit = min(request.limit > 0 ? request.limit : .max, Self.claimsMax, sliceMax)
-        guard !request.blocks else {
-            var response = listBlocks(range, in: name, namespace.policy, of: owner, limit: limit)
-            response.listsBlocks = true
-            return response
-        }
         var response = ClaimsResponse()
+        response.listsBlocks = request.blocks
+        var last: [UInt8]?
+        // Expired claims leave room in the response.
         var left = min(Self.keysMax, sliceMax)
-        repeat {
-            // Expired claims leave room in the response.
-            let query = RangeQuery(range, limit: min(limit - Int64(response.claims.count), left))
-            guard let found = try? view.range(query), let last = found.keyValues.last?.key else { break }
-            left -= Int64(found.keyValues.count)
-            response.next = found.more ? String(decoding: last.dropFirst(base.count), as: UTF8.self) : ""
-            range.key = last + [0]
-            for entry in found.keyValues {
-                let claimed = ClaimName(name, Array(entry.key.dropFirst(base.count)))
-                let kept = owner.isEmpty ? entry : view.get(claimed.claimKey)
-                guard let claim = kept.flatMap(Claim.init), !claim.record.isOver(at: time) else { continue }
-                response.claims.append(message(claim))
-            }
-        } while !response.next.isEmpty && response.claims.count < limit && left > 0
-        return response
-    }
-
-    /// Lists each under its normalized value, and not under its look-alike forms.
-    private func listBlocks(
-        _ range: KeyRange, in namespace: [UInt8], _ policy: NamingPolicy, of owner: [UInt8], limit: Int64
-    ) -> ClaimsResponse {
-        var (response, left, last) = (ClaimsResponse(), min(Self.keysMax, sliceMax), [UInt8]())
-        let prefix = ClaimName.blocks(in: namespace)
-        view.scan(range) { key, stored in
-            guard last.isEmpty || response.claims.count < limit && left > 0 else {
+        try scan(range, at: revision) { entry throws(RequestError) in
+            if let last, response.claims.count >= limit || left <= 0 {
                 response.next = String(decoding: last, as: UTF8.self)
                 return false
             }
-            (last, left) = (Array(key.dropFirst(prefix.count)), left - 1)
-            for reason in ClaimBlock(stored).reasons(at: time)
-            where (owner.isEmpty || reason.formerOwner == owner) && policy.forms(of: reason, under: last)[0] == last {
-                response.claims.append(message(reason, under: ClaimName(namespace, last)))
+            let listed = ClaimName(name, Array(entry.key.dropFirst(base.count)))
+            (last, left) = (listed.value, left - 1)
+            if request.blocks {
+                response.claims += blocks(in: entry.value, under: listed, namespace.policy, of: owner)
+            } else if let claim = try (owner.isEmpty ? entry : get(listed.claimKey, at: revision)).flatMap(Claim.init),
+                !claim.record.isOver(at: time)
+            {
+                response.claims.append(message(claim))
             }
             return true
         }
         return response
+    }
+
+    /// Lists each under its normalized value, and not under its look-alike forms.
+    private func blocks(in stored: [UInt8], under name: ClaimName, _ policy: NamingPolicy, of owner: [UInt8])
+        -> [ClaimMessage]
+    {
+        ClaimBlock(stored).reasons(at: time).filter {
+            (owner.isEmpty || $0.formerOwner == owner) && policy.forms(of: $0, under: name.value)[0] == name.value
+        }.map { message($0, under: name) }
+    }
+
+    /// Visits keys until `goesOn` returns false. A query with a limit would visit all keys of an old revision, to count them.
+    private func scan(_ range: KeyRange, at revision: Revision, _ goesOn: (MVCC.KeyValue) throws(RequestError) -> Bool)
+        throws(RequestError)
+    {
+        var cursor: RangeCursor
+        do throws(StoreError) {
+            cursor = try RangeCursor(RangeQuery(range, revision: revision), on: view)
+        } catch {
+            throw RequestError(error)
+        }
+        while true {
+            let end = cursor.advance(keysMax: 64)
+            for entry in end?.keyValues ?? cursor.takeKeyValues() where try !goesOn(entry) { return }
+            if end != nil { return }
+        }
     }
 
     /// The keys of the requested namespaces.
