@@ -21,16 +21,15 @@ final class MirrorCopy {
     /// For how long pages are copied before the changes have their turn again. The history of busy registries lasts about a second.
     private static let scanTime = Duration.milliseconds(150)
 
-    let source: HoldfastClient
+    private let source: MirrorSource
     private let target: HoldfastClient
     private let clock = HoldfastClock()
     private let options: MirrorOptions
-    var prefix: [UInt8] { options.prefix }
+    private var prefix: [UInt8] { options.prefix }
     private let rulesReader: RulesReader
     private let observer: MirrorObserver
 
-    private(set) var sourceID: UInt64 = 0
-    private(set) var attempt: UInt64 = 0
+    private var attempt: UInt64 = 0
     /// The highest attempt that may be of this command; nil before its first claim. A retry must not undo a drop, or end a later command.
     var ownAttempt: UInt64?
     private var steps: UInt64 = 0
@@ -50,17 +49,8 @@ final class MirrorCopy {
     private var goal = (revision: MVCC.Revision.zero, time: HoldfastClock().now)
     /// The second site has every write that was acknowledged before this time.
     private var caughtUpAt = HoldfastClock().now
-    /// The history from which the copy is; 0 if the first site has no ID for it.
-    var history: UInt64 = 0
-    /// A state of the first site that is about as new as the copy, or newer.
-    var bookmark = ""
-    private(set) var followed: [WatchEvents] = []
     /// What the second site has from the last report.
-    private var reported = (bookmark: "", sourceRevision: MVCC.Revision.zero)
-    var sourceMilliseconds: UInt64 = 0
-    var longestHoldMilliseconds: UInt64 = 0
-    /// False for etcd.
-    var sourceTellsTime = true
+    private var reported = (cursor: "", sourceRevision: MVCC.Revision.zero)
 
     init(
         from source: HoldfastClient, to target: HoldfastClient, _ options: MirrorOptions, _ rulesReader: RulesReader,
@@ -68,7 +58,7 @@ final class MirrorCopy {
     ) {
         emptyBatch = VersionBatch(bytesMax: options.stepBytes)
         batch = emptyBatch
-        (self.source, self.target, self.options) = (source, target, options)
+        (self.source, self.target, self.options) = (MirrorSource(source, prefix: options.prefix), target, options)
         (self.rulesReader, self.observer) = (rulesReader, observer)
     }
 
@@ -80,10 +70,25 @@ final class MirrorCopy {
     ///
     /// - Parameter lost: where the watch of an earlier attempt has ended as compacted. That also happens to a revision that is too large for the first site's memory.
     func run(after lost: MVCC.Revision?) async throws {
-        try await source.requireCurrentCluster()
+        do {
+            try await copy(after: lost)
+        } catch let error as HoldfastError where error.isOfOtherHistory {
+            if attempt != 0, await source.hasOnlyLowerRevision() { try await report(history: MirrorSource.lostHistory) }
+            throw MirrorError.sourceDiffers
+        } catch let error as HoldfastError
+            where error.isOfOtherCluster && error.clusterRole == source.client.configuration.clusterRole
+            && ownAttempt != nil
+        {
+            throw MirrorError.sourceDiffers
+        }
+    }
+
+    private func copy(after lost: MVCC.Revision?) async throws {
+        try await source.client.requireCurrentCluster()
+        try await source.confirm()
         let watched = try await watchedRanges()
         // A denial must leave no claim at the second site.
-        for range in watched { _ = try await source.count(range) }
+        for range in watched { _ = try await source.client.count(range) }
         try await claim()
         if try await mayContinue(isLost: complete <= lost ?? .zero) {
             observer.note("continuing after revision \(complete.number)")
@@ -95,9 +100,9 @@ final class MirrorCopy {
 
     /// Without reliable progress only a watch of all keys shows that a revision is complete: each one has an event.
     private func watchedRanges() async throws -> [Holdfast.KeyRange] {
-        guard try await source.history() == nil, try await !source.etcdOrdersProgress() else { return ranges }
+        guard source.time == nil, try await !source.client.etcdOrdersProgress() else { return ranges }
         do throws(HoldfastError) {
-            _ = try await source.count(.all)
+            _ = try await source.client.count(.all)
         } catch {
             guard error.code == .permissionDenied else { throw error }
             throw MirrorError(
@@ -107,7 +112,7 @@ final class MirrorCopy {
     }
 
     private func claim() async throws {
-        sourceID = try await position().cluster
+        try await source.position()
         let status = try await target.migrationStatus()
         guard status.state != .finished else {
             throw MirrorError("the second site serves clients: it has taken over, or was migrated to")
@@ -122,28 +127,28 @@ final class MirrorCopy {
                     : "the second site is the target of `holdfast migrate`: finish that, or use another cluster")
         }
         // A claim ends a mirror that is running, so a command that will be rejected must not make one.
-        if status.mirror, status.revision > 0 || status.source != sourceID { try await expectHistory(of: status) }
-        // The second site knows a first one that has moved by its earlier ID.
-        if status.mirror, status.source != sourceID {
-            let isSame = try await source.history() == history && history != 0
-            guard isSame else { throw MirrorError.otherSource(than: status) }
+        // An incomplete copy is begun again, but the second site knows its first one by an ID, which changes in a move.
+        if status.mirror, status.revision > 0 || status.source != source.clusterID {
+            do { try await source.resume(status) } catch let error as HoldfastError
+                where error.isOfOtherHistory && status.revision == 0
+            {
+                throw MirrorError.partOfOtherCluster
+            }
         }
-        try await checkHistory()
         rulesReader.begin()
         try await rulesReader.update()
         if status.mirrorsUsers, rulesReader.rules == nil { throw MirrorError.outdatedUsers }
         let claimedAt = clock.now
         // The response may be lost.
         if ownAttempt != nil { ownAttempt = .max }
-        claimed = try await target.claimMigration(from: status.mirror ? status.source : sourceID)
+        claimed = try await target.claimMigration(from: status.mirror ? status.source : source.clusterID)
         (attempt, complete) = (claimed.attempt, MVCC.Revision(claimed.revision))
         ownAttempt = attempt
-        if complete > .zero { try await expectHistory(of: claimed) }
-        if claimed.header?.clusterID == sourceID { try await checkSitesDiffer() }
+        if complete > .zero { try await source.resume(claimed) }
+        if claimed.header?.clusterID == source.clusterID { try await checkSitesDiffer() }
         caughtUpAt = claimedAt.advanced(by: .zero - .milliseconds(claimed.lagMilliseconds))
         goal.time = clock.now
-        try await checkHistory()
-        goal.revision = try await checkPosition().revision
+        goal.revision = try await source.position()
         try await report()
         try await checkSource()
     }
@@ -151,8 +156,7 @@ final class MirrorCopy {
     /// Call this after anything is read from the first site, and before that is sent to the second. So no key arrives before the rules that protect it.
     private func checkSource() async throws {
         try await rulesReader.update()
-        try await checkHistory()
-        if history == 0 { try await checkPosition() }
+        try await source.confirm()
         let rules = rulesReader.rules
         guard rulesVersion != rules?.version ?? 0 else { return }
         #if Mutations
@@ -195,7 +199,8 @@ final class MirrorCopy {
 
     /// Two clusters with the same peer addresses and token have the same ID. They differ if the claim has not closed the first site.
     private func checkSitesDiffer() async throws {
-        let first: MigrationResponse = try await source.ask(.migrationStatus, MigrationStatusRequest())
+        let first: MigrationResponse = try await source.client.reading(nil).ask(
+            .migrationStatus, MigrationStatusRequest())
         guard first.state == .copying else { return }
         try await send(.abort)
         throw MirrorError("--from and --to are the same cluster")
@@ -206,7 +211,7 @@ final class MirrorCopy {
         guard complete > .zero else { return false }
         do throws(HoldfastError) {
             for range in ranges {
-                _ = try await source.count(.key(Key(range.bounds.key)), at: Holdfast.Revision(complete.number))
+                _ = try await source.client.count(.key(Key(range.bounds.key)), at: Holdfast.Revision(complete.number))
             }
             if !isLost { return true }
         } catch {
@@ -216,34 +221,14 @@ final class MirrorCopy {
         return false
     }
 
-    /// A new copy deletes the old one, so the keys are first read without being copied.
-    private func measureNewCopy() async throws -> MigrationApplyRequest {
-        var request = MigrationApplyRequest()
-        guard complete > .zero else { return request }
-        var trial = KeyScan(of: ranges, at: try await position().revision, pageBytes: options.stepBytes * 4)
-        var (bytes, largest) = (0, options.stepBytes)
-        while !trial.isDone {
-            for version in try await trial.nextPage(of: source) {
-                let size = version.keyValue.key.count + version.keyValue.value.count
-                bytes += size
-                guard size > largest else { continue }
-                largest = size
-                // With the number of the last step, it is checked but changes nothing.
-                steps -= 1
-                try await send(.fill([version]))
-            }
-            observer.showProgress("measured \(trial.count) keys")
-        }
-        (request.copyBytes, request.copyKeys) = (UInt64(max(bytes, 1)), UInt64(trial.count))
-        return request
-    }
-
     private func beginScan() async throws {
-        invariant(scan == nil && followed.isEmpty, "an attempt begins one scan, before its watches")
-        let size = try await measureNewCopy()
-        let revision = try await position().revision
+        invariant(scan == nil, "an attempt begins one scan")
+        guard complete == .zero || claimed.featureLevel >= Feature.newCopyBesideOld.level else {
+            throw MirrorError.newCopyNeedsUpgrade
+        }
+        let revision = try await source.position()
         try await checkSource()
-        try await send(.restart(compacted: revision), size)
+        try await send(.restart(compacted: revision))
         (scan, complete) = (KeyScan(of: ranges, at: revision, pageBytes: options.stepBytes * 4), revision)
     }
 
@@ -252,7 +237,7 @@ final class MirrorCopy {
         while var scan, !scan.isDone, known >= scan.readAt {
             let end = clock.now + (options.scansInTinySteps ? .zero : Self.scanTime)
             repeat {
-                let page = try await scan.nextPage(of: source)
+                let page = try await scan.nextPage(of: source.client)
                 try await checkSource()
                 var part = emptyBatch
                 for version in page { if let full = part.add(version) { try await send(.fill(full)) } }
@@ -281,16 +266,15 @@ final class MirrorCopy {
     ) async throws {
         guard let range = ranges.first else { return try await body(opened) }
         // etcd ignores requests for progress while the first revision of a watch is in the future.
-        let startsEarlier = sourceTellsTime ? false : try await source.etcdOrdersProgress()
+        let startsEarlier = source.time != nil ? false : try await source.client.etcdOrdersProgress()
         let start = Holdfast.Revision(complete.number - (startsEarlier ? 1 : 0))
-        try await source.withWatch(of: range, after: start) { events in
+        try await source.makeWatchClient().withWatch(of: range, after: start) { events in
             try await withWatches(ranges.dropFirst(), opened + [events], body)
         }
     }
 
     /// Merges the watches by revision. Only the one that is furthest behind is read, so each has at most one batch here.
     private func follow(_ watches: [WatchEvents]) async throws {
-        followed = watches
         async let _ = Self.requestProgress(of: watches)
         var readers = watches.map {
             (events: $0, through: complete, waiting: ArraySlice<WatchEvent>())
@@ -301,8 +285,6 @@ final class MirrorCopy {
         while let index = readers.indices.min(by: { readers[$0].through < readers[$1].through }) {
             guard let next = try await readers[index].events.nextUnlessResumed() else {
                 try await checkSource()
-                // At a first site that was set back, the watch would be silent until the revisions had caught up.
-                try await checkPosition()
                 continue
             }
             readers[index].waiting = next.events.drop { $0.revision.number <= start.number }
@@ -345,13 +327,13 @@ final class MirrorCopy {
     }
 
     private func advanceGoal() async throws {
-        let (time, now) = (clock.now, try await checkPosition())
+        let (time, latest) = (clock.now, try await source.position())
         try await checkSource()
-        if complete >= goal.revision { (caughtUpAt, goal) = (goal.time, (now.revision, time)) }
-        if complete >= now.revision { caughtUpAt = time }
-        try await report(sourceRevision: now.revision)
+        if complete >= goal.revision { (caughtUpAt, goal) = (goal.time, (latest, time)) }
+        if complete >= latest { caughtUpAt = time }
+        try await report(sourceRevision: latest)
         guard scan == nil else { return }
-        observer.showProgress("at revision \(complete.number), \(now.revision.number - complete.number) behind")
+        observer.showProgress("at revision \(complete.number), \(latest.number - complete.number) behind")
     }
 
     private func add(_ keyValue: MVCC.KeyValue) async throws {
@@ -373,22 +355,22 @@ final class MirrorCopy {
         (batch, complete) = (emptyBatch, revision)
     }
 
-    func report(sourceRevision: MVCC.Revision? = nil) async throws {
+    private func report(sourceRevision: MVCC.Revision? = nil, history: UInt64 = 0) async throws {
         var request = MigrationApplyRequest()
         let now = Clocks.realtime() / 1_000_000
         let lag = UInt32(clamping: Int((clock.now - caughtUpAt) / .milliseconds(1)) + 1)
-        (request.sourceHistory, request.sourceMilliseconds) = (history, sourceMilliseconds)
-        request.longestHoldMilliseconds = longestHoldMilliseconds
-        request.sourceBookmark = bookmark
+        (request.sourceHistory, request.sourceBookmark) = (history, source.cursor.text)
+        request.sourceMilliseconds = source.time?.milliseconds ?? 0
+        request.longestHoldMilliseconds = source.time?.longestHoldMilliseconds ?? 0
         request.completeUnixMilliseconds = now - min(now, UInt64(lag))
         let report = MirrorReport(prefix: prefix, sourceRevision: sourceRevision ?? goal.revision, lagMilliseconds: lag)
         try await send(.report(report), request)
-        reported = (bookmark, report.sourceRevision)
+        reported = (request.sourceBookmark, report.sourceRevision)
     }
 
     private func send(_ step: MigrationStep, _ request: MigrationApplyRequest = MigrationApplyRequest()) async throws {
-        // A later run can verify only the changes that the stored bookmark covers.
-        if case .mirror = step, bookmark != reported.bookmark {
+        // A later run can verify only the changes that the stored cursor covers.
+        if case .mirror = step, source.cursor.text != reported.cursor {
             try await report(sourceRevision: reported.sourceRevision)
         }
         steps += 1

@@ -35,9 +35,7 @@ package struct SecondSite: Sendable {
                     throw MirrorError("--to is etcd, or needs an upgrade to Holdfast 0.3.0")
                 }
                 guard error.isPassing || error.code == .compacted else { throw error }
-                if error.code == .compacted, !error.isOfOtherHistory {
-                    lostAt = copy.complete
-                }
+                if error.code == .compacted { lostAt = copy.complete }
                 if error.message != lastProblem {
                     observer.note("trying again: \(error.message)" + (error.clusterRole.map { " (at \($0))" } ?? ""))
                 }
@@ -115,10 +113,8 @@ package struct SecondSite: Sendable {
         #endif
         var first = try await source?.askWhetherAlive()
         // The second site knows a first one that has moved by its earlier ID.
-        if ![id, 0, nil].contains(first?.clusterID), copy.sourceHistory != 0,
-            let time = try? await source?.timeAndHistory(
-                since: TimeRequest.bookmark(copy.sourceBookmark, of: copy.sourceHistory)),
-            time.history == copy.sourceHistory || time.continues(copy.sourceHistory, through: copy.revision)
+        if ![id, 0, nil].contains(first?.clusterID),
+            (try? await source?.reading(copy.sourceCursor).ask(.operationsTime, TimeRequest())) != nil
         {
             first?.clusterID = id
         }

@@ -149,6 +149,25 @@ def test_no_takeover_while_a_backlog_is_copied(lab: Lab) -> None:
     expect("a wrong --from does not open both sites", "still responds" in done.stderr)
 
 
+def test_takeover_during_a_new_copy(lab: Lab) -> None:
+    first, second = lab.member().start(), lab.member().start()
+    following = mirror(lab, first, second)
+    kept = first.put("old", "kept")
+    wait_for_revision(second, kept)
+    following.stop()
+    for number in range(40):
+        first.put(f"new/{number}", "x" * 1_000_000)
+    holdfast(first, f"compaction {first.put('old', 'changed')}")
+    with slow_link(first, 1_000_000) as link:
+        again = lab.start("again", lab.holdfast, "mirror", "start", "--from", link, "--to", second.url, *TIMEOUT)
+        wait_until("a new copy begins", lambda: json.loads(at_second(second, "status", "-w", "json").stdout)["copies_again"])
+        again.stop()
+    first.kill()
+    second.kill()
+    done = json.loads(at_second(second.start(), "takeover", "--force", "-w", "json").stdout)
+    expect("it is the old copy", (done["kept_through"], second.get("old"), len(second.keys())), (kept, "kept", 1))
+
+
 def test_first_copy_beside_changes(lab: Lab) -> None:
     first, second = lab.member("--max-txn-ops", 2000).start(), lab.member().start()
     for start in range(0, 100_000, 2000):

@@ -5,7 +5,7 @@ import json
 import shutil
 import signal
 
-from holdfast_client import Client, HistoryGone
+from holdfast_client import Client, HistoryGone, WrongCluster
 from shell import Shell
 
 from harness import Cluster, Lab, Member, expect, programs, wait_until
@@ -242,9 +242,9 @@ def test_source_uses_offsets_again_and_is_restored(lab: Lab) -> None:
         sh, second = Shell(first := lab.member().start()), lab.member().start()
         line = f"holdfast relay t --to {second.endpoint}"
         sh.wait_for_history()
-        sh("holdfast topic configure t; holdfast snapshot save move.db")
+        sh("holdfast topic configure t; rm -f move.db; holdfast snapshot save move.db")
         restore(first)
-        sh("holdfast topic publish t kept; holdfast snapshot save move.db")
+        sh("holdfast topic publish t kept; rm -f move.db; holdfast snapshot save move.db")
         first.stop()
         shutil.copytree(first.directory, name)
         first.start()
@@ -260,7 +260,7 @@ def test_source_uses_offsets_again_and_is_restored(lab: Lab) -> None:
             shutil.rmtree(first.directory)
             shutil.copytree(name, first.directory)
             first.start()
-        sh(f"for n in $(seq {count}); do holdfast topic publish t other; done; holdfast snapshot save move.db")
+        sh(f"for n in $(seq {count}); do holdfast topic publish t other; done; rm -f move.db; holdfast snapshot save move.db")
         restore(first, *(flags or []))
         sh.wait_for_history()
         sh.fails(line, "was set back")
@@ -321,7 +321,7 @@ def test_watches_end_when_a_restore_is_undone(lab: Lab) -> None:
             sh("holdfast put key 1; holdfast put key 2")
             watch.send_signal(signal.SIGCONT)
             expect("the watch fails", watch.exit_code(), 1)
-            with contextlib.suppress(HistoryGone):
+            with contextlib.suppress(HistoryGone, WrongCluster):
                 expect("Python delivers nothing", events.next(), None)
 
 

@@ -23,9 +23,6 @@ public struct MigrationApplyRequest: DescribedMessage {
     public var sourceHistory: UInt64 = 0
     /// For a mirror's report: the copy has every write that was acknowledged before this time of day.
     public var completeUnixMilliseconds: UInt64 = 0
-    /// For a mirror that begins a new copy: the size of its keys and values, and their number. The old copy stays unless they fit.
-    public var copyBytes: UInt64 = 0
-    public var copyKeys: UInt64 = 0
     /// For a mirror's report: the latest bookmark of the source, as in ``TimeResponse``.
     public var sourceBookmark = ""
     /// For a claim: 1 more than the attempt in the status that its sender has read. With another attempt it is rejected. 0 for any.
@@ -40,7 +37,6 @@ public struct MigrationApplyRequest: DescribedMessage {
         .bytes(1, "command", \.command), .uint64(2, "source_milliseconds", \.sourceMilliseconds),
         .uint64(3, "source_history", \.sourceHistory),
         .uint64(4, "complete_unix_milliseconds", \.completeUnixMilliseconds),
-        .uint64(5, "copy_bytes", \.copyBytes), .uint64(6, "copy_keys", \.copyKeys),
         .string(7, "source_bookmark", \.sourceBookmark), .uint64(8, "after_attempt", \.afterAttempt),
         .uint64(9, "longest_hold_milliseconds", \.longestHoldMilliseconds),
     ]
@@ -84,8 +80,12 @@ public struct MigrationResponse: DescribedMessage {
     public var silentMilliseconds: UInt64 = 0
     /// As in the response of Time. It is set in every state.
     public var history: UInt64 = 0
+    /// The same in a cluster and in all its restores, moves and takeovers. 0 from members of 0.3.0.
+    public var origin: UInt32 = 0
     /// That of the mirror's last report; empty for etcd.
     public var sourceBookmark = ""
+    /// Whether a new copy is being made. The other fields describe the old one, which stays until then.
+    public var copiesAgain = false
 
     public init() {}
 
@@ -98,6 +98,7 @@ public struct MigrationResponse: DescribedMessage {
         .bool(11, "authenticates", \.authenticates), .uint64(12, "feature_level", \.featureLevel),
         .bool(13, "mirrors_users", \.mirrorsUsers), .uint64(14, "silent_milliseconds", \.silentMilliseconds),
         .uint64(15, "history", \.history), .string(16, "source_bookmark", \.sourceBookmark),
+        .bool(17, "copies_again", \.copiesAgain), .uint32(20, "origin", \.origin),
     ]
 }
 

@@ -121,6 +121,8 @@ struct MirrorCommand: TwoClusterCommand {
         return .done
     }
 
+    private static let copiesAgain = "A new copy is not complete yet. Until it is, a takeover uses the old one."
+
     private static func scope(_ prefix: [UInt8]) -> [String] {
         prefix.isEmpty ? [] : ["The copy has only the keys that begin with \(Escapes.quoted(prefix))."]
     }
@@ -134,12 +136,12 @@ struct MirrorCommand: TwoClusterCommand {
             ? "The first copy is not complete: no takeover is possible yet."
             : "At revision \(status.revision) of the first site, \(behind) behind when last seen. It has every write that is older than \(lag)."
         try context.show(
-            Lines([text] + Self.scope(status.prefix)),
+            Lines([text] + (status.copiesAgain ? [Self.copiesAgain] : []) + Self.scope(status.prefix)),
             json: .members([
                 "source": .text(String(status.source, radix: 16)), "prefix": .bytes(status.prefix),
                 "revision": .number(status.revision),
                 "source_revision": .number(status.sourceRevision),
-                "lag_milliseconds": .unsigned(status.lagMilliseconds),
+                "lag_milliseconds": .unsigned(status.lagMilliseconds), "copies_again": .flag(status.copiesAgain),
             ]), table: TextTable(["revision", "behind", "lag"], [["\(status.revision)", "\(behind)", lag]]))
     }
 

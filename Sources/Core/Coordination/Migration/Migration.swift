@@ -24,7 +24,7 @@ public enum Migration: Sendable {
         #if Mutations
             if hasMutation(.forcedClusterDropsCopy) { return nil }
         #endif
-        (copy.attempt, copy.steps, copy.tables) = (0, 0, [])
+        copy.begin(attempt: 0)
         return .copying(copy)
     }
 }
@@ -49,6 +49,8 @@ public struct MigrationCopy: Sendable {
     /// The copy has every revision up to this one; 0 until it has a whole snapshot.
     var complete = Revision.zero
     var keys = KeyspaceImport(compacted: .nothingCompacted)
+    /// The keys of a mirror that copies everything again. They replace `keys` once they are complete, and end with their attempt.
+    var newKeys: KeyspaceImport?
     /// The bytes of the ``MigrationTables`` that this attempt has sent.
     var tables: [UInt8] = []
 
@@ -59,13 +61,19 @@ public struct MigrationCopy: Sendable {
 
     public var view: StoreView { keys.view }
 
+    /// The incomplete copy that is made beside the complete one.
+    public var newView: StoreView? { newKeys?.view }
+
     /// Whether it has all keys of some revision, so that a takeover is possible.
     public var isComplete: Bool { complete > .zero }
+
+    /// Drops what only the attempt before could have finished.
+    mutating func begin(attempt: UInt64) { (self.attempt, steps, tables, newKeys) = (attempt, 0, [], nil) }
 }
 
 /// The section of a snapshot: 1 · source · revision for a finished migration, otherwise
-/// 0, or 2 with rules · source · attempt · steps · complete · revision and order of the last version · tables · rules · for a mirror its state.
-/// The copied keys take the place of the store.
+/// flags (2 has rules, 4 has a new copy) · source · attempt · steps · complete · revision and order of the last version · the same for the new copy
+/// · tables · rules · for a mirror its state. The copied keys take the place of the store, and those of a new copy follow as a second store.
 extension Migration {
     func encode() -> [UInt8] {
         var bytes: [UInt8] = []
@@ -73,12 +81,13 @@ extension Migration {
         case .finished(let source, let revision):
             for field in [1, source, UInt64(revision.number)] { bytes.appendVarint(field) }
         case .copying(let copy):
-            let (complete, last) = (UInt64(copy.complete.number), copy.keys.last)
-            for field in [
-                copy.rules == nil ? 0 : 2, copy.source, copy.attempt, copy.steps, complete, UInt64(last.revision),
-                UInt64(last.order),
-            ] {
+            let flags: UInt64 = (copy.rules == nil ? 0 : 2) | (copy.newKeys == nil ? 0 : 4)
+            for field in [flags, copy.source, copy.attempt, copy.steps, UInt64(copy.complete.number)] {
                 bytes.appendVarint(field)
+            }
+            for keys in copy.imports {
+                bytes.appendVarint(UInt64(keys.last.revision))
+                bytes.appendVarint(UInt64(keys.last.order))
             }
             bytes.appendLengthPrefixed(copy.tables)
             if let rules = copy.rules { bytes.appendLengthPrefixed(rules.encode()) }
@@ -89,31 +98,43 @@ extension Migration {
 
     /// A copy has no keys until `MigrationCopy.with(_:)`.
     init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
-        let (kind, source) = (try reader.flags(3), try reader.varint())
-        guard kind != 3 else { throw CommandReader.Malformed() }
-        guard kind != 1 else {
+        let (kind, source) = (try reader.flags(7), try reader.varint())
+        guard kind & 1 == 0 else {
+            guard kind == 1 else { throw CommandReader.Malformed() }
             self = .finished(source: source, revision: try reader.revision(atLeast: .initial))
             return
         }
         var copy = MigrationCopy(source: source, attempt: try reader.varint(), steps: try reader.varint())
         copy.complete = try reader.revision(atLeast: .zero)
-        let last = (try reader.revision(atLeast: .zero).number, try reader.uint32())
-        copy.keys = KeyspaceImport(resuming: StoreView(), after: last)
+        func keys() throws(CommandReader.Malformed) -> KeyspaceImport {
+            KeyspaceImport(
+                resuming: StoreView(), after: (try reader.revision(atLeast: .zero).number, try reader.uint32()))
+        }
+        copy.keys = try keys()
+        if kind & 4 != 0 { copy.newKeys = try keys() }
         copy.tables = try reader.bytes()
-        if kind == 2 {
+        if kind & 2 != 0 {
             guard let rules = AccessRules(decoding: try reader.bytes()) else { throw CommandReader.Malformed() }
             copy.rules = rules
         }
         if !reader.cursor.isAtEnd { copy.mirror = try MirrorState(&reader) }
+        guard copy.newKeys == nil || (copy.mirror != nil && copy.isComplete) else { throw CommandReader.Malformed() }
         self = .copying(copy)
     }
 }
 
 extension MigrationCopy {
-    /// This copy with the keys of a snapshot; nil if they are not those that it was encoded with.
-    func with(_ view: StoreView) -> MigrationCopy? {
+    /// Its stores, in the order of a snapshot.
+    var imports: [KeyspaceImport] { [keys] + (newKeys.map { [$0] } ?? []) }
+
+    /// This copy with the stores of a snapshot; nil if they are not those that it was encoded with.
+    func with(_ views: [StoreView]) -> MigrationCopy? {
+        let resumed = zip(views, imports).map { KeyspaceImport(resuming: $0, after: $1.last) }
+        guard views.count == imports.count,
+            zip(views, resumed).allSatisfy({ $0.revision == $1.view.revision && $0.liveBytes == $1.view.liveBytes })
+        else { return nil }
         var copy = self
-        copy.keys = KeyspaceImport(resuming: view, after: keys.last)
-        return copy.view.revision == view.revision && copy.view.liveBytes == view.liveBytes ? copy : nil
+        (copy.keys, copy.newKeys) = (resumed[0], resumed.dropFirst().first)
+        return copy
     }
 }

@@ -12,7 +12,8 @@ public enum MigrationCommand: Hashable, Sendable {
 }
 
 public enum MigrationStep: Hashable, Sendable {
-    /// Drops all keys that were copied. The next versions are those of a snapshot that was compacted at this revision.
+    /// Begins a new copy. The next versions are those of a snapshot that was compacted at this revision.
+    /// A mirror keeps its complete copy until the new one is complete; all other keys are dropped.
     case restart(compacted: Revision)
     /// Adds versions in ascending order, and skips those that are there already.
     /// With them the copy has every revision up to `completing`, which is 0 within a snapshot.

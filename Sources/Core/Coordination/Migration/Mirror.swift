@@ -24,7 +24,7 @@ public struct MirrorReport: Hashable, Sendable {
         /// The copy has every write that was acknowledged before this time of day. Cluster time stands still in an outage, and this does not.
         public var completeUnixMilliseconds: UInt64
         /// From feature level 6 on.
-        public var sourceBookmark: HistoryBookmark?
+        public var sourceBookmark: Cursor?
         /// The ``ClusterHistory/longestHoldMilliseconds`` of the source. From feature level 7 on.
         public var longestHoldMilliseconds: UInt64 = 0
 
@@ -48,7 +48,7 @@ public struct MirrorReport: Hashable, Sendable {
                 sourceHistory: try reader.varint(), sourceMilliseconds: try reader.varint(),
                 completeUnixMilliseconds: try reader.varint())
             guard !reader.cursor.isAtEnd else { return }
-            sourceBookmark = HistoryBookmark(String(decoding: try reader.bytes(), as: UTF8.self))
+            sourceBookmark = Cursor(String(decoding: try reader.bytes(), as: UTF8.self))
             guard sourceBookmark != nil else { throw CommandReader.Malformed() }
             guard !reader.cursor.isAtEnd else { return }
             longestHoldMilliseconds = try reader.varint()
@@ -81,6 +81,16 @@ public struct MirrorState: Hashable, Sendable {
     let reportedAt: UInt64
 
     init(_ report: MirrorReport, at time: UInt64) { (self.report, reportedAt) = (report, time) }
+
+    /// The state after a report about a new copy. A takeover would use the old copy, so the lag remains that of the old one.
+    func aged(by report: MirrorReport, at time: UInt64) -> MirrorState {
+        var aged = report
+        aged.lagMilliseconds = UInt32(clamping: UInt64(self.report.lagMilliseconds) + silentMilliseconds(at: time) + 1)
+        if let details = self.report.details {
+            aged.details?.completeUnixMilliseconds = details.completeUnixMilliseconds
+        }
+        return MirrorState(aged, at: time)
+    }
 
     /// For how long `holdfast mirror start` has sent nothing. It reports only while it reaches the first site.
     public func silentMilliseconds(at time: UInt64) -> UInt64 { (time - min(time, reportedAt)) / 1_000_000 }
@@ -129,6 +139,12 @@ extension CoordinationState {
             new.clocks = (theirs * 1_000_000, mirror.reportedAt)
         }
         if allows(.oneLock) { new.recoveryMilliseconds = mirror.report.details?.longestHoldMilliseconds ?? 0 }
+        if allows(.takeoverAncestors), let source = mirror.report.details?.sourceBookmark {
+            history.ancestors = .takingOver(from: source, at: complete)
+            #if Mutations
+                if hasMutation(.takeoverForgetsFirstSite) { history.ancestors = Ancestors() }
+            #endif
+        }
         // Postponing may take a revision.
         let afterPostponing = new.keys.revision.number + 2
         new.raisedTo = Revision(max(complete.number + max(Self.firstRaise(of: complete), 4), afterPostponing))

@@ -33,6 +33,8 @@ public struct StateSnapshotDecoder: Sendable {
     private var quotas: QuotaTable?
     private var audit: AuditLog?
     @Indirect private var store = SnapshotDecoder()
+    /// The complete copy of a mirror, while its new copy is read.
+    private var firstStore: [StoreView] = []
     private var failure: StateSnapshotError?
 
     private enum Stage: Sendable { case format, sections, checksum, store }
@@ -57,6 +59,9 @@ public struct StateSnapshotDecoder: Sendable {
 
     /// The ``ClusterHistory/id``, as soon as all that precedes the keys has been read.
     public var historyID: UInt64? { stage == .store ? history?.id ?? 0 : nil }
+
+    /// The same for the ``ClusterHistory/dataID``.
+    public var dataID: UInt64? { stage == .store ? history?.dataID ?? 0 : nil }
 
     /// Adds the next bytes. After `complete` or `rejected`, nothing more may be added.
     public mutating func add(_ bytes: [UInt8]) -> Progress {
@@ -92,6 +97,10 @@ public struct StateSnapshotDecoder: Sendable {
         case .needsMore: return .needsMore
         case .malformed: return reject(.malformed)
         case .complete(let rest):
+            if case .copying(let copy) = migration, copy.newKeys != nil, firstStore.isEmpty, let view = store.view {
+                (firstStore, store) = ([view], SnapshotDecoder())
+                return rest.isEmpty ? .needsMore : addToStore(rest)
+            }
             guard let place, let members, let (view, leases) = storeAndLeases() else { return reject(.malformed) }
             var decoded = CoordinationState(
                 appliedIndex: place.appliedIndex, appliedTerm: place.appliedTerm, time: place.time, hash: place.hash,
@@ -118,7 +127,7 @@ public struct StateSnapshotDecoder: Sendable {
     private mutating func storeAndLeases() -> (StoreView, LeaseTable)? {
         guard let view = store.view else { return nil }
         guard case .copying(let copy) = migration else { return leasesWithKeys().map { (view, $0) } }
-        guard let copy = copy.with(view), leases?.count ?? 0 == 0 else { return nil }
+        guard let copy = copy.with(firstStore + [view]), leases?.count ?? 0 == 0 else { return nil }
         migration = .copying(copy)
         return (StoreView(), leases ?? LeaseTable())
     }

@@ -15,6 +15,8 @@ public struct StateSnapshotEncoder: Sendable {
     private var shard = 0
     private var isHeadComplete = false
     private var store: SnapshotEncoder
+    /// The new copy of a mirror, which follows the store.
+    private var secondStore: StoreView?
 
     /// The state can change in the meantime: this encodes the state as it is now. An entry that is being applied in slices is not part of it.
     ///
@@ -51,12 +53,18 @@ public struct StateSnapshotEncoder: Sendable {
             if case .copying(let copy) = state.migration { SnapshotEncoder(copy.view) } else {
                 SnapshotEncoder(state.view, format: format)
             }
+        if case .copying(let copy) = state.migration { secondStore = copy.newView }
     }
 
     /// The next bytes, at least one and at most `bytesMax`; nil at the end.
     public mutating func next(bytesMax: Int) -> [UInt8]? {
         while head.isEmpty, !isHeadComplete { makeHead() }
-        guard !head.isEmpty else { return store.next(bytesMax: bytesMax) }
+        guard !head.isEmpty else {
+            if let piece = store.next(bytesMax: bytesMax) { return piece }
+            guard let second = secondStore.take() else { return nil }
+            store = SnapshotEncoder(second)
+            return store.next(bytesMax: bytesMax)
+        }
         let piece = Array(head.prefix(max(bytesMax, 1)))
         head.removeFirst(piece.count)
         return piece

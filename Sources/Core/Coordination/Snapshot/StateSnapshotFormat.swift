@@ -15,7 +15,7 @@
 ///     registry history: revision of the mark · changes and bytes since (varints)     absent if registries never changed anything
 ///     pledges: member (8 bytes) · nanoseconds of each, in ascending order of members      absent if there is none
 ///     auth:    users, roles and tokens                                 absent if there were never any
-///     migration: see ``Migration``; while it copies, the store is the copy     absent if there was none
+///     migration: see ``Migration``; while it copies, the store is the copy, and a new copy follows it     absent if there was none
 ///     quotas:  each ``Quota``, in the order of the table                absent if there is none
 ///     audit:   number of the last record (varint) · settings of each range     absent if no range was ever audited
 ///     audit records: position of a range (1 byte) · ``WriteRecord``s, each with its length; about a megabyte in each section

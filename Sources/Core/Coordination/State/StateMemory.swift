@@ -3,6 +3,8 @@ public import MVCC
 /// The memory of the replicated state, in bytes. Members differ by what they have swept, so no entry may depend on it.
 public struct StateMemory: Hashable, Sendable {
     public var store = StoreMemory()
+    /// The copy that a mirror makes beside its complete one.
+    public var newCopy = 0
     public var leases = 0
     /// Client IDs and named request IDs, each with their stored results.
     public var clientIDs = 0
@@ -14,7 +16,7 @@ public struct StateMemory: Hashable, Sendable {
     public init() {}
 
     public var total: Int {
-        store.current + store.history + store.registryHistory + leases + clientIDs + requestIDs + audit + auth
+        store.current + store.history + store.registryHistory + newCopy + leases + clientIDs + requestIDs + audit + auth
     }
 }
 
@@ -25,6 +27,9 @@ extension CoordinationState {
     public var memory: StateMemory {
         var memory = StateMemory()
         memory.store = storedView.memory
+        if case .copying(let copy) = migration, let new = copy.newView?.memory {
+            memory.newCopy = new.current + new.history + new.registryHistory
+        }
         memory.leases = leases.memoryBytes + lockTable.memoryBytes
         (memory.clientIDs, memory.requestIDs) = (operations.clientMemoryBytes, operations.nameMemoryBytes)
         memory.audit = audit.bytes

@@ -52,6 +52,10 @@ final class MigrationService: Service {
         if case .copying(let copy) = member.node.state.migration { copy.view } else { nil }
     }
 
+    private var newCopy: StoreView? {
+        if case .copying(let copy) = member.node.state.migration { copy.newView } else { nil }
+    }
+
     private func apply(_ request: MigrationApplyRequest, _ call: Call) throws(RequestError) {
         guard case .migration(let command) = Command(decoding: request.command) else {
             throw RequestError(
@@ -64,8 +68,7 @@ final class MigrationService: Service {
         else {
             throw RequestError(.requestTooLarge)
         }
-        try checkRoom(for: command, copyBytes: request.copyBytes)
-        if request.copyBytes > 0 { try checkRoom(forNewCopy: request) }
+        try checkRoom(for: command)
         let encoded = try member.authorised(.migration(addingDetails(of: request, to: command)), call).encode()
         advanceClusterTime(toMilliseconds: request.sourceMilliseconds)
         member.submit(
@@ -76,21 +79,11 @@ final class MigrationService: Service {
             })
     }
 
-    private func checkRoom(forNewCopy request: MigrationApplyRequest) throws(RequestError) {
-        let (bytes, keys) = (Int(min(request.copyBytes, 1 << 50)), Int(min(request.copyKeys, 1 << 40)))
-        // A member must have room for two states.
-        let fits = 2 * (bytes + Self.keyOverheadBytes * keys) <= member.memory.storeBytesMax
-        guard !fits || !member.quota.hasRoom(for: bytes, in: StoreView()) else { return }
-        throw RequestError(
-            .resourceExhausted,
-            "holdfast: the keys exceed \(fits ? "--quota-backend-bytes" : "the member's memory limit"); raise it at the second site. The old copy stays"
-        )
-    }
-
     private static let keyOverheadBytes = 64
 
-    private func checkRoom(for command: MigrationCommand, copyBytes: UInt64) throws(RequestError) {
-        guard case .step(_, _, let step) = command, let copy else { return }
+    private func checkRoom(for command: MigrationCommand) throws(RequestError) {
+        // The quota is for each copy, and the memory for both.
+        guard case .step(_, _, let step) = command, let copy = newCopy ?? copy else { return }
         // A mirror keeps no history, and must copy everything again after a compaction of the first site.
         let (data, remedy) =
             mirror == nil
@@ -110,15 +103,11 @@ final class MigrationService: Service {
                 || (member.memory.admission(ofGrowth: growth, compacts: false) == .noSpace
                     && !(isChange && member.memory.hasReserve(for: growth)))
         {
-            throw RequestError(.resourceExhausted, "holdfast: the \(data) exceed the member's memory limit; \(remedy)")
-        }
-        if case .restart = step, case .copying(let whole) = member.node.state.migration, whole.mirror != nil,
-            whole.isComplete, copyBytes == 0 || copyBytes > member.quota.bytes(of: copy) / 10 * 9,
-            member.quota.level(copy) >= .critical || member.memory.level >= .critical || member.isPeerOutOfMemory
-        {
             throw RequestError(
                 .resourceExhausted,
-                "holdfast: the mirror must copy everything again, and is so full that the new copy may not fit; it keeps the old one. Raise --quota-backend-bytes or the memory limit at the second site"
+                newCopy == nil
+                    ? "holdfast: the \(data) exceed the member's memory limit; \(remedy)"
+                    : "holdfast: the new copy does not fit into the member's memory limit beside the old one, which stays; \(remedy), or delete both with `holdfast mirror drop`"
             )
         }
         if case .finish = step, !member.node.state.alarms.raised.isEmpty {
@@ -138,7 +127,8 @@ final class MigrationService: Service {
             sourceMilliseconds: request.sourceMilliseconds <= Self.millisecondsMax ? request.sourceMilliseconds : 0,
             completeUnixMilliseconds: request.completeUnixMilliseconds == 0
                 ? own : min(own, request.completeUnixMilliseconds))
-        report.details?.sourceBookmark = HistoryBookmark(request.sourceBookmark)
+        let cursor = Cursor(request.sourceBookmark)
+        report.details?.sourceBookmark = member.node.state.allows(.takeoverAncestors) ? cursor : cursor?.withoutOrigin
         if member.node.state.allows(.oneLock) {
             report.details?.longestHoldMilliseconds = request.longestHoldMilliseconds
         }
@@ -171,7 +161,7 @@ final class MigrationService: Service {
         var response = MigrationResponse()
         response.header = member.header(revision)
         response.authenticates = member.node.state.willAuthenticate
-        response.history = member.node.state.history.id
+        (response.history, response.origin) = (member.node.state.history.id, member.node.state.history.origin)
         response.mirrorsUsers = member.node.state.mirrorsUsers
         response.featureLevel = UInt64(member.node.state.featureLevel)
         switch status {
@@ -182,6 +172,7 @@ final class MigrationService: Service {
             guard let mirror else { break }
             let time = member.node.clusterTime(at: member.loop.now)
             (response.mirror, response.prefix) = (true, mirror.report.prefix)
+            response.copiesAgain = newCopy != nil
             response.sourceRevision = mirror.report.sourceRevision.number
             response.lagMilliseconds = mirror.lagMilliseconds(at: time, unixNanoseconds: Clocks.realtime())
             response.silentMilliseconds = max(1, mirror.silentMilliseconds(at: time))

@@ -3,6 +3,7 @@ internal import EtcdAPI
 internal import Holdfast
 internal import HoldfastAPI
 internal import MVCC
+internal import Mirroring
 internal import Simulation
 internal import WholeSimulation
 internal import Workloads
@@ -38,9 +39,15 @@ struct MirrorScenario {
             if commands.happens(oneIn: 3) { try await drop(ending: command) }
         }
         commands.require([1, CommandRunner.interrupted].contains(first.code), "a mirror has no end", first)
+        // A mirror that was dropped has no copy.
+        let copied = first.code == 1 ? 0 : source.revision
         try await sites.changeKeys()
         if commands.happens(oneIn: 2) {
             try await source.connected { try await $0.compact(to: .init(source.revision)) }
+            if copied > 0, let kept = try await interruptNewCopy(after: copied, flags), commands.happens(oneIn: 2) {
+                return try await takeOver(
+                    through: kept, of: source.history, knowsSource: true, hasUsers: hasUsers, role: nil)
+            }
         }
         let event = commands.pick([nil, nil] + SiteEvent.allCases)
         var (history, kept) = (source.history, Int64(0))
@@ -63,7 +70,31 @@ struct MirrorScenario {
         commands.require(second.code == (isLost ? 1 : CommandRunner.interrupted), "wrong end of a mirror", second)
         if isLost { try await commands.expect(1, "mirror start", flags) }
         try await takeOver(
-            through: kept, of: history, knowsSource: event == nil || event == .restart, hasUsers: hasUsers)
+            through: kept, of: history, knowsSource: event == nil || event == .restart, hasUsers: hasUsers, role: "late"
+        )
+    }
+
+    /// Stops a mirror while it copies everything again. Returns the revision of its copy, unless the new one was complete too soon.
+    private func interruptNewCopy(after copied: Int64, _ flags: [String]) async throws -> Int64? {
+        func status() async throws -> MigrationResponse {
+            let status = try await destination.connected { try await SecondSite($0).status() }
+            commands.require(status.revision >= copied, "the copy of revision \(copied) is lost for a new one")
+            return status
+        }
+        var slow = commands
+        slow.instruments.mirrorStepBytes = 200
+        _ = try await slow.running("mirror start", flags) { _ in
+            while case let now = try await status(), !now.copiesAgain, now.revision == copied {
+                try await commands.sleep(for: .milliseconds(1))
+            }
+        }
+        // Its last step may still be on its way.
+        try await commands.sleep(for: .seconds(1))
+        if commands.happens(oneIn: 2) {
+            destination.stop()
+            destination.start()
+        }
+        return try await status().revision == copied ? copied : nil
     }
 
     /// A user without the role root cannot read the users.
@@ -119,8 +150,12 @@ struct MirrorScenario {
         commands.require(left == 0, "\(left) keys remain after `mirror drop`")
     }
 
-    /// - Parameter knowsSource: whether the cluster at the first site is still the one that was copied.
-    private func takeOver(through kept: Int64, of history: CommittedHistory?, knowsSource: Bool, hasUsers: Bool)
+    /// - Parameters:
+    ///   - knowsSource: whether the cluster at the first site is still the one that was copied.
+    ///   - role: one that the first site has added while the mirror ran.
+    private func takeOver(
+        through kept: Int64, of history: CommittedHistory?, knowsSource: Bool, hasUsers: Bool, role: String?
+    )
         async throws
     {
         try await sites.changeKeys()
@@ -153,9 +188,9 @@ struct MirrorScenario {
         commands.require(isRight, "a takeover must print whether clients log in and the first site responds", result)
         let mustLogIn = try await destination.connected { try await $0.users.status().mustLogIn }
         commands.require(mustLogIn == authenticates, "the takeover has the wrong authentication", result)
-        if hasUsers, source.user != nil {
+        if hasUsers, source.user != nil, let role {
             let roles = try await destination.connected { try await $0.users.roles() }
-            commands.require(roles.contains("late"), "the second site lacks a role that is older than its keys", result)
+            commands.require(roles.contains(role), "the second site lacks a role that is older than its keys", result)
         }
         let copied = history?.keys.list(.all, at: kept).filter { $0.lease == .none && $0.key.starts(with: prefix.utf8) }
         commands.require(

@@ -1,0 +1,106 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import EtcdAPI
+internal import Holdfast
+internal import HoldfastAPI
+internal import MVCC
+
+/// The first site of one attempt. Every read sends a cursor, so it fails unless the first site continues what was read before.
+///
+/// Each watch has a cursor of its own. ``confirm()`` makes the one of the other reads cover them all, and the second site stores that one.
+final class MirrorSource {
+    /// No cluster has this history. The report of a mirror has it once an etcd has gone back, whose revisions may catch up again.
+    static let lostHistory = UInt64.max
+
+    private let plain: HoldfastClient
+    private let prefix: [UInt8]
+    private(set) var cursor = ReaderCursor()
+    private var watches: [ReaderCursor] = []
+    private(set) var clusterID: UInt64 = 0
+    /// Nil for etcd.
+    private(set) var time: TimeResponse? = TimeResponse()
+
+    init(_ client: HoldfastClient, prefix: [UInt8]) { (plain, self.prefix) = (client, prefix) }
+
+    var client: HoldfastClient { plain.reading(cursor) }
+
+    /// For one watch.
+    func makeWatchClient() -> HoldfastClient {
+        let own = cursor.copy()
+        watches.append(own)
+        return plain.reading(own)
+    }
+
+    /// Fails unless the first site continues this copy.
+    func resume(_ copy: MigrationResponse) async throws {
+        guard copy.sourceHistory != Self.lostHistory else { throw MirrorError.sourceDiffers }
+        cursor = copy.sourceCursor
+        #if Mutations
+            if hasMutation(.mirrorIgnoresHistory) { cursor = ReaderCursor() }
+        #endif
+        try await position()
+        // A server without cursors cannot check that of a member.
+        guard !cursor.isOfClusterID || clusterID == copy.source else { throw MirrorError.sourceDiffers }
+    }
+
+    /// Reads the time, and makes ``cursor`` cover everything that the watches have delivered.
+    func confirm() async throws {
+        do throws(HoldfastError) {
+            if time != nil { time = try await client.ask(.operationsTime, TimeRequest()) }
+        } catch {
+            guard error.code == .unsupported else { throw error }
+            time = nil
+        }
+        // Any member that has the cursor tells the time, so it may be behind the watches.
+        if time == nil || cursor.isOfClusterID || !watches.allSatisfy(cursor.covers) { try await position() }
+        // What the first site had lost before the read above, it still lacks.
+        for watch in watches where !cursor.covers(watch) { _ = try await header(from: plain.reading(watch.copy())) }
+    }
+
+    /// The latest revision.
+    @discardableResult
+    func position() async throws -> MVCC.Revision {
+        let header = try await header(from: client)
+        defer { clusterID = header.clusterID }
+        // After a move from etcd, the next attempt watches the registries and reads the time too.
+        guard clusterID == 0 || clusterID == header.clusterID else {
+            throw HoldfastError(.unavailable, .notApplied, "the first site was moved")
+        }
+        return MVCC.Revision(header.revision)
+    }
+
+    /// After a read has failed for its cursor: whether only the revision shows that, so that a later run might miss it.
+    func hasOnlyLowerRevision() async -> Bool {
+        cursor.isOfClusterID ? (try? await header(from: plain))?.clusterID == clusterID : false
+    }
+
+    private func header(from client: HoldfastClient) async throws -> ResponseHeader {
+        var request = RangeRequest(key: prefix.isEmpty ? [0] : prefix)
+        request.countOnly = true
+        let response: RangeResponse = try await client.ask(.kvRange, request)
+        return response.header ?? ResponseHeader()
+    }
+}
+
+extension MigrationResponse {
+    /// The cursor of a mirror's copy. One of 0.3.0 may have only a history, or for etcd nothing.
+    var sourceCursor: ReaderCursor {
+        guard sourceBookmark.isEmpty else { return ReaderCursor(sourceBookmark) }
+        guard sourceHistory == 0 else { return ReaderCursor(history: sourceHistory) }
+        return ReaderCursor("0-\(String(source, radix: 16))-\(revision)")
+    }
+}
+
+extension ReaderCursor {
+    /// Whether the library has made it from a cluster ID, because the server sends none.
+    fileprivate var isOfClusterID: Bool { text.hasPrefix("0-") }
+
+    /// True if the other one is an earlier revision of the same timeline. Otherwise only a member can tell.
+    fileprivate func covers(_ other: ReaderCursor) -> Bool {
+        let (own, other) = (text.split(separator: "-"), other.text.split(separator: "-"))
+        guard own.count > 2, other.count > 2, own[..<2] == other[..<2] else { return false }
+        return Int64(own[2]) ?? 0 >= Int64(other[2]) ?? .max
+    }
+}
