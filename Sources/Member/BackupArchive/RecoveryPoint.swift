@@ -17,6 +17,8 @@ public struct RecoveryPoint: Sendable {
         case revision(Int64)
         /// The state with all writes up to this moment, in milliseconds since 1970.
         case time(Int64)
+        /// The state after the last entry that the files have.
+        case latest
     }
 
     @Indirect public private(set) var state: CoordinationState
@@ -47,6 +49,7 @@ public struct RecoveryPoint: Sendable {
                     + periods(of: candidates, among: all))
         }
         try requireOneHistory(in: candidates, of: all)
+        guard target != .latest else { return try latest(among: all, at: path) }
         var failure: ArchiveError?
         // A backup at the revision itself may have later changes that take no revision, such as those of users.
         let late = covering.filter { $0.revision.map(Target.revision) == target }
@@ -66,11 +69,34 @@ public struct RecoveryPoint: Sendable {
             )
     }
 
+    /// An earlier state is no substitute if the last entries cannot be read.
+    private static func latest(among all: [RestorableRange], at path: String) throws(ArchiveError) -> RecoveryPoint {
+        var ends: [ArchiveFolder: UInt64] = [:]
+        for folder in Set(all.map(\.folder)).sorted(by: { $0.path < $1.path }) {
+            let readable = (try folder.end() ?? 0) + (folder.hidesEntries() ? 1 : 0)
+            ends[folder] = max(readable, folder.lastNamedIndex)
+        }
+        let last = ends.values.max() ?? 0
+        var failure = all.compactMap(\.keyError).last
+        for range in all.reversed() where ends[range.folder] == last {
+            do throws(ArchiveError) {
+                let point = try RecoveryPoint(.latest, from: range)
+                if point.state.appliedIndex >= last { return point }
+            } catch {
+                failure = failure ?? error
+            }
+        }
+        throw ArchiveError(
+            "\(path): the latest moment cannot be restored: \(failure?.message ?? "the log has a gap, or is damaged"). Choose an earlier one with `holdfast snapshot list` and --to-revision"
+        )
+    }
+
     /// The backups of the histories that the target may mean. A time belongs to the history that ran then, and a raised revision to only one.
     /// But each history that began anew has its own revision with a lower number.
     private static func candidates(for target: Target, covering: [RestorableRange], among all: [RestorableRange])
         -> [RestorableRange]
     {
+        guard target != .latest else { return all }
         let raisedMin: Int64 = 1 << 40
         guard case .revision(let wanted) = target, wanted < raisedMin else { return covering }
         return all.filter { $0.revision ?? 0 < raisedMin }
@@ -113,7 +139,7 @@ public struct RecoveryPoint: Sendable {
 
     private static func endState(of range: RestorableRange) -> CoordinationState? {
         guard let start = try? ArchiveFolder.read(range.open()) else { return nil }
-        var replay = Replay(state: start.state, target: .revision(.max))
+        var replay = Replay(state: start.state, target: .latest)
         try? replay.applyLog(of: range.folder)
         return replay.state
     }
@@ -133,7 +159,7 @@ public struct RecoveryPoint: Sendable {
         for range in ranges.reversed()
         where !read.contains(range.folder) && range.clusterID ?? clusterID == clusterID {
             guard range.keyError == nil || !read.isEmpty else { return nil }
-            let named = ((try? range.folder.logs()) ?? []).map { $0.closed?.last ?? max($0.first, 1) - 1 }.max() ?? 0
+            let named = range.folder.lastNamedIndex
             guard let end = Self.endState(of: range) else {
                 lastIndex = max(lastIndex, (try? range.folder.end()) ?? named)
                 continue
@@ -175,11 +201,18 @@ public struct RecoveryPoint: Sendable {
             guard replay.idle != nil else { throw error }
             replay.found = nil
         }
-        guard let found = replay.found ?? (replay.isAtRevision ? replay.state : replay.idle) else {
+        guard let found = replay.found ?? (replay.isAtRevision || target == .latest ? replay.state : replay.idle) else {
             throw ArchiveError("\(range.path): the log after it ends before this moment, or is damaged")
         }
         (state, clusterID, backup) = (found, start.header.clusterID, range.path)
         entries = found.appliedIndex - start.state.appliedIndex
+    }
+}
+
+extension ArchiveFolder {
+    /// The last entry that the names of the log files show, whether or not it can be read.
+    fileprivate var lastNamedIndex: UInt64 {
+        ((try? logs()) ?? []).map { $0.closed?.last ?? max($0.first, 1) - 1 }.max() ?? 0
     }
 }
 

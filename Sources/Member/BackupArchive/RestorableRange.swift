@@ -89,6 +89,7 @@ public struct RestorableRange: Hashable, Sendable {
         switch target {
         case .revision(let wanted): revision.map { $0 <= wanted } ?? false
         case .time(let wanted): backup.unixSeconds * 1_000 <= wanted
+        case .latest: true
         }
     }
 
@@ -99,6 +100,7 @@ public struct RestorableRange: Hashable, Sendable {
         return switch target {
         case .revision(let wanted): last.lastRevision.map { $0 >= wanted } ?? false
         case .time(let wanted): last.lastUnixMilliseconds > wanted
+        case .latest: last == later.last
         }
     }
 }

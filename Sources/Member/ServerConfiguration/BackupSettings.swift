@@ -18,7 +18,7 @@ public struct BackupSettings: Hashable, Sendable {
     /// Who gets which files; empty if they only stay in the directory, as plain files.
     public var destination: String {
         let lines = recipients.map { "recipient \($0)\n" }.sorted().joined()
-        return lines + (command.map { "command\(logSeconds == nil ? "" : "-with-log") \($0)\n" } ?? "")
+        return lines + (command.map { "command-with-log \($0)\n" } ?? "")
     }
 
     /// Nil without `--backup-directory`.
@@ -41,10 +41,16 @@ public struct BackupSettings: Hashable, Sendable {
         } catch {
             throw SettingsError(values.subject(.backupRecipient), "\(error)")
         }
-        // Not by default: a command that was written for backups alone might replace its only copy by a log file.
         if values.isSet(.backupLogInterval) || !settings.recipients.isEmpty {
             settings.logSeconds =
                 try values.milliseconds(.backupLogInterval, in: 1_000...3_600_000, else: 10_000) / 1_000
+        }
+        // No default: a command that was written for backups alone might replace its only copy by a log file.
+        guard directory == nil || settings.command == nil || settings.logSeconds != nil else {
+            throw SettingsError(
+                values.subject(.backupCommand),
+                "gets each backup and each file of the log. Check that it stores each under its own name, and set --backup-log-interval, such as 10s"
+            )
         }
         guard directory == nil else { return settings }
         // A template may list the defaults. Any other value shows that its author expects backups.

@@ -32,14 +32,15 @@ struct RestoreSource {
             switch target {
             case .time(let time): ["--to-time=\(Timestamp(millisecondsSince1970: time).text)"]
             case .revision(let revision): ["--to-revision=\(revision)"]
-            case nil: []
+            case .latest, nil: []
             }
         arguments = try [path] + moment + (identity?.flags() ?? []) + (skipsHash ? ["--skip-hash-check"] : [])
+        let chosen = target ?? (StoredBackup.hasScheduledBackups(path) ? .latest : nil)
         let stored =
-            if let target { try? StoredBackup(path, at: target, identities: identities) } else {
+            if let chosen { try? StoredBackup(path, at: chosen, identities: identities) } else {
                 try? StoredBackup(path, .init(hash: skipsHash ? .ignored : .required), identities: identities)
             }
-        (self.stored, isMoment) = (stored, target != nil)
+        (self.stored, isMoment) = (stored, chosen != nil)
         latest = stored.flatMap {
             RecoveryPoint.latestStates(
                 after: $0.contents.state, of: $0.contents.clusterID, around: path, identities: identities)
@@ -83,8 +84,7 @@ extension CommandRunner {
         while true {
             let committed = history?.keys.last ?? 0
             let result = try await execute("snapshot save", [path, "--timeout=10s"] + cluster.flags())
-            // Its only warning is that the backup may lack writes.
-            if result.code == 0, result.errors.isEmpty {
+            if result.code == 0 {
                 let revision = try StoredBackup(path).contents.revision.number
                 require(revision >= committed, "a backup at revision \(revision) lacks revision \(committed)", result)
                 return path
@@ -101,10 +101,11 @@ extension CommandRunner {
         async throws -> UInt64?
     {
         let (cluster, code) = (settings.initialCluster, source.exitCode(with: flags, raise: raise))
+        let member = try memberFlags(of: settings)
         let existed = try Directory.exists(settings.dataDirectory)
         let result = try await expect(
             code, "snapshot restore",
-            source.arguments + memberFlags(of: settings) + flags + (raise > 0 ? ["--bump-revision=\(raise)"] : []))
+            source.arguments + member + flags + (raise > 0 ? ["--bump-revision=\(raise)"] : []))
         guard code == 0, let backup = source.stored?.contents else {
             let exists = try Directory.exists(settings.dataDirectory)
             require(exists == existed, "a restore that fails must leave nothing behind", result)
@@ -138,10 +139,20 @@ extension CommandRunner {
         return id
     }
 
-    private func memberFlags(of settings: ServerSettings) -> [String] {
+    private func memberFlags(of settings: ServerSettings) throws -> [String] {
         let cluster = settings.initialCluster
         let all = cluster.members.flatMap { member in member.peerURLs.map { "\(member.name)=\($0)" } }
         let own = cluster.member(named: settings.name)?.peerURLs.map(\.description) ?? []
+        if happens(oneIn: 3) {
+            let path = "/member-\(run.choose(below: .max)).yml"
+            let lines = [
+                "name: \(settings.name)", "data-dir: \(settings.dataDirectory)",
+                "initial-cluster-token: \(cluster.token)", "initial-advertise-peer-urls: \(own.joined(separator: ","))",
+                "initial-cluster: \(all.joined(separator: ","))",
+            ]
+            try File.open(path, .createNew).write(Array(lines.joined(separator: "\n").utf8), at: 0)
+            return ["--config-file=\(path)"]
+        }
         let isSingle = cluster.members.count == 1 && happens(oneIn: 2)
         return [
             "--name=\(settings.name)", "--data-dir=\(settings.dataDirectory)",

@@ -15,6 +15,8 @@ internal import Workloads
 extension Operator {
     /// Entries are dated to within twice the tolerance of a leader's clock.
     private static let timeTolerance = Duration.milliseconds(150)
+    /// The limit for the read before a scheduled backup, and the second by which the backup's time is rounded up.
+    private static let proofTime = Duration.seconds(4) + timeTolerance
 
     func restoreBackups(within time: Duration) async throws {
         var backup = (file: "", history: 0, source: world.history)
@@ -69,6 +71,7 @@ extension Operator {
         try await loseCluster()
         let identities = [world.options.backupIdentity].compactMap(\.self)
         if !identities.isEmpty { try checkEncryption() }
+        checkScheduledBackups(since: epoch, identities: identities)
         var chosen: (path: String, target: RecoveryPoint.Target, copy: RecoveredCopy)?
         for _ in 0..<8 {
             let moment = run.choose(below: 4) == 0 ? nil : began + part(of: ended - began)
@@ -112,6 +115,18 @@ extension Operator {
             run.setRecovering(false)
         }
         try await world.injectFaults(for: time / 4)
+    }
+
+    /// Each has the writes that were acknowledged before its linearizable read.
+    private func checkScheduledBackups(since epoch: Duration, identities: [AgeIdentity]) {
+        for name in world.memberNames {
+            for range in (try? RestorableRange.all(at: "/\(name)/backups", identities: identities)) ?? [] {
+                guard let stored = try? StoredBackup(range.path, identities: identities) else { continue }
+                var copy = copy(of: stored, history: 0, world.history)
+                copy.keepsBefore = .seconds(range.backup.unixSeconds) - epoch - Self.proofTime
+                workloads.check(copy)
+            }
+        }
     }
 
     private func copy(of stored: StoredBackup, history: Int, _ source: CommittedHistory?) -> RecoveredCopy {

@@ -193,6 +193,20 @@ private final class Archiver {
         #expect(member.rebuild(moment) == 5)
     }
 
+    @Test func `the latest moment is the end of the log, also behind a damaged backup`() throws {
+        let paths = try fill()
+        #expect(member.rebuild(.latest) == 20)
+        try member.damage(paths[2], at: 100)
+        #expect(member.rebuild(.latest) == 20)
+    }
+
+    @Test func `an earlier state is not taken for the latest moment`() throws {
+        _ = try fill()
+        try member.damage(member.folder.path + "/15.log", at: 100)
+        let error = #expect(throws: ArchiveError.self) { try RecoveryPoint.rebuild(.latest, from: member.path) }
+        #expect(error?.message.contains("--to-revision") == true)
+    }
+
     @Test func `a gap in the log ends at the next backup`() throws {
         try member.put(2, isLogged: false)
         try member.save()

@@ -68,9 +68,13 @@ import Testing
         #expect(errors == ["holdfast: the last backup failed"])
 
         member.connection.facts.backupsBeingSent = MaintenanceService.backupsMax - 1
-        #expect(try member.request(.snapshot, SnapshotRequest()).status == .ok)
+        let last = try member.request(.snapshot, SnapshotRequest())
+        member.settle()
+        #expect(last.status == .ok)
         member.connection.facts.backupsBeingSent = MaintenanceService.backupsMax
-        #expect(try member.request(.snapshot, SnapshotRequest()).status == .resourceExhausted)
+        let further = try member.request(.snapshot, SnapshotRequest())
+        member.settle()
+        #expect(further.status == .resourceExhausted)
     }
 
     @Test("a cancelled write is applied only if it had been proposed, and gets no response", arguments: [false, true])

@@ -355,7 +355,7 @@ def test_backup_command_has_a_guard(lab: Lab) -> None:
     Path("store").write_text(f"#!/bin/sh\ncd {Path.cwd()}; (setsid sh -c '{JOB}' &); sleep 600\n", encoding="utf-8")
     Path("store").chmod(0o755)
     member = lab.member("--backup-directory", "backups", "--backup-interval", "1s",
-                        "--backup-command", Path("store").absolute())
+                        "--backup-command", Path("store").absolute(), "--backup-log-interval", "1h")
     member.start()
     job = take_pid()
     member.kill()

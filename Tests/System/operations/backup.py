@@ -6,7 +6,7 @@ import re
 import time
 from pathlib import Path
 
-from harness import ROOT, Cluster, Lab, Member, attempt, expect, free_port, run
+from harness import ROOT, Cluster, Lab, Member, attempt, expect, free_port, programs, run, wait_until
 from harness.writer import Writer
 
 
@@ -118,11 +118,12 @@ def test_backup_of_0_2_0(lab: Lab) -> None:
 
 
 def test_backup_of_unfit_members(lab: Lab) -> None:
-    def save(*members: Member) -> tuple[int, str, int]:
+    def save(*members: Member, name: str = "backup") -> tuple[int, str, int]:
         """Returns the exit code, the messages, and the number of keys in the file."""
         endpoints = ",".join(member.endpoint for member in members)
-        done = attempt(lab.holdfast, "snapshot", "save", "backup", "--endpoints", endpoints)
-        status = json.loads(run(lab.holdfast, "snapshot", "status", "backup", "--write-out", "json"))
+        done = attempt(lab.holdfast, "snapshot", "save", name, "--endpoints", endpoints,
+                       *(["--rescue"] if name == "rescued" else []))
+        status = json.loads(run(lab.holdfast, "snapshot", "status", name, "--write-out", "json"))
         return done.returncode, done.stderr, status["totalKey"]
 
     cluster = lab.cluster().start()
@@ -153,10 +154,36 @@ def test_backup_of_unfit_members(lab: Lab) -> None:
     for member in [behind, third]:
         member.peer_port = free_port()
         member.launch().process.wait_for_output("ready to serve clients")
-    Path("backup").unlink()
-    code, message, keys = save(joining, behind, third)
-    expect("without a quorum the newest state is saved, with a warning",
-           (code, "warning" in message, third.endpoint in message, keys), (0, True, True, 2))
+    code, message, keys = save(behind)
+    expect("without a quorum a save fails, and the file stays", (code, "--rescue" in message, keys), (1, True, 2))
+    done = attempt(*etcdctl(behind), "snapshot", "save", "by-etcdctl")
+    expect("so does that of etcdctl", (done.returncode != 0, Path("by-etcdctl").exists()), (True, False))
+    code, message, keys = save(joining, behind, third, name="rescued")
+    expect("a rescue saves the newest state", (code, third.endpoint in message, keys), (0, True, 2))
+    code, message, keys = save(behind, name="rescued")
+    expect("a rescue replaces no file", (code, "exists" in message, keys), (1, True, 2))
+
+
+def test_learner_gives_a_backup(lab: Lab) -> None:
+    cluster = lab.cluster(size=1).start()
+    learner = cluster.add()
+    run(*etcdctl(cluster[0]), "member", "add", learner.name, "--learner", "--peer-urls", learner.peer_url)
+    learner.launch("--initial-cluster-state", "existing")
+    wait_until("it has joined", lambda: attempt(lab.holdfast, "snapshot", "save", "first", "--endpoints",
+                                                learner.endpoint).returncode == 0)
+    revision = cluster[0].put("key")
+    run(lab.holdfast, "snapshot", "save", "backup", "--endpoints", learner.endpoint)
+    status = json.loads(run(lab.holdfast, "snapshot", "status", "backup", "--write-out", "json"))
+    expect("it has the last write", status["revision"], revision)
+
+
+def test_later_backup_of_etcd_is_not_replaced(lab: Lab) -> None:
+    old, new = (lab.member(name=name, server=programs.etcd_3_5()).start() for name in ["old", "new"])
+    for number in range(200):
+        revision = old.put(f"key/{number}", "x" * 1000)
+    run(lab.holdfast, "snapshot", "save", "backup", "--endpoints", old.endpoint)
+    done = attempt(lab.holdfast, "snapshot", "save", "backup", "--endpoints", new.endpoint)
+    expect("the error names its revision", (done.returncode, f"revision {revision}," in done.stderr), (1, True))
 
 
 def test_backup_of_a_restored_member_without_quorum(lab: Lab) -> None:
@@ -167,8 +194,9 @@ def test_backup_of_a_restored_member_without_quorum(lab: Lab) -> None:
     alone = lab.cluster(name="restored")[0]
     alone.restore(backup)
     alone.launch().process.wait_for_output("ready to serve clients")
-    done = attempt(lab.holdfast, "snapshot", "save", "again", "--endpoints", alone.endpoint, "--timeout", "60s")
-    expect("it gives a backup, with a warning", (done.returncode, "warning" in done.stderr), (0, True))
+    done = attempt(lab.holdfast, "snapshot", "save", "again", "--endpoints", alone.endpoint, "--timeout", "60s",
+                   "--rescue")
+    expect("it can be rescued", (done.returncode, "may lack" in done.stderr), (0, True))
     status = json.loads(run(lab.holdfast, "snapshot", "status", "again", "--write-out", "json"))
     expect("the backup has the key", status["totalKey"], 1)
 
@@ -185,10 +213,16 @@ def test_only_regular_files_are_replaced(lab: Lab) -> None:
 def test_backups_that_cannot_work_stop_the_start(lab: Lab) -> None:
     Path("file").touch()
     for flags, cause in [(["--backup-directory", "file"], "Not a directory"),
-                         (["--backup-directory", "backups", "--backup-command", lab.folder / "file"], "can execute")]:
+                         (["--backup-directory", "backups", "--backup-command", lab.folder / "file",
+                           "--backup-log-interval", "10s"], "can execute")]:
         member = lab.member().launch(*flags)
         expect(cause, (member.process.exit_code(), cause in member.process.output(), member.directory.exists()),
                (1, True, False))
+
+
+def test_backup_command_needs_the_log(lab: Lab) -> None:
+    process = lab.member().launch("--backup-directory", "backups", "--backup-command", "/bin/true").process
+    expect("the start fails", (process.exit_code(), "set --backup-log-interval" in process.output()), (2, True))
 
 
 def test_default_directory_of_etcd_is_not_passed_over(lab: Lab) -> None:

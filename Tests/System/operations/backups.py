@@ -72,7 +72,48 @@ def test_moments(lab):
     expect("rejected: a revision after the end", "snapshot list" in rejected(lab, "backups", "--to-revision", f"{last + 1}"))
     expect("rejected: a time before the first backup", "snapshot list" in rejected(lab, "backups", "--to-time", "2001-01-01T00:00:00Z"))
     expect("rejected: a time without a zone", "a zone" in rejected(lab, "backups", "--to-time", "2026-03-01 12:00"))
-    expect("rejected: a directory without a moment", "--to-time" in rejected(lab, "backups"))
+    keys, output = restored_keys(lab, "latest", "backups")
+    expect("without a moment it is the latest", (keys, f"revision {last} was raised" in output), ([], True))
+
+
+def test_restore_with_the_file_of_a_member(lab: Lab) -> None:
+    old = lab.member("--backup-directory", "backups", "--backup-interval", "8760h").start()
+    wait_until("there is a backup", lambda: listed(lab, "backups"))
+    old.put("late")
+    old.stop()
+    new = lab.member(name="new")
+    words = [str(word) for word in new.identity()]
+    with open("new.yml", "w", encoding="utf-8") as file:
+        file.writelines(f"{flag[2:]}: {value}\n" for flag, value in zip(words[::2], words[1::2], strict=True))
+    restore = [lab.holdfast, "snapshot", "restore", "backups", "--config-file"]
+    for flags, code, text in [(["new.yml", "--name", "new"], 2, "cannot be used together"), (["absent"], 1, "absent")]:
+        done = attempt(*restore, *flags)
+        expect(text, (done.returncode, text in done.stderr, new.directory.exists()), (code, True, False))
+    run(*restore, "new.yml")
+    expect("the member has the last write", new.start().get("late"), "value")
+
+
+def test_member_that_is_behind(lab: Lab) -> None:
+    with lab.small_disk("small", "200m") as is_mounted:
+        if not is_mounted:
+            return skip("backups: a small file system cannot be mounted")
+        cluster = lab.cluster()
+        behind = cluster[2]
+        behind.directory = lab.folder / "small/data"
+        for member in cluster.members[:2]:
+            member.launch()
+        behind.start("--backup-directory", "backups", "--backup-interval", "1s", "--backup-keep", "1000")
+        wait_until("there is a backup", lambda: listed(lab, "backups"))
+        run(lab.holdfast, "move-leader", cluster[0].name, "--endpoints", cluster.endpoints)
+        attempt("dd", "if=/dev/zero", "of=small/filler", "bs=1M", "count=200")
+        wait_until("its disk is full",
+                   lambda: cluster[0].put("pad", "x" * 1_000_000) and "disk full" in behind.process.output())
+        revision = cluster[0].put("missed")
+        wait_until("it reports that it makes no backups", lambda: behind.metrics()["holdfast_backup_overdue"])
+        expect("`check` says why", "is behind" in attempt(lab.holdfast, "check", "--endpoints", cluster.endpoints).stdout)
+        os.unlink("small/filler")
+        wait_until("it catches up, and goes on", lambda: listed(lab, "backups")[-1]["revision"] >= revision)
+        cluster.kill()
 
 
 def test_schedule(lab):
@@ -81,14 +122,15 @@ def test_schedule(lab):
     os.chmod("store it", 0o700)
     os.mkdir("elsewhere")
     member = lab.member("--backup-directory", "kept backups", "--backup-interval", "1s", "--backup-keep", "3",
-                        "--backup-command", os.path.abspath("store it")).start()
-    wait_until("the command gets five backups", lambda: member.put("key") and len(os.listdir("elsewhere")) >= 5)
+                        "--backup-command", os.path.abspath("store it"), "--backup-log-interval", "1s").start()
+    wait_until("the command gets five backups", lambda: member.put("key") and len(glob.glob("elsewhere/*.backup")) >= 5)
+    wait_until("it gets the log", lambda: glob.glob("elsewhere/*.log"))
     shutil.move("elsewhere", "moved")
     wait_until("a failing command shows", lambda: member.metrics()["holdfast_backup_command_failing"])
     member.stop()
     # The member may have stopped between a backup and the deletion of the oldest.
     expect("--backup-keep", len(listed(lab, "kept backups")) in [3, 4])
-    status = run(lab.holdfast, "snapshot", "status", f"moved/{sorted(os.listdir('moved'))[3]}", "-w", "json")
+    status = run(lab.holdfast, "snapshot", "status", sorted(glob.glob("moved/*.backup"))[3], "-w", "json")
     expect("--backup-command gets whole backups", json.loads(status)["totalKey"], 1)
 
 

@@ -162,7 +162,8 @@ def of_single_members(lab, prometheus, overdue, slow):
     with lab.small_disk("small", "200m") as is_mounted:
         os.mkdir("small/data", 0o700)
         os.symlink("small/data", slow.directory)
-        member = slow.start("--backup-directory", "backups", "--backup-command", "/bin/false", "--election-timeout", "5000")
+        member = slow.start("--backup-directory", "backups", "--backup-command", "/bin/false",
+                            "--backup-log-interval", "10s", "--election-timeout", "5000")
         prometheus.fires("BackupCommandFailing")
         if is_mounted:
             prometheus.fires("DiskNearlyFull")

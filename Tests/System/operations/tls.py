@@ -153,8 +153,8 @@ def test_client_certificates(lab: Lab) -> None:
     expect("other certificates stay valid", read(cluster.endpoints, "root"), "by root")
     expect("two stop cleanly", {member.stop() for member in cluster.members[1:]}, {0})
     save = attempt(lab.holdfast, "snapshot", "save", "alone", "--endpoints", cluster[0].url, "--timeout", "60s",
-                   *credentials("root"))
-    expect("a certificate needs no quorum for a backup", (save.returncode, "warning" in save.stderr), (0, True))
+                   "--rescue", *credentials("root"))
+    expect("a certificate needs no quorum for a rescue", (save.returncode, "may lack" in save.stderr), (0, True))
     expect("the last stops cleanly", cluster[0].stop(), 0)
 
 

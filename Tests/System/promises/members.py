@@ -178,7 +178,7 @@ def test_first_member_starts_without_its_disk(lab: Lab) -> None:
     first.launch("--listen-peer-urls", f"http://127.0.0.1:{free_port()}", among=[first]).wait_until_ready()
     sh.until("holdfast check | grep 'a second cluster with the ID'")
     sh.until("for n in $(seq 20); do holdfast get old | grep old; done")
-    sh.until(f"holdfast snapshot save s.db; holdfast snapshot status s.db -w json | grep '.revision.:{revision},'")
+    sh.until(f"rm -f s.db; holdfast snapshot save s.db; holdfast snapshot status s.db -w json | grep '.revision.:{revision},'")
 
 
 def test_gateway_leaves_a_corrupt_member(lab: Lab) -> None:
@@ -262,9 +262,10 @@ def test_backup_through_a_balancer(lab: Lab) -> None:
     for has_quorum in [True] * 4 + [False] * 2:
         if not has_quorum:
             cluster[1].kill()
-        output = sh(f"holdfast snapshot save a.db --endpoints https://127.0.0.1:{port} 2>&1")
+        rescue = "" if has_quorum else "--rescue"
+        output = sh(f"rm -f a.db; holdfast snapshot save a.db {rescue} --endpoints https://127.0.0.1:{port} 2>&1")
         expect("it saves the newest", json.loads(sh("holdfast snapshot status a.db -w json"))["revision"], revision)
-        expect("it warns without a quorum", has_quorum or "warning" in output)
+        expect("a rescue says that it may lack writes", has_quorum or "may lack" in output)
 
 
 def test_new_member_learns_a_former_url(lab: Lab) -> None:

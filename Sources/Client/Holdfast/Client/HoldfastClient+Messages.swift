@@ -1,4 +1,5 @@
 package import EtcdAPI
+internal import HoldfastAPI
 internal import Protobuf
 internal import Synchronization
 
@@ -43,15 +44,26 @@ extension HoldfastClient {
 }
 
 extension HoldfastClient {
+    /// A linearizable read that a learner serves too.
+    package func catchUpAtLearner(within timeout: Duration) async throws(HoldfastError) {
+        var request = RangeRequest(key: [0])
+        request.countOnly = true
+        _ = try await read(.kvRange, request, within: timeout, fields: [(LearnerRead.field, "1")])
+    }
+
     /// Downloads a snapshot from one member. The request timeout applies only until the download starts.
     ///
-    /// - Parameter ignoresAlarm: whether a member with a CORRUPT alarm may send it.
+    /// - Parameters:
+    ///   - ignoresAlarm: whether a member with a CORRUPT alarm may send it.
+    ///   - isRescue: whether a member may send it that cannot prove to be current.
     package func downloadSnapshot(
-        ignoresAlarm: Bool = false, within timeout: Duration? = nil, _ receive: ([UInt8]) throws -> Void
+        ignoresAlarm: Bool = false, isRescue: Bool = false, within timeout: Duration? = nil,
+        _ receive: ([UInt8]) throws -> Void
     ) async throws {
         let time = try await runtime.awaitRun(within: timeout ?? configuration.requestTimeout)
         var request = CallRequest(method: .snapshot, message: [], timeout: time)
-        if ignoresAlarm { request.fields = [("holdfast-ignore-alarm", "1")] }
+        if ignoresAlarm { request.fields.append(("holdfast-ignore-alarm", "1")) }
+        if isRescue { request.fields.append(("holdfast-rescue", "1")) }
         let (ticket, inbox) = runtime.open(request)
         defer { runtime.withdraw(ticket) }
         // etcd reports 0 remaining bytes with the last piece of the database, and again with the hash that follows it.

@@ -1,11 +1,18 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Age
 internal import Bytes
+internal import EtcdFiles
 internal import Holdfast
 internal import LinuxSystem
+internal import MVCC
 
 /// Writes a backup that arrives in pieces to a file.
 enum BackupOutput {
-    /// An existing file is replaced atomically, once the backup is complete and durable and its SHA-256 is correct. Otherwise it is unchanged.
+    /// An existing file is replaced atomically, once the backup is complete and durable, its SHA-256 is correct, and it is not older than that file.
+    /// Otherwise the file is unchanged.
     ///
     /// - Parameter download: passes each piece to its argument. The last piece is the hash of the others.
     static func write(
@@ -44,6 +51,9 @@ enum BackupOutput {
                 let reader = try file.readBack()
                 for offset in stride(from: 0, to: reader.size, by: 1 << 20) { _ = try reader.read(1 << 20, at: offset) }
             }
+            if let old = try position(ofFile: path) {
+                try requireNewer(position(of: try file.readBack()), than: old, at: path)
+            }
             try parent.rename(temporary, to: name)
             withExtendedLifetime(file) {}
         } catch {
@@ -54,6 +64,47 @@ enum BackupOutput {
         do { try parent.flush() } catch {
             throw CommandError("\(path.printable) has the new backup, but a power failure may undo that: \(error)")
         }
+    }
+
+    private static func requireNewer(_ new: BackupPosition?, than old: BackupPosition, at path: String) throws {
+        #if Mutations
+            if hasMutation(.backupReplacesLaterOne) { return }
+        #endif
+        let contents: String
+        if let new, new.dataID != old.dataID, new.dataID != 0, old.dataID != 0 {
+            contents = "another cluster, or of this one before it was rebuilt"
+        } else if case let revision = new?.revision ?? .zero, revision < old.revision {
+            contents = "revision \(old.revision.number), and the cluster is only at \(revision.number)"
+        } else {
+            return
+        }
+        throw CommandError(
+            "\(path.printable) is a backup of \(contents). It may be the only copy of that data, so it was not replaced. Move it away, or name another file."
+        )
+    }
+
+    /// Nil if there is no such file, or it is encrypted or not a backup.
+    private static func position(ofFile path: String) throws -> BackupPosition? {
+        do {
+            return try position(of: AgeReader(path, identities: []))
+        } catch let error as SystemError where error.errno == .noSuchFile {
+            return nil
+        } catch is AgeError {
+            return nil
+        }
+    }
+
+    private static func position(of file: AgeReader) throws -> BackupPosition? {
+        var failure: (any Error)?
+        let contents = FileContents(size: file.size) { count, offset in
+            do { return try file.read(count, at: offset) } catch {
+                failure = error
+                return []
+            }
+        }
+        let position = BackupPosition(contents)
+        if let failure { throw failure }
+        return position
     }
 
     /// Removes the temporary files of saves that were killed. A running save has locked its own.

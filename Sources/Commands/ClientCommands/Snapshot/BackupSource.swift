@@ -72,7 +72,7 @@ struct BackupSource {
 
     /// Throws if the member's data must not be saved, or if it does not respond.
     ///
-    /// Members of etcd send any state that they have, so the command checks for itself.
+    /// Members of etcd and of 0.3.0 send any state that they have, so the command checks for itself.
     ///
     /// - Parameter time: how long the member has for its proof.
     func probe(
@@ -83,22 +83,24 @@ struct BackupSource {
         #endif
         let status = try await client.status()
         try await client.requireMember(of: cluster)
-        let alarms: [Alarm]
+        let limit = min(options.timeout, time ?? Self.proofTimeout)
+        let ownAlarm = "memberID:\(status.id.number) alarm:CORRUPT"
+        var (isCorrupt, standing) = (status.errors.contains { $0.hasPrefix(ownAlarm) }, Standing.current)
         do throws(HoldfastError) {
-            // The list of alarms is a linearizable read, and is served in spite of any alarm.
-            alarms = try await client.alarms(within: min(options.timeout, time ?? Self.proofTimeout))
+            if status.isLearner {
+                try await client.catchUpAtLearner(within: limit)
+            } else {
+                // The list of alarms is a linearizable read, and is served in spite of any alarm.
+                isCorrupt = try await client.alarms(within: limit).contains(Alarm(.corrupt, of: status.id))
+            }
         } catch {
             guard status.appliedIndex > 0 else {
                 throw HoldfastError(
                     .unavailable, .notApplied, "this member has not received the cluster's data yet")
             }
-            let alarm = "memberID:\(status.id.number) alarm:CORRUPT"
-            guard ignoresAlarm || !status.errors.contains(where: { $0.hasPrefix(alarm) }) else {
-                throw Self.corrupt
-            }
-            return .unproved(status)
+            standing = .unproved(status)
         }
-        guard ignoresAlarm || !alarms.contains(Alarm(.corrupt, of: status.id)) else { throw Self.corrupt }
-        return .current
+        guard ignoresAlarm || !isCorrupt else { throw Self.corrupt }
+        return standing
     }
 }

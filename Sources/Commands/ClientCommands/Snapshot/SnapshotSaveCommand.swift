@@ -1,6 +1,8 @@
 internal import Age
+internal import Bytes
 internal import Holdfast
 internal import HoldfastAPI
+internal import LinuxSystem
 
 /// `snapshot save`: downloads a backup from the first member that proves to be current.
 package struct SnapshotSaveCommand: ClientCommand {
@@ -12,6 +14,8 @@ package struct SnapshotSaveCommand: ClientCommand {
         "dial-timeout", .timeLimit, "time limit for connecting to one member (default: 5s)")
 
     private static let ignoresAlarm = Flag("ignore-alarm", "also accept the data of a member that has a CORRUPT alarm")
+    private static let rescue = Flag(
+        "rescue", "without a quorum, save the newest state that a member has; FILE must not exist")
     package static let recipient = Flag(
         "recipient", .text("KEY,…"), "encrypt the backup to these public keys of age"
     ).repeatable
@@ -21,10 +25,10 @@ package struct SnapshotSaveCommand: ClientCommand {
             "save", ["FILE"], "download the state of one member into a backup, as etcdctl does",
             details: """
                 Takes the first endpoint whose member proves by a linearizable read that it has every acknowledged write. If none
-                can, as without a quorum, it saves the newest state that a member has, and prints a warning. An existing FILE is
-                replaced only by a backup with a correct SHA-256. Variables do not set --timeout here, and the output is the same with any --write-out.
+                can, as without a quorum, it fails. An existing FILE is replaced only by a backup with a correct SHA-256, and not if it
+                is a later backup, or one of another cluster. Variables do not set --timeout here, and the output is the same with any --write-out.
                 """,
-            flags: [timeout, connectTimeout, ignoresAlarm, recipient],
+            flags: [timeout, connectTimeout, ignoresAlarm, rescue, recipient],
             examples: [.init("snapshot save backup.db --endpoints 10.0.0.1:2379", "back up one member")]
         ) { line throws(UsageError) in
             let (file, recipients) = (try SnapshotPath.read(line.given), try recipients(in: line.given))
@@ -36,7 +40,8 @@ package struct SnapshotSaveCommand: ClientCommand {
                     "\(UsageError.quoted(file)) would not be encrypted: add --recipient, or use a name without .age")
             }
             return SnapshotSaveCommand(
-                file: file, ignoresAlarm: try line.has(Self.ignoresAlarm), recipients: recipients)
+                file: file, ignoresAlarm: try line.has(Self.ignoresAlarm), isRescue: try line.has(rescue),
+                recipients: recipients)
         }
         // A time limit that was set for requests is much too short for a backup.
         let variables = (unusedFlags + [ClientOptions.timeout]).flatMap { [$0.variable, $0.etcdctlVariable] }
@@ -82,9 +87,14 @@ package struct SnapshotSaveCommand: ClientCommand {
 
     let file: String
     let ignoresAlarm: Bool
+    let isRescue: Bool
     let recipients: [AgeRecipient]
 
     func run(in context: CommandContext) async throws -> ExitCode {
+        // Nothing shows that a rescue is newer than another backup: changes of users take no revision.
+        guard !isRescue || (try? FileStamp(of: file)) == nil else {
+            throw CommandError("\(file.printable) exists, and a rescue replaces no file. Name a new one.")
+        }
         var brief = context
         brief.options.timeout = try BackupSource.requestTimeout(of: context.options)
         let cluster = try await EndpointSurvey(context: brief).clusterOfMajority()
@@ -92,8 +102,9 @@ package struct SnapshotSaveCommand: ClientCommand {
         while true {
             let current = try await search.nextCurrent()
             let newest = search.unproved.max { $0.status.appliedIndex < $1.status.appliedIndex }
-            guard let source = current ?? newest?.source else {
-                throw CommandError(search.failures.joined(separator: "; "))
+            guard let source = current ?? (isRescue ? newest?.source : nil) else {
+                let reasons = search.failures + (newest == nil ? [] : [Self.noProof])
+                throw CommandError(reasons.joined(separator: "; "))
             }
             do {
                 // After a signal the temporary file is removed.
@@ -107,12 +118,15 @@ package struct SnapshotSaveCommand: ClientCommand {
         }
     }
 
+    private static let noProof =
+        "no member can prove that it has every acknowledged write, so nothing was saved. If the quorum is lost permanently, save the newest state of a member to a new file with --rescue"
+
     private func report(_ standing: BackupSource.Standing, of source: BackupSource, _ context: CommandContext) throws
         -> ExitCode
     {
         if case .unproved(let status) = standing {
             context.note(
-                "warning: no member that sends a backup has proved to be current; the cluster may have no quorum. The backup has the state of \(source.address), at revision \(status.revision) or later, and may lack acknowledged writes."
+                "rescued the state of \(source.address), at revision \(status.revision) or later. It may lack acknowledged writes."
             )
         }
         try context.write(Lines("Snapshot saved at \(file)"))
@@ -138,13 +152,15 @@ package struct SnapshotSaveCommand: ClientCommand {
                     failure = error
                     return nil
                 }
+                var isUnproved = false
                 if case .unproved(let status) = standing {
+                    isUnproved = true
                     // Behind a balancer, the next connection may reach a newer member.
                     guard let newest,
                         status.appliedIndex >= newest.appliedIndex || attempt == BackupSource.connectionsMax
                     else { return nil }
                 }
-                try await download(with: client, source.options)
+                try await download(with: client, source.options, isUnproved: isUnproved)
                 return standing
             }
             if let saved { return saved }
@@ -152,11 +168,12 @@ package struct SnapshotSaveCommand: ClientCommand {
         throw failure
     }
 
-    private func download(with client: HoldfastClient, _ options: ClientOptions) async throws {
+    private func download(with client: HoldfastClient, _ options: ClientOptions, isUnproved: Bool) async throws {
         try await withThrowingTaskGroup(of: Void.self) { race in
             race.addTask {
                 try await BackupOutput.write(to: file, for: recipients) {
-                    try await client.downloadSnapshot(ignoresAlarm: ignoresAlarm, within: options.timeout, $0)
+                    try await client.downloadSnapshot(
+                        ignoresAlarm: ignoresAlarm, isRescue: isUnproved, within: options.timeout, $0)
                 }
             }
             race.addTask {

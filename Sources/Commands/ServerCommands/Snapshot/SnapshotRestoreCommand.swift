@@ -24,6 +24,8 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
             "initial-cluster-token", .text("TOKEN"), "as for serve; it may be that of the old cluster")
         static let peerURLs = Flag(
             "initial-advertise-peer-urls", .text("URL,…"), "this member's URLs in --initial-cluster")
+        static let configuration = Flag(
+            "config-file", .text("FILE"), "the member's file for serve, in place of --name, --data-dir and --initial-…")
         static let isSingle = Flag("single-member", "replaces --initial-cluster for a cluster of one member")
         static let time = Flag(
             "to-time",
@@ -31,7 +33,7 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
                 placeholder: "MOMENT",
                 allowed: "a date, a time and a zone, such as 2026-03-01T12:00:00Z or 2026-03-01T13:00:00+01:00"
             ) { Timestamp($0)?.millisecondsSince1970 },
-            "FILE is a --backup-directory: restore this moment, such as 2026-03-01T12:00:00Z")
+            "FILE is a --backup-directory: restore this moment, such as 2026-03-01T12:00:00Z (default: the latest)")
         static let revision = Flag<Int64>(
             "to-revision", .number(in: 1...Int64.max),
             "the same for the moment directly after the write with revision N")
@@ -60,7 +62,8 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
 
     static let flags: [any FlagDescription] =
         Flags.ofServe + [
-            Flags.isSingle, Flags.time, Flags.revision, Flags.raise, Flags.keepsRevisions, Flags.expiresLeases,
+            Flags.configuration, Flags.isSingle, Flags.time, Flags.revision, Flags.raise, Flags.keepsRevisions,
+            Flags.expiresLeases,
             Flags.keepsRegistries, Flags.dropsRegistries, Flags.allowsNoAuthentication, Flags.skipsHash,
             Flags.marksCompacted, Flags.mapSize,
             Flags.logDirectory, IdentityFiles.flag,
@@ -71,7 +74,8 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
             local: "restore", ["FILE"], "create the data directory of one member of a new cluster",
             details: """
                 Run it for each member with the same FILE, flags and --initial-cluster, and start each member with
-                `holdfast serve` and the same --name, --data-dir and --initial-… flags.
+                `holdfast serve` and the same --config-file, or the same --name, --data-dir and --initial-… flags.
+                FILE may be a --backup-directory. Without --to-time and --to-revision its latest moment is restored.
 
                 Revisions go on from the microseconds since 1970, so that none is used twice, and older ones are compacted.
                 Leases of a Holdfast backup are deleted with their keys; those of an etcd snapshot start with their full TTL.
@@ -81,14 +85,16 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
             examples: [
                 .init(
                     "snapshot restore backup.db --name m1 --single-member",
-                    "restore a cluster of one member")
+                    "restore a cluster of one member"),
+                .init(
+                    "snapshot restore /backup/holdfast --config-file /etc/holdfast/holdfast.yml",
+                    "restore the latest moment for one member"),
             ]
         ) { given throws(UsageError) in try Self(given, hasEtcdDefaults: hasEtcdDefaults) }
     }
 
     let file: String
-    let settings: ServerSettings
-    private let member: MemberID
+    let member: RestoredMember
     /// By how much to raise revisions, if that is more than the default.
     let raise: Int64
     let checksHash: Bool
@@ -98,8 +104,8 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
     private let keepsRegistries: Bool
     private let dropsRegistries: Bool
     private let expiresLeases: Bool
-    /// The moment to restore, if `file` is a directory of scheduled backups.
-    private let target: RecoveryPoint.Target?
+    /// The moment that the flags name.
+    private let moment: RecoveryPoint.Target?
     private let identities: IdentityFiles
 
     private init(_ given: GivenArguments, hasEtcdDefaults: Bool) throws(UsageError) {
@@ -107,14 +113,13 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
         identities = try IdentityFiles(given)
         ignoresLogDirectory = given.contains(Flags.logDirectory)
         allowsNoAuthentication = try given.has(Flags.allowsNoAuthentication)
-        // Without this check, the command could create three clusters with the same ID if it runs on three machines.
-        let hasCluster = given.contains(Flags.cluster)
-        guard try hasCluster != (given.has(Flags.isSingle) || (hasEtcdDefaults && !hasCluster)) else {
-            throw given.problem(
-                hasCluster
-                    ? "--single-member cannot be used with --initial-cluster"
-                    : "restore requires --initial-cluster NAME=URL,… with all members of the new cluster, the same for each. For a cluster of one member, use --single-member."
-            )
+        if let path = try given.value(of: Flags.configuration) {
+            for flag in Flags.ofServe + [Flags.isSingle] as [any FlagDescription] {
+                try given.reject([Flags.configuration, flag])
+            }
+            member = .file(path)
+        } else {
+            member = .flags(try Self.settings(given, hasEtcdDefaults: hasEtcdDefaults))
         }
         raise = try given.value(of: Flags.raise) ?? 0
         checksHash = try !given.has(Flags.skipsHash)
@@ -128,16 +133,20 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
         }
         try given.reject([Flags.time, Flags.revision])
         let (time, revision) = (try given.value(of: Flags.time), try given.value(of: Flags.revision))
-        target = time.map { .time($0) } ?? revision.map { .revision($0) }
-        settings = try Self.settings(given, hasEtcdDefaults: hasEtcdDefaults)
-        guard let member = settings.memberID else {
-            throw given.problem("--initial-cluster does not contain --name \(settings.name)")
-        }
-        self.member = member
+        moment = time.map { .time($0) } ?? revision.map { .revision($0) }
     }
 
     /// Parses the flags as `serve` does, so that both mean the same member.
     private static func settings(_ given: GivenArguments, hasEtcdDefaults: Bool) throws(UsageError) -> ServerSettings {
+        // Without this check, the command could create three clusters with the same ID if it runs on three machines.
+        let hasCluster = given.contains(Flags.cluster)
+        guard try hasCluster != (given.has(Flags.isSingle) || (hasEtcdDefaults && !hasCluster)) else {
+            throw given.problem(
+                hasCluster
+                    ? "--single-member cannot be used with --initial-cluster"
+                    : "restore requires --initial-cluster NAME=URL,… with all members of the new cluster, the same for each, or --config-file. For a cluster of one member, use --single-member."
+            )
+        }
         var arguments = Flags.ofServe.flatMap { flag in
             given.flags[flag.name].map { ["--\(flag.name)", $0.text] } ?? []
         }
@@ -145,7 +154,11 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
             arguments += ["--data-dir", "\(try given.value(of: Flags.name) ?? "default").etcd"]
         }
         switch ServerSettings.parse(arguments: arguments) {
-        case .run(let settings, _): return settings
+        case .run(let settings, _):
+            guard settings.memberID != nil else {
+                throw given.problem("--initial-cluster does not contain --name \(settings.name)")
+            }
+            return settings
         case .rejected(let error): throw given.problem("\(error)")
         case .usage, .version: throw given.problem("restore makes a data directory")
         }
@@ -156,9 +169,18 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
         keepsRevisions || (source != .holdfast && !expiresLeases)
     }
 
-    func run() throws -> String { try RestoreTarget.reserving(settings.dataDirectory, restore) }
+    func run() throws -> String {
+        let settings = try member.settings()
+        guard let id = settings.memberID else {
+            throw SnapshotError("initial-cluster does not contain the name \(settings.name)")
+        }
+        return try RestoreTarget.reserving(settings.dataDirectory) { try restore(as: id, settings, into: $0) }
+    }
 
-    private func restore(into directory: RestoreTarget) throws -> String {
+    private func restore(as member: MemberID, _ settings: ServerSettings, into directory: RestoreTarget) throws
+        -> String
+    {
+        let target = moment ?? (StoredBackup.hasScheduledBackups(file) ? .latest : nil)
         let reading = BackupFile.Options(
             hash: checksHash ? .required : .ignored, keepsOutdatedRegistries: keepsRegistries)
         let identities = try identities.read()
@@ -205,7 +227,7 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
         let cause: String
         if let last = latest?.map(\.revision).max(), last > revision {
             #if Mutations
-                if target != nil, hasMutation(.keepsRevisionsOfMoment) { return }
+                if stored.point != nil, hasMutation(.keepsRevisionsOfMoment) { return }
             #endif
             cause = "the cluster went on from revision \(revision.number) to \(last.number)"
         } else if latest == nil {

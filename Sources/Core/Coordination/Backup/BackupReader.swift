@@ -25,6 +25,9 @@ public struct BackupReader: Sendable {
     /// The ``ClusterHistory/id``. It is known before the keys are read.
     public var historyID: UInt64? { decoder.historyID }
 
+    /// The same for the ``ClusterHistory/dataID``.
+    public var dataID: UInt64? { decoder.dataID }
+
     /// Whether the file is already rejected, whatever bytes follow.
     public var hasFailed: Bool { failure != nil }
 

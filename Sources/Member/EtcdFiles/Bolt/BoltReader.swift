@@ -40,6 +40,7 @@ struct BoltReader {
     private struct Walk {
         var lastKey: [UInt8]?
         var depth = 0
+        var readsOnlyLastLeaf = false
     }
 
     /// Every branch has two children or more, so a deeper tree would have more pages than a file can hold.
@@ -81,8 +82,8 @@ struct BoltReader {
     }
 
     /// Visits the entries of a bucket in ascending order of keys. Call it once for each bucket.
-    mutating func forEach(in bucket: Bucket, _ visit: Visit) throws(BackupFileError) {
-        var walk = Walk()
+    mutating func forEach(in bucket: Bucket, onlyOfLastLeaf: Bool = false, _ visit: Visit) throws(BackupFileError) {
+        var walk = Walk(readsOnlyLastLeaf: onlyOfLastLeaf)
         let root = bucket.value.withUnsafeBytes { $0.littleEndian(UInt64.self, at: 0) }
         guard root == 0 else { return try readPage(root, &walk, visit) }
         let page = Array(bucket.value.dropFirst(BoltFormat.bucketHeaderBytes))
@@ -126,7 +127,7 @@ struct BoltReader {
                 }
             }
         }
-        for child in try children.get() { try readPage(child, &walk, visit) }
+        for child in try children.get().suffix(walk.readsOnlyLastLeaf ? 1 : .max) { try readPage(child, &walk, visit) }
     }
 
     private static func readLeaf(

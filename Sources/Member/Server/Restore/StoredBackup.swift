@@ -18,6 +18,11 @@ package struct StoredBackup {
 
     private static let databasePath = "member/snap/db"
 
+    /// Whether the path is a backup directory, or the folder of a member in one.
+    package static func hasScheduledBackups(_ path: String) -> Bool {
+        (try? Directory.exists("\(path)/member/snap")) != true && (try? ArchiveFolder.all(at: path).isEmpty) == false
+    }
+
     /// Rebuilds a moment from a directory of scheduled backups.
     package init(_ directory: String, at target: RecoveryPoint.Target, identities: [AgeIdentity] = [])
         throws(SnapshotError)
@@ -47,9 +52,9 @@ package struct StoredBackup {
         let isDirectory = try SnapshotError.hasDirectory(path)
         let filePath = isDirectory ? "\(path)/\(Self.databasePath)" : path
         if isDirectory, try !SnapshotError.hasDirectory("\(path)/member/snap") {
-            guard (try? ArchiveFolder.all(at: path).isEmpty) != false else {
+            guard !Self.hasScheduledBackups(path) else {
                 throw SnapshotError(
-                    "\(path): it is a directory of scheduled backups. Name one of its files, or restore with --to-time or --to-revision"
+                    "\(path): it is a directory of scheduled backups. Name one of its files, or use `holdfast snapshot list`"
                 )
             }
             throw SnapshotError(
@@ -182,7 +187,7 @@ private final class OpenFile {
         }
         guard (try? reader.read(LogChunk.fileStart.count, at: 0)) != LogChunk.fileStart else {
             throw SnapshotError(
-                "\(file.path): it is a file of the log beside scheduled backups. Restore its directory with --to-time or --to-revision"
+                "\(file.path): it is a file of the log beside scheduled backups. Restore its directory"
             )
         }
         let value = body(FileContents(size: reader.size) { self.read($0, at: $1, from: reader) })

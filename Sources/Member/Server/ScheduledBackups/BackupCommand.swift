@@ -49,12 +49,7 @@ struct BackupCommand: Sendable {
             let end = Clocks.monotonic() + Self.turnNanoseconds
             return names.first { Clocks.monotonic() > end || !store($0) }
         }
-        var (backups, logs) = folder.pending()
-        if settings.logSeconds == nil {
-            // Such a program may keep only the last file that it gets.
-            for name in backups.dropLast() + logs { folder.removeMarker(of: name) }
-            (backups, logs) = (backups.suffix(1), [])
-        }
+        let (backups, logs) = folder.pending()
         // A file that always fails must not hold up the others, so they are tried from the other end.
         if let newest = backups.last, !store(newest), backups.count > 1 { _ = store(backups[0]) }
         let left = store(inTurn: logs)

@@ -9,6 +9,8 @@ struct BackupMetrics {
     var commandFailure: String?
     /// Whether the last backup has disappeared.
     var isBackupMissing = false
+    /// Whether the linearizable read before the next backup has failed.
+    var isUnproved = false
 }
 
 extension ScheduledBackups {
@@ -17,7 +19,9 @@ extension ScheduledBackups {
         var problems: [String] = []
         if schedule.isOverdue(at: Self.unixSeconds) {
             let reason =
-                metrics.failure.map { "The last attempt failed: \($0)" } ?? "Check --backup-directory and the log."
+                metrics.isUnproved
+                ? "This member makes none while it is behind or has no quorum."
+                : metrics.failure.map { "The last attempt failed: \($0)" } ?? "Check --backup-directory and the log."
             problems.append("the last verified backup is too old. \(reason)")
         } else if let failure = metrics.failure {
             problems.append("the last backup has failed: \(failure)")

@@ -28,6 +28,8 @@ final class ScheduledBackups {
     private static let snapshotDelayMax = Duration.seconds(30)
     /// Without entries, a chunk is written after this many seconds.
     private static let idleSeconds = 10
+    /// A read that took longer, as in a process that was paused, says nothing about the time of the backup.
+    private static let proofSecondsMax: Int64 = 3
 
     /// What the threads share with the event loop.
     private final class Shared: Sendable {
@@ -67,6 +69,7 @@ final class ScheduledBackups {
     /// The one that the folder has recorded.
     private var timeline: UInt64 = 0
     private var isConfirming = false
+    private var isProving = false
     private var beginsFile = false
     private var hasNewDestination = false
     /// The age of the log file that has to be closed; nil if there is none.
@@ -154,13 +157,32 @@ final class ScheduledBackups {
         uploads.secondPassed()
         defer { if Self.unixSeconds.isMultiple(of: 5) { checkLastBackupExists() } }
         if let delay = command?.delay(of: uploads.runningSeconds) { metrics.commandFailure = delay }
-        defer { if phase == .idle || settings.logSeconds != nil { storePending() } }
-        guard phase == .idle, node.raft.leader != nil, !node.state.isApplying, !node.isInstallingSnapshot,
-            member.host.condition.unmet.isDisjoint(with: .read.subtracting(.voter)),
-            // A command that gets no log must get each backup.
-            settings.logSeconds != nil || !uploads.isRunning, schedule.isDue(at: Self.unixSeconds)
-        else { return }
-        save(node.state)
+        storePending()
+        saveIfDue()
+    }
+
+    private var maySave: Bool {
+        let node = member.host.node
+        return phase == .idle && !node.state.isApplying && !node.isInstallingSnapshot
+            && member.host.condition.unmet.isDisjoint(with: .read.subtracting(.voter))
+    }
+
+    /// A member that is behind or cut off would put a new date on an old state. A linearizable read comes first.
+    private func saveIfDue() {
+        guard !isProving, maySave, schedule.isDue(at: Self.unixSeconds) else { return }
+        #if Mutations
+            if hasMutation(.scheduledBackupIsUnproved) { return save(member.host.node.state) }
+        #endif
+        isProving = true
+        member.host.submit(.read) { [weak self, began = Self.unixSeconds] reply in
+            guard let self, !shared.isStopping.load(ordering: .relaxed) else { return }
+            isProving = false
+            guard case .readable = reply, Self.unixSeconds - began <= Self.proofSecondsMax else {
+                return metrics.isUnproved = true
+            }
+            metrics.isUnproved = false
+            if maySave { save(member.host.node.state) }
+        }
     }
 
     /// Call this at the end of each turn: applied entries stay in memory only for a short time.
@@ -309,7 +331,9 @@ final class ScheduledBackups {
 
     /// A replaced disk or a clean-up job leaves a log from which nothing can be restored. A command may move the files away.
     private func checkLastBackupExists() {
-        guard phase == .idle, !schedule.hasGap, settings.command == nil, let time = schedule.lastGood else { return }
+        guard phase == .idle, !isProving, !schedule.hasGap, settings.command == nil, let time = schedule.lastGood else {
+            return
+        }
         phase = .scanning
         submit(to: backupThread) { [folder] in
             (try? folder.backups())?.filter { $0.unixSeconds >= time }.map(\.index).max().map(folder.lacksClosedLog)

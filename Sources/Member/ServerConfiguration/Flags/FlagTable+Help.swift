@@ -39,7 +39,8 @@ extension FlagTable {
         .init(.backupKeep, "N", "number of backups to keep, 1 to 10000", default: .value("48")),
         .init(
             .backupCommand, "PROGRAM",
-            "program that is run with the path of each verified backup and closed log file, to store it elsewhere"),
+            "program that is run with the path of each verified backup and closed log file, to store it elsewhere; requires --backup-log-interval or --backup-recipient"
+        ),
         .init(.backupRecipient, "KEY,…", "public keys of age, to which backups and their log are encrypted"),
         .init(
             .backupLogInterval, "TIME",

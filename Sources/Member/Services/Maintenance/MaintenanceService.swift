@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Bytes
 internal import Coordination
 internal import EtcdAPI
@@ -107,9 +111,17 @@ final class MaintenanceService: Service {
     private static let versionDigitsMax = 18
 }
 
-/// Maintenance.Snapshot: sends the member's own state as a backup.
+/// Maintenance.Snapshot: sends the state after a linearizable read as a backup.
 extension MaintenanceService {
     func snapshot(_ call: Call) throws(RequestError) {
+        #if Mutations
+            if hasMutation(.backupFromStaleMember) { return try sendOwnState(call) }
+        #endif
+        guard call.number(of: Self.rescueField) != 1 else { return try sendOwnState(call) }
+        member.read(call) { [unowned self] () throws(RequestError) in try sendOwnState(call) }
+    }
+
+    private func sendOwnState(_ call: Call) throws(RequestError) {
         let state = member.node.state
         if member.condition.unmet.contains(.intactData), call.number(of: Self.ignoresAlarmField) != 1 {
             throw RequestError(
@@ -127,6 +139,9 @@ extension MaintenanceService {
 
     /// Metadata with the value 1: send a backup in spite of a CORRUPT alarm.
     private static let ignoresAlarmField = Array("holdfast-ignore-alarm".utf8)
+
+    /// Metadata with the value 1: send this member's state without a proof that it is current.
+    private static let rescueField = Array("holdfast-rescue".utf8)
 
     /// Each backup holds a view of the store, so writes need additional memory while it is sent.
     static let backupsMax = 4

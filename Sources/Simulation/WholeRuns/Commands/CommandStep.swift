@@ -162,7 +162,7 @@ struct CommandStep: Sendable {
             role revoke-permission --prefix --from-key; quota set --keys --bytes --writes
             """
         ) { $0.administer($1) },
-        Self(2, needsRoot: true, "snapshot save --timeout --dial-timeout --ignore-alarm --recipient") {
+        Self(2, needsRoot: true, "snapshot save --timeout --dial-timeout --ignore-alarm --rescue --recipient") {
             try await $0.saveSnapshot($1)
         },
         script(

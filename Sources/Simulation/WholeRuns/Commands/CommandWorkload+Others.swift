@@ -84,21 +84,26 @@ extension CommandWorkload {
             }, worker)
     }
 
-    /// D1 and D2: the file has a whole state, and one that is current unless the command warns.
+    /// D1 and D2: the file has a whole state, and one that is current unless it is a rescue.
     func saveSnapshot(_ worker: Worker) async throws {
         let identity = try AgeIdentity(secret: [UInt8](repeating: 9, count: 32))
         let encryption = worker.pickFlags([], ["--recipient", "\(identity.recipient)"])
-        let flags = encryption + worker.pickFlags([], ["--timeout=20", "--dial-timeout=2s"], ["--ignore-alarm"])
-        let call = CommandLineCall(["snapshot", "save", "/backup"] + flags, formats: [.simple]) {
+        let isRescue = worker.draw(below: 4) == 0
+        let path = isRescue ? "/rescue-\(worker.draw(below: 1 << 30))" : "/backup"
+        let flags =
+            encryption + (isRescue ? ["--rescue"] : [])
+            + worker.pickFlags([], ["--timeout=20", "--dial-timeout=2s"], ["--ignore-alarm"])
+        let call = CommandLineCall(["snapshot", "save", path] + flags, formats: [.simple]) {
             [host] window, result in
             guard !result.output.isEmpty else { return [.failed] }
-            guard encryption.isEmpty || (try? StoredBackup("/backup")) == nil,
-                let state = try? StoredBackup("/backup", identities: [identity]).contents.state
+            guard encryption.isEmpty || (try? StoredBackup(path)) == nil,
+                let state = try? StoredBackup(path, identities: [identity]).contents.state
             else { return [] }
             if let difference = window.history?.difference(ofBackup: state) {
                 host.violate(.oneState, "the file of `snapshot save` \(difference)")
             }
-            return state.revision.number >= window.revisions.lowerBound || result.errors.contains("warning")
+            return state.revision.number >= window.revisions.lowerBound
+                || (isRescue && result.errors.contains("may lack"))
                 ? [.done()] : []
         }
         try await run(call, worker)

@@ -40,8 +40,35 @@ struct RestoreScenario {
             try await commands.tryRestores(of: source, count: 3)
         }
         try await commands.tryRestores(of: RestoreSource(directory, at: .revision(site.revision)), count: 1)
-        try await commands.tryRestores(of: RestoreSource(directory, identity: identity), count: 1)
+        let latest = try RestoreSource(directory, identity: identity)
+        commands.require(
+            latest.stored?.contents.revision.number == site.revision, "the latest moment must have the last write")
+        try await commands.tryRestores(of: latest, count: 2)
         try await restoreVariants(of: file)
+        try await saveAgain()
+    }
+
+    /// A job saves to one path, before and after something happens to its cluster.
+    private func saveAgain() async throws {
+        let other = SpareSite(in: commands.run.world)
+        defer { other.stop() }
+        try await commands.start(other)
+        let event = commands.pick(SiteEvent.allCases)
+        let happen = try await commands.prepare(event, at: other)
+        try await other.connected { try await $0.put("saved", "") }
+        let file = try await commands.saveBackup(of: other.configuration(), other.history)
+        let saved = try StoredBackup(file).contents.digest
+        try await happen()
+        // A rebuilt cluster soon has a higher revision.
+        for _ in 0..<(event == .rebuild ? 3 : 0) { try await other.connected { try await $0.put("other", "") } }
+        let line = try [file] + other.configuration().flags()
+        try await commands.expect(1, "snapshot save", line + ["--rescue"])
+        let isLost = event == .setBack || event == .rebuild
+        let result = try await commands.expect(isLost ? 1 : 0, "snapshot save", line)
+        let found = try StoredBackup(file).contents
+        commands.require(
+            isLost ? found.digest == saved : found.revision.number == other.revision,
+            "the file has revision \(found.revision.number) after the event \(event)", result)
     }
 
     private func waitForArchive(_ directory: String) async throws {

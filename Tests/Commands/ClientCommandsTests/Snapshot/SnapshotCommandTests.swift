@@ -101,7 +101,7 @@ import Testing
     func flags() throws {
         let type = SnapshotRestoreCommand.self
         let one = try command(type, "snapshot restore f --name=m --bump-revision 7 --single-member --skip-hash-check")
-        #expect(one.file == "f" && one.settings.name == "m" && one.raise == 7 && !one.checksHash)
+        #expect(try one.member.settings().name == "m" && one.file == "f" && one.raise == 7 && !one.checksHash)
         for line in [
             "snapshot restore --skip-hash-check --single-member --bump-revision=7 --name m f",
             "--name m --skip-hash-check --endpoint=x snapshot restore -single-member -bump-revision 7 f",
@@ -116,7 +116,7 @@ import Testing
     func etcdDefaults() throws {
         let line = "snapshot restore f --skip-hash-check=false --keep-revisions=false"
         let restore = try command(SnapshotRestoreCommand.self, line, as: "etcdutl")
-        #expect(restore.settings.dataDirectory == "default.etcd" && restore.raise == 0)
+        #expect(try restore.member.settings().dataDirectory == "default.etcd" && restore.raise == 0)
         #expect(restore.checksHash && !restore.keepsRevisions)
         #expect(try command(SnapshotStatusCommand.self, "snapshot status f", as: "etcdutl").format == .simple)
     }

@@ -34,6 +34,32 @@ extension ServedCommands {
             #expect(try folder.names() == ["backup"])
         }
 
+        @Test func `a backup replaces an earlier one of its cluster, and no other`() async throws {
+            let earlier = "\(file)-earlier"
+            try await TestServer.run { server in
+                let shell = TestShell(endpoint: server.endpoint)
+                for (number, path) in [earlier, file, file].enumerated() {
+                    _ = await shell.run("put", "key\(number)", String(repeating: "v", count: 50_000))
+                    #expect(await shell.run("snapshot", "save", path).code == 0)
+                }
+            }
+            let bytes = try #require(try File.contents(of: earlier, bytesMax: .max))
+            let error = await #expect(throws: CommandError.self) {
+                try await BackupOutput.write(to: file) { add in
+                    for piece in [bytes.dropLast(32), bytes.suffix(32)] { try add(Array(piece)) }
+                }
+            }
+            #expect("\(error as Any)".contains("revision 4, and the cluster is only at 2"))
+            try await TestServer.run { server in
+                let shell = TestShell(endpoint: server.endpoint)
+                for _ in 0..<5 { _ = await shell.run("put", "key", "value") }
+                let result = await shell.run("snapshot", "save", file)
+                #expect(result.code == 1 && result.errors.contains("another cluster"))
+            }
+            #expect(try StoredBackup(file).contents.state.view.keyCount == 3)
+            #expect(try folder.names().sorted() == ["backup", "backup-earlier"])
+        }
+
         @Test func `a corrupt member gives a backup only when asked to ignore its alarm`() async throws {
             try await TestServer.run { server in
                 let shell = TestShell(endpoint: server.endpoint)

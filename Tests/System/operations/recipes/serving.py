@@ -191,7 +191,8 @@ def test_failing_backup_command(lab: Lab, message: Message) -> None:
     script = lab.folder / "store"
     script.write_text('#!/bin/sh\ncp "$1" elsewhere/\n')
     script.chmod(0o700)
-    cluster = started(lab, 1, "--backup-directory", "backups", "--backup-interval", "2s", f"--backup-command={script}")
+    cluster = started(lab, 1, "--backup-directory", "backups", "--backup-interval", "2s", f"--backup-command={script}",
+                      "--backup-log-interval", "1h")
     message.wait_for(cluster[0].process.output)
     output = next(Path("backups").glob(f"*/{message.advised('command-output.txt')}"))
     wait_until("the file has the cause", lambda: "elsewhere" in output.read_text())

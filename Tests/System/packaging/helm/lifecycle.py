@@ -210,7 +210,7 @@ def lost_majority(store, client):
         waits_without_data(store, ordinal, 3)
     store.delete(0, 1, 2)
     store.create(3)
-    client.retry("snapshot", "save", str(scratch / "rescue.db"), ordinals=[3])
+    client.retry("snapshot", "save", "--rescue", str(scratch / "rescue.db"), ordinals=[3])
     store.delete(3)
     passed("the three initial pods form no second cluster while two others have data, which can be saved")
 

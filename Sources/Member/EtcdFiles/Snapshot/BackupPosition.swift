@@ -1,0 +1,60 @@
+internal import Coordination
+public import MVCC
+
+/// Of which data a backup is, and how new it is. Only a few pages of the file are read, so it may still be damaged.
+public struct BackupPosition: Hashable, Sendable {
+    public private(set) var revision = Revision.initial
+    /// The ``ClusterHistory/dataID``; 0 if the file has none, as a snapshot of etcd.
+    public private(set) var dataID: UInt64 = 0
+
+    private static let bytesPerRead = 64 << 10
+
+    /// Nil if the file is not a backup, or these pages are damaged.
+    public init?(_ file: FileContents) {
+        var own = BackupReader()
+        if BackupReader.recognizes(file.read(16, 0)) {
+            for offset in stride(from: 0, to: file.size, by: Self.bytesPerRead) where own.needsMore {
+                own.add(file.read(Self.bytesPerRead, offset))
+            }
+            guard let header = own.header else { return nil }
+            revision = header.revision
+        } else {
+            guard let found = try? Self.revision(ofDatabase: file, &own) else { return nil }
+            revision = found
+        }
+        dataID = own.dataID ?? 0
+    }
+
+    /// - Parameter own: gets the beginning of Holdfast's own bucket.
+    private static func revision(ofDatabase file: FileContents, _ own: inout BackupReader) throws(BackupFileError)
+        -> Revision
+    {
+        var (database, revision) = (try BoltReader(file), Revision.initial)
+        for bucket in try database.buckets() {
+            switch EtcdBuckets.Name(rawValue: String(decoding: bucket.name, as: UTF8.self)) {
+            case .key?:
+                try database.forEach(in: bucket, onlyOfLastLeaf: true) { key, _, _ in
+                    revision = max(revision, RevisionKey(key)?.revision ?? revision)
+                }
+            case .meta?:
+                // etcd's compaction may have deleted the record of the last revision.
+                try database.forEach(in: bucket) { key, value, _ in
+                    guard key.elementsEqual(EtcdBuckets.scheduledCompaction) else { return }
+                    revision = max(revision, RevisionKey(value)?.revision ?? revision)
+                }
+            case .holdfast?:
+                // Only an error ends a walk early.
+                try? database.forEach(in: bucket) { (_, value, _) throws(BackupFileError) in
+                    guard own.needsMore else { throw .backup(.tooLong) }
+                    own.add(Array(value))
+                }
+            default: break
+            }
+        }
+        return revision
+    }
+}
+
+extension BackupReader {
+    fileprivate var needsMore: Bool { dataID == nil && !hasFailed }
+}
