@@ -1,3 +1,4 @@
+internal import Coordination
 public import MVCC
 internal import Replica
 
@@ -7,6 +8,9 @@ extension ServiceHost {
     func updateWatchedRevision() { node.watchedFrom = services.watch.watchers.watchedFrom }
 
     public var watchers: WatchStreams { services.watch.watchers }
+
+    /// For the simulation: false at the end of each turn, unless watchers wait for a later revision than the next one.
+    package var areWatchersAhead: Bool { watchers.watchedFrom.map { $0 > node.state.revision.next } ?? false }
 
     public var watchMetrics: WatchMetrics { services.watch.writer.metrics }
 

@@ -42,6 +42,7 @@ final class MemberObserver: @unchecked Sendable {
         if let token = services.overlookedLockToken {
             member.kernel.violate(.l10, "\(name) lets a call wait for token \(token), which holds its lock or is gone")
         }
+        if services.areWatchersAhead { member.kernel.violate(.w3, "the watchers of \(name) skip the next revisions") }
         if isOutOfSpace != services.node.isOutOfSpace {
             isOutOfSpace.toggle()
             if isOutOfSpace { member.world.faults?.beginPhase() }
