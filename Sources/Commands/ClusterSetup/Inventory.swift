@@ -38,7 +38,7 @@ struct Inventory {
                     If \(name) is in the cluster, authority is an old copy: put the newest one back. If that is lost, add --recover and all --members.
                     """)
         }
-        // A file that is written again would lack the operator's settings, and could form a second cluster.
+        // A file that is written again would lack the operator's settings.
         for name in listed where !optional.contains(name) {
             let file = SetupFile("\(path)/members/\(name)", "holdfast.yaml")
             guard try !file.exists else { continue }

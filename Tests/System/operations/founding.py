@@ -80,7 +80,8 @@ def test_founded_once(lab: Lab) -> None:
 
     file.write_text(founding)
     site.start("a")
-    expect("a first start that was interrupted continues", (site.put(), file.exists()), ((cluster, revision + 1), False))
+    expect("a first start that was interrupted continues",
+           (site.put(), file.exists()), ((cluster, revision + 1), False))
     site.stop()
     for text, error in [("token other\n", "asks for a new cluster"), ("", "is not a file that"),
                         ("token other\nmembers b=https://b:1\n", "is not a file that")]:
@@ -162,11 +163,13 @@ def test_target_of_a_mirror(lab: Lab) -> None:
     empty = json.loads(site.call("get", "key", "-w", "json"))["header"]["revision"]
     for _ in range(2):
         mirror = lab.start("mirror", *site.copy_from(source, "mirror", "start"))
-        wait_until("the mirror runs", lambda: attempt(lab.holdfast, "mirror", "status", *site.as_destination()).returncode == 0)
+        wait_until("the mirror runs",
+                   lambda: attempt(lab.holdfast, "mirror", "status", *site.as_destination()).returncode == 0)
         mirror.stop()
         run(lab.holdfast, "mirror", "drop", *site.as_destination())
     expect("a dropped copy leaves revisions by the time of day", site.put()[1] > empty)
-    expect("after a write it is no target", "has been written to" in attempt(*site.copy_from(source, "mirror", "start")).stderr)
+    expect("after a write it is no target",
+           "has been written to" in attempt(*site.copy_from(source, "mirror", "start")).stderr)
 
 
 def grow(lab: Lab) -> list[Member]:
