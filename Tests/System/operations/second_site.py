@@ -164,7 +164,9 @@ def test_takeover_during_a_new_copy(lab: Lab) -> None:
         again.stop()
     first.kill()
     second.kill()
-    done = json.loads(at_second(second.start(), "takeover", "--force", "-w", "json").stdout)
+    second.launch()
+    wait_for_revision(second, kept)
+    done = json.loads(at_second(second, "takeover", "--force", "-w", "json").stdout)
     expect("it is the old copy", (done["kept_through"], second.get("old"), len(second.keys())), (kept, "kept", 1))
 
 

@@ -87,7 +87,7 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
                     "snapshot restore backup.db --name m1 --single-member",
                     "restore a cluster of one member"),
                 .init(
-                    "snapshot restore /backup/holdfast --config-file /etc/holdfast/holdfast.yml",
+                    "snapshot restore /backup/holdfast --config-file /etc/holdfast/holdfast.yaml",
                     "restore the latest moment for one member"),
             ]
         ) { given throws(UsageError) in try Self(given, hasEtcdDefaults: hasEtcdDefaults) }
