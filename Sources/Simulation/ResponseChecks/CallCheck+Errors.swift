@@ -34,6 +34,8 @@ extension CallCheck {
         if let known = error.etcdError, [.compacted, .futureRevision, .leaseNotFound, .keyNotFound].contains(known) {
             return (try? isJustified(known, history)) == true
         }
+        // A restore has raised the first revision.
+        if error.errorClass == .restored { return history.keys.first > 1 }
         let code = error.code
         let isInLog = window.applied.contains { $0.outcome.rejection?.code.name == code }
         let isBusyInLog = window.applied.contains { $0.outcome.rejection?.code == .busy }

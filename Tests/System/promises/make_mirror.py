@@ -21,7 +21,8 @@ def test_restart_continues(lab: Lab) -> None:
     for number, server in enumerate([None, programs.etcd_3_5()]):
         sh, there = (Shell((lab.member(server=server) if server else lab.member()).start()) for _ in range(2))
         for flag in ["", f"--rev {sh.member.put('first') + 1}"]:
-            killed = sh.start(f"killed{number}", line := f"holdfast make-mirror {there.member.endpoint} --prefix k/ {flag}")
+            line = f"holdfast make-mirror {there.member.endpoint} --prefix k/ {flag}"
+            killed = sh.start(f"killed{number}", line)
             arrives(sh, there, "k/deleted")
             killed.stop(signal.SIGKILL)
             sh("holdfast del k/deleted")
@@ -89,11 +90,11 @@ def test_continues_at_the_rev_of_0_3_0(lab: Lab) -> None:
 
 def test_circle_of_three(lab: Lab) -> None:
     sites = [Shell(lab.member().start()) for _ in range(3)]
-    lines = [f"holdfast make-mirror {sites[(number + 1) % 3].member.endpoint}" for number in range(3)]
     copies = []
-    for site, line in zip(sites, lines):
-        copies.append(site.start(f"copy{len(copies)}", f"{line} --rev {site.member.put('own') + 1}"))
-        sites[len(copies) % 3].until("holdfast get holdfast/mirrors/ --prefix | grep revision")
+    for number, site in enumerate(sites):
+        there, start = sites[(number + 1) % 3], site.member.put("own") + 1
+        copies.append(site.start(f"copy{number}", f"holdfast make-mirror {there.member.endpoint} --rev {start}"))
+        there.until("holdfast get holdfast/mirrors/ --prefix | grep revision")
     sites[0]("holdfast del own; holdfast put key value")
     expect("the last one stops", (copies[2].exit_code(), "opposite direction" in copies[2].output()), (1, True))
     wait_until("the others go on", lambda: sites[2].member.get("key"))

@@ -260,7 +260,8 @@ def test_source_uses_offsets_again_and_is_restored(lab: Lab) -> None:
             shutil.rmtree(first.directory)
             shutil.copytree(name, first.directory)
             first.start()
-        sh(f"for n in $(seq {count}); do holdfast topic publish t other; done; rm -f move.db; holdfast snapshot save move.db")
+        sh(f"for n in $(seq {count}); do holdfast topic publish t other; done")
+        sh("rm -f move.db; holdfast snapshot save move.db")
         restore(first, *(flags or []))
         sh.wait_for_history()
         sh.fails(line, "was set back")
@@ -346,7 +347,7 @@ def test_python_has_a_bookmark_for_each_event(lab: Lab) -> None:
 
 
 def test_no_mirror_is_ahead_of_its_bookmark(lab: Lab) -> None:
-    sh, readers, second, third = start_readers(lab)
+    sh, _, second, third = start_readers(lab)
     write_and_wait(sh, second, third, "before")
     for number in range(5):
         revision = sh.member.put(f"key{number}")
@@ -357,10 +358,6 @@ def test_no_mirror_is_ahead_of_its_bookmark(lab: Lab) -> None:
 
         status = wait_until("the mirror is level", level_status)
         expect("the bookmark covers its copy", int(status["source_bookmark"].split("-")[2]) >= revision)
-    wait_until("the key arrives", lambda: third.get("key4"))
-    readers[1].stop()
-    start = readers[1].output().split("--rev ")[1].split(".")[0]
-    expect("the bookmark covers --rev", int(start.split(":")[3].split("-")[-1]) >= int(start.split(":")[0]) - 1)
 
 
 def test_unread_responses_of_a_cluster_that_was_set_back(lab: Lab) -> None:

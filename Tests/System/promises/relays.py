@@ -209,7 +209,8 @@ def test_rejected_relays_leave_nothing(lab: Lab) -> None:
     for login in ["", "--dest-user root:wrong"]:
         other.fails(relay_line(other).replace("--dest-user root:pw", login), "to the destination with --dest-user")
     expect("no consumer stays", "relay" in other("holdfast topic info t") + sh("holdfast topic info s"), False)
-    expect("nothing is created", other("holdfast get holdfast/relays/ --prefix; holdfast topic list | grep -w u || :"), "")
+    created = other("holdfast get holdfast/relays/ --prefix; holdfast topic list | grep -w u || :")
+    expect("nothing is created", created, "")
     other.start("wait", f"{relay_line(other)} --wait-for 1").wait_for_output("has no position here yet")
 
 

@@ -41,9 +41,8 @@ package final class StoredPosition: Sendable {
     /// How often an idle copy looks for a restore of its destination.
     static let checkInterval = Duration.seconds(2)
     /// Ends an attempt. Only the start of the next one decides whether the copy can go on.
-    package static let outdated = HoldfastError(.conflict, .notApplied, "the position has changed")
-
-    static func isOutdated(_ error: HoldfastError) -> Bool { error.message == outdated.message }
+    package static let outdated = HoldfastError(
+        .conflict, .notApplied, "the position has changed", cause: .outdatedPosition)
 
     package let key: Key
     private let client: HoldfastClient
@@ -80,7 +79,7 @@ package final class StoredPosition: Sendable {
             guard try await read() == known else { throw Self.outdated }
             throw explain(stop)
         } atRetry: { error in
-            guard !Self.isOutdated(error) else { return }
+            guard error.cause != .outdatedPosition else { return }
             let reason = error.message + (error.clusterRole.map { " (at \($0))" } ?? "")
             client.configuration.log(.warning, "\(name) starts again", ["reason": reason])
         }

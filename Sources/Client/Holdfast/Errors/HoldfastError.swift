@@ -16,6 +16,8 @@ public struct HoldfastError: Error, Sendable {
     package enum Cause: Sendable {
         /// No renewal of a lease was confirmed in time. The lease may still exist.
         case unconfirmedLease
+        /// A relay or `make-mirror` must read its position again.
+        case outdatedPosition
     }
 
     public var code: Code

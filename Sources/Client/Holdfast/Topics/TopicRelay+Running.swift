@@ -113,7 +113,7 @@ extension TopicRelay {
                     rest = rest.dropFirst(part.count)
                 } catch {
                     // The destination's limits are not known here.
-                    let passes = (error as? HoldfastError).map { $0.isPassing || StoredPosition.isOutdated($0) } == true
+                    let passes = (error as? HoldfastError).map { $0.isPassing || $0.cause == .outdatedPosition } == true
                     guard part.count > 1, !passes, !Task.isCancelled else { throw Self.naming(part.first, in: error) }
                     size = part.count / 2
                 }

@@ -33,7 +33,8 @@ struct FeedScan {
             }
             count += 1
             if let position = FeedPosition.revision(in: value), (floor...view.revision.number).contains(position),
-                case let owner = FeedPosition.history(in: value), owner == 0 || owner == UInt32(truncatingIfNeeded: history)
+                case let owner = FeedPosition.history(in: value),
+                owner == 0 || owner == UInt32(truncatingIfNeeded: history)
             {
                 #if Mutations
                     if let known = current, known.number < position, hasMutation(.compactionSparesLastFeedOnly) {
