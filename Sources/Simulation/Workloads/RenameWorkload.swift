@@ -27,6 +27,8 @@ package final class RenameWorkload: Workload {
         let names = worker.client.uniqueNames(in: "handles")
         try await worker.takeTurns(every: .milliseconds(500), expecting: [.conflict, .notFound]) {
             guard case .taken(let claim) = try await names.state(of: worker.pick(Self.values)) else { return }
+            // Their pages meet the change. A list fails while the rules change, or if its revision is compacted.
+            async let lists = [try? names.list(), try? names.list()].compactMap(\.self)
             switch worker.draw(below: 8) {
             case 0..<4: try await names.rename(claim.value, to: worker.pick(Self.values), of: claim.owner)
             case 4..<7: try await names.transfer(claim.value, from: claim.owner, to: worker.pick(Self.owners))
@@ -40,8 +42,7 @@ package final class RenameWorkload: Workload {
             where known.name == "handles" && known.claims != Self.count {
                 host.violate(.allOrNone, "the namespace counts \(known.claims) claims, not \(Self.count)")
             }
-            // A list fails while the rules change, or if its revision is compacted.
-            if let all = try? await names.list(), all.count != Self.count || Set(all.map(\.owner)).count != Self.count {
+            for all in await lists where all.count != Self.count || Set(all.map(\.owner)).count != Self.count {
                 host.violate(.allOrNone, "a list has the claims \(all.map(\.value)) of \(all.map(\.owner))")
             }
             host.log("changed the claim of \(claim.value)")
