@@ -33,6 +33,10 @@ package enum ErrorClass: String, Sendable, CaseIterable {
     case featureLevel = "give-up/level"
     /// The cluster's data does not continue what the client has read.
     case otherHistory = "give-up/history"
+    /// A restore or a takeover may have lost some of what the client has read.
+    case restored = "give-up/restored"
+    /// The member belongs to another cluster than the client.
+    case otherCluster = "give-up/cluster"
 
     package static let field = "holdfast-class"
 

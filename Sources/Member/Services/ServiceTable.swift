@@ -21,16 +21,26 @@ public final class ServiceTable {
             })
     }
 
+    static let methodsWithoutHeader: [AnyMethod] = [
+        .batchesSend, .kvRangeStream, .snapshot, .healthCheck, .healthWatch, .reflection, .reflectionAlpha,
+    ]
+
     /// The columns of a method's row that admission reads for each call. Reading these counts no references.
     struct Rules {
         let access: AnyMethod.Access
         let effect: MethodEffect
         let needs: MemberRequirements
+        /// Whether the first field of its responses is a header.
+        let hasHeader: Bool
     }
 
     let all: [any Service]
     // In the order of ``AnyMethod/all``.
-    let rules = AnyMethod.all.map { Rules(access: $0.access, effect: $0.effect, needs: $0.needs) }
+    let rules = AnyMethod.all.map {
+        Rules(
+            access: $0.access, effect: $0.effect, needs: $0.needs,
+            hasHeader: !ServiceTable.methodsWithoutHeader.contains($0))
+    }
     let handlers: [Route.Handler]
     private let byMethod: [any Service]
 

@@ -29,7 +29,9 @@ import Testing
                 let name = (field.oneof ?? field.name).replacing("_", with: "").lowercased()
                 if names.last != name { names.append(name) }
             }
-            #expect(names == line.fields, "\(line.name)")
+            // The only field that Holdfast adds to one of etcd's messages.
+            let own = line.name == "etcdserverpb.ResponseHeader" ? ["cursor"] : []
+            #expect(names == line.fields + own, "\(line.name)")
         }
     }
 

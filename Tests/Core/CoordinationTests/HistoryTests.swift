@@ -85,6 +85,21 @@ import Testing
         #expect(later.allSatisfy { Cursor($0.text) == $0 && $0 != $0.withoutOrigin })
     }
 
+    @Test func `only data from another server continues a cursor of etcd, as far as it was copied`() throws {
+        var (source, own) = (Log(), Log(state: .founded))
+        try source.add(.raiseFeatureLevel(6))
+        _ = try numbers(&source)
+        let copied = source.state.revision.number
+        var moved = Log(state: try source.state.restoredAtSameRevision(from: SHA256.of([])))
+        try begin(&moved, atUnixSecond: Self.day)
+        try begin(&own, atUnixSecond: Self.day)
+        for _ in 0..<2 { _ = try (numbers(&moved), numbers(&own)) }
+        let cursors = try [copied, copied + 1].map { try #require(Cursor("0-a-\($0)")) }
+        #expect(cursors.map { moved.state.continuity(of: $0, clusterID: 1) } == [.continues, .diverged])
+        #expect(cursors.map { own.state.continuity(of: $0, clusterID: 1) } == [.diverged, .diverged])
+        #expect(cursors.map { moved.state.continuity(of: $0, clusterID: 0xA) } == [.continues, .continues])
+    }
+
     /// Uses each kind of number that must not repeat, and returns them.
     private func numbers(_ log: inout Log) throws -> [Int64] {
         let lease = log.state.leases.count + 1

@@ -20,9 +20,11 @@ final class RecordedCall {
     var status: StatusCode?
     var error: RequestError?
     var replay = Outcome.Replay.none
+    var fence: String?
     /// Metadata of the call.
     var requestID: [UInt8]?
     var fences: [[UInt8]] = []
+    var cursors = CallCursors()
     var minRevision: UInt64? = 0
 
     init(_ call: Call, method: Int) { (self.call, self.method) = (call, method) }
@@ -65,6 +67,8 @@ final class RecordingConnection: CallConnection {
     func hasConditions(_ call: CallID) -> Bool {
         requestID(of: call) != .absent || !fences(of: call).isEmpty || minRevision(of: call) != 0
     }
+    func hasCursors(_ call: CallID) -> Bool { cursors(of: call) != CallCursors() }
+    func cursors(of call: CallID) -> CallCursors { calls[call]?.cursors ?? CallCursors() }
     func minRevision(of call: CallID) -> UInt64? { calls[call]?.minRevision }
     func fences(of call: CallID) -> [[UInt8]] { calls[call]?.fences ?? [] }
     func number(of field: [UInt8], _ call: CallID) -> UInt64? { nil }
@@ -73,6 +77,7 @@ final class RecordingConnection: CallConnection {
 
     func respond(_ call: CallID, _ message: [UInt8], again replay: Outcome.Replay, fence: String?) {
         calls[call]?.replay = replay
+        calls[call]?.fence = fence
         _ = send(call, message)
         finish(call)
     }

@@ -38,6 +38,7 @@ public struct BatchCall: DescribedMessage {
     public var requestID = ""
     public var fences: [String] = []
     public var minRevision: UInt64 = 0
+    public var cursor = ""
 
     public init() {}
 
@@ -45,14 +46,14 @@ public struct BatchCall: DescribedMessage {
     public static let fields: MessageFields<Self> = [
         .enumeration(1, "method", "holdfast.v1.BatchCall.Method", \.method), .bytes(2, "message", \.message),
         .string(3, "request_id", \.requestID), .strings(4, "fences", \.fences),
-        .uint64(5, "min_revision", \.minRevision),
+        .uint64(5, "min_revision", \.minRevision), .string(6, "cursor", \.cursor),
     ]
 
     /// Appends one element of ``BatchRequest/calls``.
     @inlinable @inline(__always)
     public static func encodeElement(
         _ method: Method, _ message: [UInt8], requestID: String, fences: [String], minRevision: UInt64,
-        to bytes: inout [UInt8]
+        cursor: String = "", to bytes: inout [UInt8]
     ) {
         bytes.appendMessage(1) { call in
             call.appendField(1, Int64(method.rawValue))
@@ -60,6 +61,7 @@ public struct BatchCall: DescribedMessage {
             call.appendField(3, requestID)
             if !fences.isEmpty { call.appendElements(4, fences) }
             call.appendField(5, minRevision)
+            call.appendField(6, cursor)
         }
     }
 
@@ -70,11 +72,13 @@ public struct BatchCall: DescribedMessage {
         public var requestID: UnsafeRawBufferPointer
         public var fences: [[UInt8]]
         public var minRevision: UInt64
+        public var cursor: UnsafeRawBufferPointer
 
         @inlinable @inline(__always)
         public init(_ bytes: UnsafeRawBufferPointer) throws(ProtobufError) {
             (method, message) = (Method(rawValue: 0), UnsafeRawBufferPointer(start: nil, count: 0))
             (requestID, fences, minRevision) = (UnsafeRawBufferPointer(start: nil, count: 0), [], 0)
+            cursor = UnsafeRawBufferPointer(start: nil, count: 0)
             var reader = ProtobufReader(bytes, limits: ProtobufLimits(elementsMax: 64))
             while let number = try reader.nextField() {
                 switch number {
@@ -83,6 +87,7 @@ public struct BatchCall: DescribedMessage {
                 case 3: requestID = try reader.readSlice() ?? requestID
                 case 4: try reader.append(to: &fences)
                 case 5: try reader.read(into: &minRevision)
+                case 6: cursor = try reader.readSlice() ?? cursor
                 default: try reader.skipField()
                 }
             }

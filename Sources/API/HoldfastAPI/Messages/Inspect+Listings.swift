@@ -130,6 +130,8 @@ public struct ListedLockEntry: DescribedMessage {
     public var inherited = false
     /// Its lease is broken. It keeps its place until the lease ends, and does not count as held.
     public var broken = false
+    /// The token as in `holdfast-fence`.
+    public var fence = ""
 
     public init() {}
 
@@ -137,7 +139,7 @@ public struct ListedLockEntry: DescribedMessage {
     public static let fields: MessageFields<Self> = [
         .int64(1, "token", \.token), .bool(2, "held", \.held), .string(3, "mode", \.mode), .bytes(4, "label", \.label),
         .int64(5, "lease", \.lease), .uint64(6, "since_unix_seconds", \.sinceUnixSeconds),
-        .bool(7, "inherited", \.inherited), .bool(8, "broken", \.broken),
+        .bool(7, "inherited", \.inherited), .bool(8, "broken", \.broken), .string(9, "fence", \.fence),
     ]
 }
 

@@ -102,7 +102,7 @@ public struct OutcomeResponse: DescribedMessage {
 
 /// Requests the cluster time, which determines when request IDs with an expiry expire.
 public struct TimeRequest: DescribedMessage {
-    /// That of an earlier response, to find out whether the cluster was set back since.
+    /// For the libraries of 0.3.0: that of an earlier response, to find out whether the cluster was set back since.
     public var bookmark = ""
     /// For a stream: the revision and the term in the last header that it has received since the bookmark.
     public var revision: Int64 = 0
@@ -110,16 +110,9 @@ public struct TimeRequest: DescribedMessage {
 
     public init() {}
 
-    package init(bookmark: String) { self.bookmark = bookmark }
-
-    /// The error of a reader whose bookmark the cluster does not continue.
+    /// The error of a commit whose bookmark the cluster does not continue.
     package static let otherHistoryMessage =
         "the cluster was rebuilt or set back, and its data does not continue what this stream has delivered: read it again from the start"
-
-    /// The stored bookmark. A position without one gets that of the start of its history.
-    package static func bookmark(_ stored: String, of history: UInt64) -> String {
-        stored.isEmpty && history != 0 ? "\(String(history & 0xFFFF_FFFF, radix: 16))-0-0" : stored
-    }
 
     public static let name = "holdfast.v1.TimeRequest"
     public static let fields: MessageFields<Self> = [
@@ -148,11 +141,6 @@ public struct TimeResponse: DescribedMessage {
     public var unrelated = false
     /// The highest TTL plus delay with which anything was held. A copy of this cluster waits so long after it opens.
     public var longestHoldMilliseconds: UInt64 = 0
-
-    /// Whether the cluster was moved, and has every revision of the earlier history up to this one.
-    package func continues(_ earlier: UInt64, through revision: Int64) -> Bool {
-        earlier != 0 && previousHistory == earlier && revision <= previousRevision && !setBack
-    }
 
     public init() {}
 

@@ -112,13 +112,16 @@ public struct PartitionsResponse: DescribedMessage {
     public var header: ResponseHeader?
     /// The number of the new member, after a join.
     public var member: Int64 = 0
+    /// After a join: the text of the group's fencing tokens, up to `<partition>=<epoch>`.
+    public var fencePrefix = ""
     public var transaction: [UInt8] = []
 
     public init() {}
 
     public static let name = "holdfast.v1.PartitionsResponse"
     public static let fields: MessageFields<Self> = [
-        .header(\.header), .int64(2, "member", \.member), .bytes(15, "transaction", \.transaction),
+        .header(\.header), .int64(2, "member", \.member), .string(3, "fence_prefix", \.fencePrefix),
+        .bytes(15, "transaction", \.transaction),
     ]
 }
 

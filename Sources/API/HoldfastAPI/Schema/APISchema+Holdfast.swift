@@ -30,7 +30,10 @@ extension APISchema {
         var messages = [
             MessageDescriptor(
                 "holdfast.v1.Header",
-                [.uint64(1, "cluster_id"), .uint64(2, "member_id"), .int64(3, "revision"), .uint64(4, "raft_term")])
+                [
+                    .uint64(1, "cluster_id"), .uint64(2, "member_id"), .int64(3, "revision"), .uint64(4, "raft_term"),
+                    .string(CursorFields.headerField, "cursor"),
+                ])
         ]
         let types = AnyMethod.all.filter { $0.package == "holdfast.v1" }.flatMap { [$0.requestType, $0.responseType] }
         for type in types.compactMap({ $0 as? any DescribedMessage.Type }) + storedMessages {

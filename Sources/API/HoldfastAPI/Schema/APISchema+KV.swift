@@ -5,7 +5,10 @@ extension APISchema {
     static let messagesKV: [MessageDescriptor] = [
         MessageDescriptor(
             "etcdserverpb.ResponseHeader",
-            [.uint64(1, "cluster_id"), .uint64(2, "member_id"), .int64(3, "revision"), .uint64(4, "raft_term")]),
+            [
+                .uint64(1, "cluster_id"), .uint64(2, "member_id"), .int64(3, "revision"), .uint64(4, "raft_term"),
+                .string(CursorFields.headerField, "cursor"),
+            ]),
         MessageDescriptor(
             "etcdserverpb.RangeRequest",
             [

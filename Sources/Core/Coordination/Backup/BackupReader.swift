@@ -25,8 +25,8 @@ public struct BackupReader: Sendable {
     /// The ``ClusterHistory/id``. It is known before the keys are read.
     public var historyID: UInt64? { decoder.historyID }
 
-    /// The same for the ``ClusterHistory/dataID``.
-    public var dataID: UInt64? { decoder.dataID }
+    /// The same for the whole history.
+    public var history: ClusterHistory? { decoder.wholeHistory }
 
     /// Whether the file is already rejected, whatever bytes follow.
     public var hasFailed: Bool { failure != nil }

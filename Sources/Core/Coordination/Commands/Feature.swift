@@ -16,12 +16,19 @@ public enum Feature: CaseIterable, Sendable {
     case deadlines
     /// Changes of users, roles, quotas, alarms and members carry their fencing tokens into the log, or to the leader.
     case fencedAdministration
+    /// A takeover records the first site among its ``Ancestors``, and a mirror's report has the origin of its ``Cursor``.
+    case takeoverAncestors
+    /// A mirror that copies everything again keeps its complete copy until the new one is complete.
+    case newCopyBesideOld
 
     /// The feature level that introduced it. It never changes after a release.
     @inlinable
     public var level: UInt32 {
         switch self {
-        case .updates, .nestedAuditRanges, .lastingCorruptAlarms, .oneLock, .deadlines, .fencedAdministration: 7
+        case .updates, .nestedAuditRanges, .lastingCorruptAlarms, .oneLock, .deadlines, .fencedAdministration,
+            .takeoverAncestors,
+            .newCopyBesideOld:
+            7
         }
     }
 }

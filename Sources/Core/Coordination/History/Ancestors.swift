@@ -12,6 +12,15 @@ public struct Ancestors: Hashable, Sendable {
         var isMoved = true
         /// Whether the next restore has kept them, and a later one has not.
         var wasMoved = false
+
+        /// False if the reader has seen other changes than the backup has, or later ones whose numbers a move has used again.
+        func agrees(with cursor: Cursor) -> Bool {
+            if cursor.revision > revision, isMoved || wasMoved { return false }
+            // A takeover does not know the timelines of the first site.
+            guard timelines.current != 0 else { return true }
+            let isAfterBackup = cursor.timeline > timelines.current && cursor.revision >= revision
+            return isAfterBackup || timelines.has(min(cursor.revision, revision), in: cursor.timeline)
+        }
     }
 
     static let countMax = 8
@@ -21,10 +30,23 @@ public struct Ancestors: Hashable, Sendable {
 
     var isEmpty: Bool { all.isEmpty }
 
-    subscript(bookmark: HistoryBookmark) -> Ancestor? { all.last { bookmark.isOf(history: $0.id) } }
+    var first: Ancestor? { all.first }
+
+    var endsWithRestore: Bool { all.last?.isMoved == false }
+
+    subscript(cursor: Cursor) -> Ancestor? { all.last { cursor.isOf(history: $0.id) } }
+
+    /// Those of a second site that takes over from the history of the cursor, with a copy of this revision.
+    static func takingOver(from source: Cursor, at revision: Revision) -> Ancestors {
+        let ids = source.origin == source.history ? [source.history] : [source.origin, source.history]
+        return Ancestors(
+            all: ids.filter { $0 != 0 }.map {
+                Ancestor(id: UInt64($0), revision: revision, timelines: Timelines(), isMoved: false)
+            })
+    }
 
     /// The history of the bookmark, or else the last one, if only moves have led from it to this one.
-    public func moved(since bookmark: HistoryBookmark?) -> Ancestor? {
+    public func moved(since bookmark: Cursor?) -> Ancestor? {
         [bookmark.flatMap { self[$0] }, all.last].compactMap(\.self).first(where: \.isMoved)
     }
 

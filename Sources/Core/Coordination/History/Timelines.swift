@@ -23,6 +23,9 @@ public struct Timelines: Hashable, Sendable {
     /// The ID of the last one; 0 below feature level 6.
     public var current: UInt64 { all.last?.id ?? 0 }
 
+    /// The last revision before the first one.
+    var start: Revision? { all.first?.revision }
+
     public var currentTerm: UInt64 { all.last?.term ?? 0 }
 
     /// The ID of the timeline of an applied entry; nil if the entry is too old.
@@ -32,20 +35,14 @@ public struct Timelines: Hashable, Sendable {
 
     mutating func append(_ timeline: Timeline) { all = all.suffix(Self.countMax - 1) + [timeline] }
 
+    /// The ID of the timeline that has made a revision; 0 if that is older than all.
+    func id(of revision: Revision) -> UInt64 { all.last { $0.revision < revision }?.id ?? 0 }
+
     /// False only if it is certain that the timeline has not had this revision here.
     func has(_ revision: Revision, in id: UInt64) -> Bool {
-        guard let found = all.lastIndex(where: { $0.id == id }) else {
-            return (id == 0 || all.count == Self.countMax) && revision <= all.first?.revision ?? revision
-        }
-        return revision <= all.dropFirst(found + 1).first?.revision ?? revision
-    }
-
-    /// Whether it is certain that a reader has seen other changes than those that have led to the revision `end` here.
-    func differ(
-        from bookmark: HistoryBookmark, orLater later: (revision: Revision, term: UInt64), through end: Revision
-    ) -> Bool {
-        !has(min(bookmark.revision, end), in: bookmark.timeline)
-            || (later.term > 0 && term(of: min(later.revision, end)) > later.term)
+        let found = all.lastIndex { $0.id == id }
+        guard found != nil || id == 0 || all.count == Self.countMax else { return false }
+        return all.dropFirst(found.map { $0 + 1 } ?? 0).allSatisfy { revision <= $0.revision }
     }
 
     /// The term in which a revision was made, or an earlier one.

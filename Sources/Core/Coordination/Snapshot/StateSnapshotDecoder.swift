@@ -60,8 +60,8 @@ public struct StateSnapshotDecoder: Sendable {
     /// The ``ClusterHistory/id``, as soon as all that precedes the keys has been read.
     public var historyID: UInt64? { stage == .store ? history?.id ?? 0 : nil }
 
-    /// The same for the ``ClusterHistory/dataID``.
-    public var dataID: UInt64? { stage == .store ? history?.dataID ?? 0 : nil }
+    /// The same for the whole history.
+    public var wholeHistory: ClusterHistory? { stage == .store ? history ?? ClusterHistory() : nil }
 
     /// Adds the next bytes. After `complete` or `rejected`, nothing more may be added.
     public mutating func add(_ bytes: [UInt8]) -> Progress {

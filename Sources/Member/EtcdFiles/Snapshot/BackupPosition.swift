@@ -4,8 +4,8 @@ public import MVCC
 /// Of which data a backup is, and how new it is. Only a few pages of the file are read, so it may still be damaged.
 public struct BackupPosition: Hashable, Sendable {
     public private(set) var revision = Revision.initial
-    /// The ``ClusterHistory/dataID``; 0 if the file has none, as a snapshot of etcd.
-    public private(set) var dataID: UInt64 = 0
+    /// Nil for a snapshot of etcd, and for the backups of the first releases.
+    private var history: ClusterHistory?
 
     private static let bytesPerRead = 64 << 10
 
@@ -22,7 +22,14 @@ public struct BackupPosition: Hashable, Sendable {
             guard let found = try? Self.revision(ofDatabase: file, &own) else { return nil }
             revision = found
         }
-        dataID = own.dataID ?? 0
+        history = own.history.flatMap { $0.origin == 0 ? nil : $0 }
+    }
+
+    /// Whether this backup may be of the same data as an earlier one. Without a history only data that began elsewhere may.
+    public func mayFollow(_ earlier: BackupPosition) -> Bool {
+        guard let other = earlier.history else { return history?.dataID ?? 0 == 0 }
+        // A takeover keeps the ID of the second site, and takes the origin of the first.
+        return history?.origin == other.origin || (history?.id == other.id && other.id != 0)
     }
 
     /// - Parameter own: gets the beginning of Holdfast's own bucket.
@@ -56,5 +63,5 @@ public struct BackupPosition: Hashable, Sendable {
 }
 
 extension BackupReader {
-    fileprivate var needsMore: Bool { dataID == nil && !hasFailed }
+    fileprivate var needsMore: Bool { history == nil && !hasFailed }
 }

@@ -13,7 +13,7 @@ extension HeaderList {
     /// Whether the member reads any field. Connection threads pass on the fields only then, and with the first call.
     var hasMetadataForMember: Bool {
         let indexes = MetadataIndexes(self)
-        return indexes.hasLeader != nil || indexes.token != nil || indexes.hasOwnFields
+        return indexes.hasLeader != nil || indexes.token != nil || indexes.hasOwnFields || indexes.hasCursors
     }
 
     /// etcd's Go client sends this field with each call.
@@ -30,6 +30,11 @@ extension HeaderList {
     /// Of several values the first counts, whether the field is repeated or joined.
     fileprivate func isTrue(at index: Int) -> Bool {
         value(at: index, equals: "true") || withValue(at: index) { $0.hasPrefix("true,") }
+    }
+
+    fileprivate func cursor(at index: Int?) -> CallCursors.Field {
+        guard let index else { return .absent }
+        return index < 0 ? .malformed : withValue(at: index) { CallCursors.Field($0) }
     }
 
     /// The value of a numeric field; nil if it is missing or malformed, or has different values.
@@ -79,7 +84,7 @@ extension HeaderList {
                     equals("holdfast-request-id") || equals("holdfast-failover") || equals("holdfast-fence")
                     || equals("holdfast-min-revision") || equals("holdfast-read-set") || equals("holdfast-learner-read")
                     || equals("holdfast-lease-ttl-milliseconds") || equals("holdfast-partition-member")
-                    || equals("holdfast-ignore-alarm")
+                    || equals("holdfast-ignore-alarm") || equals("holdfast-rescue")
                 return isKnown ? nil : String(decoding: name.prefix(80), as: UTF8.self)
             }
             if let unknown { return unknown }
@@ -101,6 +106,11 @@ private struct MetadataIndexes {
     var token: Int?
     /// Whether the name of any field begins with `holdfast-`.
     var hasOwnFields = false
+    /// Those of ``HoldfastAPI/CursorFields``; -1 for one that is repeated.
+    var readerCursor: Int?
+    var clientCursor: Int?
+
+    var hasCursors: Bool { readerCursor != nil || clientCursor != nil }
 
     init(_ fields: HeaderList) {
         var authorization: Int?
@@ -111,6 +121,12 @@ private struct MetadataIndexes {
                 case UInt8(ascii: "a"): if name.count == 13, name.hasPrefix("authorization") { authorization = index }
                 case UInt8(ascii: "h"):
                     if name.count == 9, name.hasPrefix("hasleader") { hasLeader = index }
+                    if name.count == 14, name.hasPrefix("history-cursor") {
+                        readerCursor = readerCursor == nil ? index : -1
+                    }
+                    if name.count == 14, name.hasPrefix("history-follow") {
+                        clientCursor = clientCursor == nil ? index : -1
+                    }
                     if name.hasPrefix("holdfast-") || name.hasPrefix("holdfast_") { hasOwnFields = true }
                 default: break
                 }
@@ -126,6 +142,8 @@ struct CallMetadata {
     private(set) var requiresLeader = false
     private(set) var token: [UInt8]?
     private(set) var hasOwnFields = false
+    /// Nil without any.
+    private(set) var cursors: CallCursors?
 
     /// A longer token is not kept for the next call, because no limit would count its memory.
     private static let tokenBytesKept = 2 << 10
@@ -134,6 +152,11 @@ struct CallMetadata {
         let indexes = MetadataIndexes(fields)
         (self.call, hasOwnFields) = (call, indexes.hasOwnFields)
         requiresLeader = indexes.hasLeader.map(fields.isTrue) ?? false
+        cursors =
+            indexes.hasCursors
+            ? CallCursors(
+                reader: fields.cursor(at: indexes.readerCursor), client: fields.cursor(at: indexes.clientCursor))
+            : nil
         token = indexes.token.map { fields.token(at: $0, likely: token) }
     }
 

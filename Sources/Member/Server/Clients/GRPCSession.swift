@@ -142,6 +142,16 @@ final class GRPCSession: ConnectionHandler, CallConnection {
         return metadata.hasOwnFields
     }
 
+    func hasCursors(_ call: CallID) -> Bool {
+        readMetadata(of: call)
+        if case .some = metadata.cursors { return true } else { return false }
+    }
+
+    func cursors(of call: CallID) -> CallCursors {
+        readMetadata(of: call)
+        return metadata.cursors ?? CallCursors()
+    }
+
     func minRevision(of call: CallID) -> UInt64? { ownFields(of: call).map(\.minRevision) ?? 0 }
 
     func requestID(of call: CallID) -> RequestIDField { ownFields(of: call)?.requestID ?? .absent }

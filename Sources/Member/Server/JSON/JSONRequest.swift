@@ -2,6 +2,7 @@ internal import Bytes
 internal import EtcdAPI
 internal import GRPC
 internal import HTTP1
+internal import HoldfastAPI
 internal import JSON
 internal import JSONAPI
 internal import ServerConfiguration
@@ -88,6 +89,7 @@ struct JSONRequest {
 
     static func metadataName(_ field: String) -> String? {
         if field == "authorization" || field.hasPrefix("holdfast-") || field.hasPrefix("holdfast_") { return field }
+        if field == CursorFields.reader || field == CursorFields.client { return field }
         guard field.hasPrefix(prefix) else { return nil }
         let name = String(field.dropFirst(prefix.count))
         return name.isEmpty || name.hasPrefix("grpc") || reserved.contains(name) ? nil : name

@@ -9,9 +9,9 @@ internal import Replica
 
 /// Decides whether a call reaches its service. Every call passes here, whichever way it came in.
 ///
-///     condition of the member ─► login ─► permission ─► conditions of the call ─► service ─► read ─► checkAgain
-///               ▲                  │                              │
-///               └── deferred ◄─────┴──────────────────────────────┘
+///     condition of the member ─► cursors ─► login ─► permission ─► conditions of the call ─► service ─► read ─► checkAgain
+///               ▲                  │         │                              │
+///               └── deferred ◄─────┴─────────┴──────────────────────────────┘
 ///
 /// A deferred call begins again, so it is always admitted by the state on which it acts.
 extension ServiceHost {
@@ -21,7 +21,7 @@ extension ServiceHost {
     ///   - message: the call's only request; nil if its requests follow.
     ///   - hasRead: whether a linearizable read has just succeeded for the call.
     @inline(__always)
-    func admit(_ index: Int, _ message: UnsafeRawBufferPointer?, _ call: Call, hasRead: Bool) throws(RequestError)
+    func admit(_ index: Int, _ message: UnsafeRawBufferPointer?, _ call: inout Call, hasRead: Bool) throws(RequestError)
         -> Bool
     {
         if !hasRead { try checkFailover(call) }
@@ -33,6 +33,10 @@ extension ServiceHost {
         if !unmet.isEmpty {
             if unmet.contains(.noCorruptAlarm) { try divertFromOwnAlarm(method.effect == .read ? nil : message, call) }
             if let error = RequestError(unmet: unmet) { throw error }
+            try deferUntilRead(index, message, call)
+            return false
+        }
+        if call.hasCursors, try !admitCursors(of: &call, index, hasRead: hasRead) {
             try deferUntilRead(index, message, call)
             return false
         }

@@ -22,10 +22,12 @@ final class BatchConnection: CallConnection {
         let requestID: RequestIDField
         private(set) var fences: [[UInt8]]
         let minRevision: UInt64
+        let cursor: CallCursors.Field
         var hasEnded = false
 
         init(method: Int, _ call: BatchCall.Borrowed) {
             (self.method, minRevision, fences) = (method, call.minRevision, call.fences)
+            cursor = call.cursor.isEmpty ? .absent : CallCursors.Field(call.cursor)
             requestID = call.requestID.isEmpty ? .absent : RequestIDField(call.requestID)
         }
 
@@ -51,6 +53,8 @@ final class BatchConnection: CallConnection {
     private let token: [UInt8]?
     private let deadline: Instant?
     private let requiresLeader: Bool
+    /// Those of the batch. The cursor of its client is left out unless it is outdated.
+    private var sharedCursors: CallCursors
     /// A ``HoldfastAPI/BatchResponse`` that was not sent yet.
     private var results: [UInt8] = []
     private var isDue = false
@@ -64,6 +68,10 @@ final class BatchConnection: CallConnection {
         (token, deadline, requiresLeader, openCount) = (
             stream.token, stream.deadline, stream.requiresLeader, parts.count
         )
+        sharedCursors = stream.cursors
+        if case .given(let own, _) = sharedCursors.client, own.belongs(to: service.member.flags.history) {
+            sharedCursors.client = .absent
+        }
         partBytes = parts.reduce(0) { $0 + $1.memoryBytes }
         results.reserveCapacity(40 * parts.count)
         countMemory()
@@ -154,6 +162,18 @@ final class BatchConnection: CallConnection {
         let place = place(of: call)
         if case .absent = parts[place].requestID, parts[place].minRevision == 0 { return !parts[place].fences.isEmpty }
         return true
+    }
+
+    func hasCursors(_ call: CallID) -> Bool {
+        guard case .absent = parts[place(of: call)].cursor, case .absent = sharedCursors.reader,
+            case .absent = sharedCursors.client
+        else { return true }
+        return false
+    }
+
+    func cursors(of call: CallID) -> CallCursors {
+        let own = parts[place(of: call)].cursor
+        return CallCursors(reader: own == .absent ? sharedCursors.reader : own, client: sharedCursors.client)
     }
 
     func minRevision(of call: CallID) -> UInt64? { parts[place(of: call)].minRevision }

@@ -20,6 +20,8 @@ public struct Call: Hashable {
     let connectionNumber: UInt32
     /// The number of the call on its connection.
     private let id: CallID
+    /// Set by the admission if the responses get cursors. The member outlives its calls.
+    unowned(unsafe) var cursorSource: ServiceHost?
 
     public init(_ id: CallID, on connection: any CallConnection, number: UInt32) {
         (self.connection, connectionNumber, self.id) = (connection, number, id)
@@ -55,6 +57,10 @@ public struct Call: Hashable {
     /// The lowest revision at which the call may be served: 0 for any, nil if the metadata is malformed.
     var minRevision: UInt64? { connection.minRevision(of: id) }
 
+    var hasCursors: Bool { connection.hasCursors(id) }
+
+    var cursors: CallCursors { connection.cursors(of: id) }
+
     /// The request ID of a write.
     var requestIDField: RequestIDField { connection.requestID(of: id) }
 
@@ -79,13 +85,31 @@ public struct Call: Hashable {
     // MARK: One response
 
     /// Sends the only response, and ends the call.
-    func respond(_ message: [UInt8]) { connection.respond(id, message, again: .none, fence: nil) }
+    func respond(_ message: [UInt8]) { respond(message, again: .none) }
 
     /// The same. If the response is the stored result of an earlier attempt, a trailer says so.
     ///
     /// - Parameter fence: the token of a grant whose message, being etcd's, has no field for it.
     func respond(_ message: [UInt8], again replay: Outcome.Replay, fence: String? = nil) {
-        connection.respond(id, message, again: replay, fence: fence)
+        guard cursorSource != nil else { return connection.respond(id, message, again: replay, fence: fence) }
+        connection.respond(id, addingCursor(to: message), again: replay, fence: fence)
+    }
+
+    @inline(never)
+    func addingCursor(to message: [UInt8]) -> [UInt8] {
+        guard let cursorSource else { return message }
+        var copy: [UInt8] = []
+        copy.reserveCapacity(message.count + ServiceHost.cursorBytesMax)
+        copy += message
+        cursorSource.addCursor(to: &copy, at: 0)
+        return copy
+    }
+
+    /// For responses that have their cursors already.
+    var withoutCursors: Call {
+        var call = self
+        call.cursorSource = nil
+        return call
     }
 
     /// Ends the call with an error. With a request ID its outcome is unknown, because another attempt may be applied.
@@ -133,16 +157,19 @@ public struct Call: Hashable {
 
     /// Sends one of several responses.
     @discardableResult
-    func send(_ message: [UInt8]) -> SendOutcome { connection.send(id, message) }
+    func send(_ message: [UInt8]) -> SendOutcome { connection.send(id, addingCursor(to: message)) }
 
-    /// Sends several responses together, or none of them.
+    /// Sends several responses together, or none of them. The caller adds their cursors.
     func send(_ batch: MessageBatch) -> SendOutcome { connection.send(id, batch) }
 
     /// Ends the call successfully, after its last response.
     func finish() { connection.finish(id) }
 
     /// Sends all messages of `responses`, as fast as the client reads them.
-    func stream(_ responses: any ResponseStream) { connection.stream(id, responses) }
+    func stream(_ responses: any ResponseStream) {
+        guard let cursorSource else { return connection.stream(id, responses) }
+        connection.stream(id, StreamWithCursors(responses: responses, member: cursorSource))
+    }
 
     /// Resumes a ``ResponseStream`` that waited for data.
     func wake() { connection.wake(id) }

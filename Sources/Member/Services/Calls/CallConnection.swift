@@ -19,6 +19,8 @@ public protocol CallConnection: AnyObject {
     func requiresLeader(_ call: CallID) -> Bool
     func token(of call: CallID) -> [UInt8]?
     func hasConditions(_ call: CallID) -> Bool
+    func hasCursors(_ call: CallID) -> Bool
+    func cursors(of call: CallID) -> CallCursors
     func minRevision(of call: CallID) -> UInt64?
     func requestID(of call: CallID) -> RequestIDField
     func fences(of call: CallID) -> [[UInt8]]

@@ -14,8 +14,9 @@ extension ServiceHost {
     ///
     /// - Parameter hasRead: whether the call was deferred, and a linearizable read has just succeeded for it.
     public func request(_ methodIndex: Int, _ message: UnsafeRawBufferPointer, _ call: Call, hasRead: Bool = false) {
+        var call = call
         do throws(RequestError) {
-            guard try admit(methodIndex, message, call, hasRead: hasRead) else { return }
+            guard try admit(methodIndex, message, &call, hasRead: hasRead) else { return }
             switch services.handlers[methodIndex] {
             case .request(let handle): try handle(message, call)
             case .open: throw unexpected("a method with one request has the handler of a stream")
@@ -27,8 +28,9 @@ extension ServiceHost {
 
     /// A call whose requests follow.
     public func open(_ methodIndex: Int, _ call: Call, hasRead: Bool = false) {
+        var call = call
         do throws(RequestError) {
-            guard try admit(methodIndex, nil, call, hasRead: hasRead) else { return }
+            guard try admit(methodIndex, nil, &call, hasRead: hasRead) else { return }
             switch services.handlers[methodIndex] {
             case .open(let handle): try handle(call)
             case .request: throw unexpected("a stream has the handler of a method with one request")

@@ -16,6 +16,8 @@ struct ReplicaFlags {
     var isLeftBehind = false
     var appliedIndex: UInt64 = 0
     var term: UInt64 = 0
+    /// The ID of the history; 0 in the first moments of a cluster.
+    var history: UInt64 = 0
 }
 
 extension ServiceHost {
@@ -32,7 +34,7 @@ extension ServiceHost {
             isImpaired: node.impairment.map { !$0.isOnlySlow || !node.raft.isLeader } == true
                 || !condition.unmet.isDisjoint(with: .ownData),
             isLeftBehind: node.isOutOfSpace && !node.raft.isLeader && node.raft.commitIndex > node.appliedIndex,
-            appliedIndex: node.state.appliedIndex, term: node.raft.term.number)
+            appliedIndex: node.state.appliedIndex, term: node.raft.term.number, history: node.state.history.id)
     }
 
     @inline(never)

@@ -29,6 +29,8 @@ public final class ServiceHost {
     var inputs = InputQueue()
     /// Each write and each response is encoded into these, so that it needs no allocation.
     var buffers = (head: [UInt8](), command: [UInt8](), response: [UInt8]())
+    /// The last cursor that a response has got, encoded as a field of its header.
+    var lastCursor = (history: 0 as UInt64, revision: Revision.zero, field: [UInt8]())
     /// The origin of the last audited write, with the number of its connection.
     var lastOrigin: (connection: UInt32, origin: WriteOrigin)?
     public internal(set) var condition: MemberCondition

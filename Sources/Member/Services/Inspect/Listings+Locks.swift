@@ -87,6 +87,7 @@ extension Listings {
             state.locks.standing(of: token, in: name) == .holds, state.leases[lease]?.isBroken == true
         )
         (entry.mode, entry.sinceUnixSeconds) = ("exclusive", times[Revision(token)])
+        if entry.held { entry.fence = ConditionsText.text(of: name, token: token) }
         return entry
     }
 

@@ -73,6 +73,7 @@ final class LargeResponses {
 
     func add(_ parts: ResponseParts, for call: Call, appliedAt: Revision? = nil, again replay: Outcome.Replay = .none) {
         var parts = parts
+        parts.changeHeader(call.addingCursor)
         let shared = share(&parts)
         let response = Response(ResponseEncoder(parts, shared), call, appliedAt, replay, at: member.loop.now)
         byCall[call.requestID] = response
@@ -162,7 +163,7 @@ final class LargeResponses {
         if response.reserved == nil, let refusal = reserve(for: response) { return refusal }
         guard response.encoder?.encode() == true, let bytes = response.encoder?.bytes else { return .working }
         end(response)
-        response.call.respond(bytes, again: response.replay)
+        response.call.withoutCursors.respond(bytes, again: response.replay)
         return .done
     }
 

@@ -26,6 +26,11 @@ struct ResponseParts {
         parts = [.bytes(LeaderResponse(header: header).encoded()), .keys(.ready([leader]), field: 2)]
     }
 
+    /// The first part begins with the header.
+    mutating func changeHeader(_ change: ([UInt8]) -> [UInt8]) {
+        if case .bytes(let start)? = parts.first { parts[0] = .bytes(change(start)) }
+    }
+
     /// The memory that the parts take while they wait. Values are shared with the store.
     var memoryBytes: Int {
         parts.reduce(96 * parts.count) { sum, part in

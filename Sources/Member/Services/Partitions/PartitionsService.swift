@@ -62,7 +62,15 @@ final class PartitionsService: Service {
         }
         let lease = LeaseID(request.lease)
         let join: PartitionCommand.Action = request.wait ? .succeed(member, lease) : .join(member, lease)
-        try change(request.group, join, with: request.transaction, call)
+        let group = Array(request.group.utf8)
+        guard let command = PartitionCommand(group, join) else { throw .partitionGroup }
+        let transaction = try self.member.attachedTransaction(request.transaction)
+        try self.member.write(.registry(.partitions(command), transaction), call) {
+            [unowned self] outcome throws(RequestError) in
+            var own = PartitionsResponse()
+            own.fencePrefix = String(ConditionsText.text("partition", group + "/".utf8, token: 0).dropLast(2))
+            try self.member.respond(outcome, call, adding: own.encoded())
+        }
     }
 
     private func decide(_ request: DecidePartitionsRequest, _ call: Call) throws(RequestError) {

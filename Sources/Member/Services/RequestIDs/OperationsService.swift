@@ -45,7 +45,7 @@ final class OperationsService: Service {
         }
     }
 
-    private func now(since bookmark: HistoryBookmark?, isSetBack: Bool) -> TimeResponse {
+    private func now(since bookmark: Cursor?, isSetBack: Bool) -> TimeResponse {
         var response = TimeResponse()
         (response.bookmark, response.setBack) = (member.node.state.bookmark?.text ?? "", isSetBack)
         response.header = member.header()
@@ -63,9 +63,9 @@ final class OperationsService: Service {
 }
 
 extension TimeRequest {
-    func parsedBookmark() throws(RequestError) -> HistoryBookmark? {
+    func parsedBookmark() throws(RequestError) -> Cursor? {
         guard !bookmark.isEmpty else { return nil }
-        guard let parsed = HistoryBookmark(bookmark) else {
+        guard let parsed = Cursor(bookmark) else {
             throw RequestError(.invalidArgument, "holdfast: bookmark must be that of an earlier response")
         }
         return parsed

@@ -36,6 +36,12 @@ extension TopicsService {
         let subscription = Subscription(reader, call, user: user)
         subscriptions.enter(subscription, at: view)
         call.beginResponse()
+        // A reader needs a cursor for its start too.
+        if call.cursors.reader != .absent {
+            var start = SubscribeResponse()
+            start.header = member.header()
+            call.send(start.encoded())
+        }
         call.stream(SubscriptionStreaming(subscription, of: self))
     }
 

@@ -67,9 +67,11 @@ final class TopicsService: Service {
         try member.write(.registry(.topic(command), member.attachedTransaction(transaction)), call)
     }
 
+    /// For the libraries of 0.3.0, which send no cursor.
     private func lacks(_ seen: TimeRequest?) throws(RequestError) -> Bool {
         guard let seen, let bookmark = try seen.parsedBookmark() else { return false }
-        return member.node.state.reusesNumbers(of: bookmark, orLater: (Revision(seen.revision), seen.term))
+        let state = member.node.state
+        return state.lacks(bookmark, orLater: (Revision(seen.revision), seen.term)) || state.isUnrelated(to: bookmark)
     }
 
     private func commit(_ request: CommitRequest) throws(RequestError) -> TopicCommit {

@@ -21,6 +21,8 @@ final class WatchResponseWriter: WatchEventSink {
     private var header = ResponseHeader()
     /// The encoded header, which is the same for all watchers of a revision.
     private var encodedHeader: (revision: Revision, bytes: [UInt8])?
+    /// The same with its cursor, once a stream has needed that.
+    private var headerWithCursor: [UInt8]?
     var metrics = WatchMetrics()
     /// More events follow in the next turns.
     var isInTheMiddle = false
@@ -233,7 +235,7 @@ final class WatchResponseWriter: WatchEventSink {
     }
 
     private func fits(_ events: [UInt8], behind header: [UInt8]) -> Bool {
-        events.count + header.count + WatchResponse.ownBytesMax <= messageBytesMax
+        events.count + header.count + WatchResponse.ownBytesMax + ServiceHost.cursorBytesMax <= messageBytesMax
     }
 
     @inline(__always)
@@ -242,7 +244,16 @@ final class WatchResponseWriter: WatchEventSink {
         var header = header
         header.revision = revision.number
         let bytes = WatchResponse.encodedHeader(header)
-        encodedHeader = (revision, bytes)
+        (encodedHeader, headerWithCursor) = ((revision, bytes), nil)
         return bytes
+    }
+
+    /// - Parameter header: the last result of ``encodedHeader(at:)``.
+    func addingCursor(to header: [UInt8]) -> [UInt8] {
+        if let headerWithCursor { return headerWithCursor }
+        var header = header
+        member.addCursor(to: &header, at: 0)
+        headerWithCursor = header
+        return header
     }
 }

@@ -79,13 +79,18 @@ final class WatchStream {
     /// Sends the response that `encode` appends, at the latest when the turn ends.
     func send(_ encode: (inout [UInt8]) -> Void) {
         if gathered.count == 0 { writer.gathers(self) }
-        gathered.append(encode)
+        gathered.append { [source = call.cursorSource] bytes in
+            let start = bytes.count
+            encode(&bytes)
+            source?.addCursor(to: &bytes, at: start)
+        }
         if gathered.bytes.count >= Self.gatheredBytesMax { handOver() }
     }
 
     /// The same for a response with encoded parts.
     @inline(__always)
     func send(header: [UInt8], watchID: Int64, fragment: Bool, events: [UInt8]) {
+        let header = call.cursorSource == nil ? header : writer.addingCursor(to: header)
         if gathered.count == 0 {
             writer.gathers(self)
             gathered.reserve(bytes: min(lastBatchBytes, 2 * Self.gatheredBytesMax))

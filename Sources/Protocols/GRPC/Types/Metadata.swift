@@ -36,6 +36,11 @@ public struct Metadata: Sendable, Equatable {
             marks: isSensitive ? .sensitive : .transient)
     }
 
+    /// For a field that most calls of a connection have. The connection sends it in full only once.
+    public mutating func append(_ name: [UInt8], constant value: [UInt8]) {
+        fields.append(name: name, value: value, marks: [])
+    }
+
     /// The first value of `name`. For a `-bin` name these are the decoded bytes; values that are not base64 are skipped.
     public func first(_ name: String) -> [UInt8]? { all(name).first }
 
