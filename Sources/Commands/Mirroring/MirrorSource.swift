@@ -42,7 +42,7 @@ final class MirrorSource {
         #endif
         try await position()
         // A server without cursors cannot check that of a member.
-        guard !cursor.isOfClusterID || clusterID == copy.source else { throw MirrorError.sourceDiffers }
+        guard !cursor.isOwn || clusterID == copy.source else { throw MirrorError.sourceDiffers }
     }
 
     /// Reads the time, and makes ``cursor`` cover everything that the watches have delivered.
@@ -54,7 +54,7 @@ final class MirrorSource {
             time = nil
         }
         // Any member that has the cursor tells the time, so it may be behind the watches.
-        if time == nil || cursor.isOfClusterID || !watches.allSatisfy(cursor.covers) { try await position() }
+        if time == nil || cursor.isOwn || !watches.allSatisfy(cursor.covers) { try await position() }
         // What the first site had lost before the read above, it still lacks.
         for watch in watches where !cursor.covers(watch) { _ = try await header(from: plain.reading(watch.copy())) }
     }
@@ -73,7 +73,7 @@ final class MirrorSource {
 
     /// After a read has failed for its cursor: whether only the revision shows that, so that a later run might miss it.
     func hasOnlyLowerRevision() async -> Bool {
-        cursor.isOfClusterID ? (try? await header(from: plain))?.clusterID == clusterID : false
+        cursor.isOwn ? (try? await header(from: plain))?.clusterID == clusterID : false
     }
 
     private func header(from client: HoldfastClient) async throws -> ResponseHeader {
@@ -94,9 +94,6 @@ extension MigrationResponse {
 }
 
 extension ReaderCursor {
-    /// Whether the library has made it from a cluster ID, because the server sends none.
-    fileprivate var isOfClusterID: Bool { text.hasPrefix("0-") }
-
     /// True if the other one is an earlier revision of the same timeline. Otherwise only a member can tell.
     fileprivate func covers(_ other: ReaderCursor) -> Bool {
         let (own, other) = (text.split(separator: "-"), other.text.split(separator: "-"))

@@ -36,6 +36,36 @@ import Testing
         #expect(majority.verdict(on: EndpointID(index: 0)) == verdict)
     }
 
+    /// A digit is the origin of an endpoint's cluster. Each endpoint has its own history.
+    @Test(arguments: [
+        ("12", true), ("123", true), ("12-", true), ("11", true), ("1e", false), ("1-", false), ("1?", false),
+    ])
+    func `endpoints of several clusters without a majority are a conflict`(responses: String, isConflict: Bool) throws {
+        var majority = try #require(ClusterMajority(endpoints: responses.count))
+        for (index, response) in responses.enumerated() where response != "?" {
+            let cluster = UInt32(String(response)).map {
+                ClusterIdentity(cluster: 1, history: UInt64(index + 1), origin: $0)
+            }
+            majority.identified(EndpointID(index: index), as: cluster)
+            if response == "-" { majority.disconnected(EndpointID(index: index)) }
+        }
+        #expect((majority.conflict != nil) == isConflict)
+        #expect((majority.verdict(on: EndpointID(index: 0), hasCluster: false) == .wait) == responses.contains("?"))
+    }
+
+    @Test(
+        arguments: [(1, false, false), (1, true, false), (2, false, false), (2, true, true)] as [(UInt32, Bool, Bool)])
+    func `a client with a cluster is outvoted only by its relatives`(origin: UInt32, hasCluster: Bool, isUsed: Bool)
+        throws
+    {
+        var majority = try #require(ClusterMajority(endpoints: 3))
+        majority.identified(EndpointID(index: 0), as: ClusterIdentity(cluster: 1, history: 7, origin: 1))
+        for index in 1...2 {
+            majority.identified(EndpointID(index: index), as: ClusterIdentity(cluster: 1, history: 8, origin: origin))
+        }
+        #expect((majority.verdict(on: EndpointID(index: 0), hasCluster: hasCluster) == .use) == isUsed)
+    }
+
     @Test func `a majority lasts through a restart, and ends with its last member`() throws {
         var majority = try #require(ClusterMajority(endpoints: 3))
         let endpoints = (0..<3).map { EndpointID(index: $0) }

@@ -52,10 +52,10 @@ import TimeTestKit
         try await withTestServer { client in
             let cache = KeyCache()
             for key: Key in ["gone", "kept"] { try await client.put(key, "1") }
-            let first = cache.replace(with: try await client.list(.all), of: 7, readAt: 0)
+            let first = cache.replace(with: try await client.list(.all), at: nil, readAt: 0)
             try await client.delete("gone")
             try await client.put("new", "1")
-            let changed = cache.replace(with: try await client.list(.all), of: 7, readAt: 0).map(\.key)
+            let changed = cache.replace(with: try await client.list(.all), at: nil, readAt: 0).map(\.key)
             #expect(first.isEmpty && changed == ["gone", "new"])
         }
     }

@@ -162,7 +162,8 @@ def test_odd_commands(lab: Lab) -> None:
     member = lab.member(*SCHEDULE).start("--backup-command", script(COPY.replace("cp ", picky)))
     wait_until("later files pass one that fails", lambda: member.put("key") and list(Path("store").rglob("*.log")))
     member.stop()
-    for flags, text, warning in [(["--backup-log-interval", "1h"], 'rm "$1"; exit 1', "failed"), (SCHEDULE, "exec sleep 50", " s behind")]:
+    for flags, text, warning in [(["--backup-log-interval", "1h"], 'rm "$1"; exit 1', "failed"),
+            (SCHEDULE, "exec sleep 50", " s behind")]:
         member = lab.member(*flags, "--backup-directory", "others", "--backup-interval", "2s",
                             "--backup-command", script(f"#!/bin/sh\n{text}\n")).start()
         check = [lab.holdfast, "check", "--endpoints", member.endpoint]

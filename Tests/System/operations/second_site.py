@@ -160,7 +160,8 @@ def test_takeover_during_a_new_copy(lab: Lab) -> None:
     holdfast(first, f"compaction {first.put('old', 'changed')}")
     with slow_link(first, 1_000_000) as link:
         again = lab.start("again", lab.holdfast, "mirror", "start", "--from", link, "--to", second.url, *TIMEOUT)
-        wait_until("a new copy begins", lambda: json.loads(at_second(second, "status", "-w", "json").stdout)["copies_again"])
+        wait_until("a new copy begins",
+                   lambda: json.loads(at_second(second, "status", "-w", "json").stdout)["copies_again"])
         again.stop()
     first.kill()
     second.kill()

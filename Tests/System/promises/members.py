@@ -178,7 +178,8 @@ def test_first_member_starts_without_its_disk(lab: Lab) -> None:
     first.launch("--listen-peer-urls", f"http://127.0.0.1:{free_port()}", among=[first]).wait_until_ready()
     sh.until("holdfast check | grep 'a second cluster with the ID'")
     sh.until("for n in $(seq 20); do holdfast get old | grep old; done")
-    sh.until(f"rm -f s.db; holdfast snapshot save s.db; holdfast snapshot status s.db -w json | grep '.revision.:{revision},'")
+    sh.until(f"rm -f s.db; holdfast snapshot save s.db; "
+             f"holdfast snapshot status s.db -w json | grep '.revision.:{revision},'")
 
 
 def test_gateway_leaves_a_corrupt_member(lab: Lab) -> None:

@@ -183,7 +183,8 @@ def test_readers_of_a_cluster_that_was_set_back_end(lab: Lab) -> None:
             expect("Python delivers nothing", events.next(), None)
     watch.send_signal(signal.SIGCONT)
     expect("the watch fails", watch.exit_code(), 1)
-    sh.fails(f"holdfast mirror start --from {first.endpoint} --to {second.member.endpoint}", "does not continue the copy")
+    sh.fails(f"holdfast mirror start --from {first.endpoint} --to {second.member.endpoint}",
+             "does not continue the copy")
     sh.fails(f"holdfast make-mirror {third.endpoint}", "was rebuilt or set back")
     sh.fails(f"holdfast relay t --to {third.endpoint}", "was set back")
     sh.fails(f"holdfast relay t --to {third.endpoint} --reset continue", "was set back")

@@ -371,13 +371,13 @@ def test_waits(_: Lab) -> None:
 def check_votes() -> None:
     """For each endpoint a letter is its origin and a digit its cluster. `-` is down, and `m` a mirror."""
 
-    async def used(words: list[str], first: int) -> str:
+    async def used(words: list[str], first: int, has_cluster: bool = False) -> str:
         async def ask(member: int) -> _majority.Vote:
             word = words[member]
             status: JSON = {"header": {"cluster_id": word}, "origin": "?abcm".find(word[0])}
             return _majority.Vote.of({} if word == "-" else {**status, "state": "COPYING" * (word == "m")})
 
-        await _majority.Majority(words, lambda: 0).admit(first, await ask(first), ask)
+        await _majority.Majority(words, lambda: 0).admit(first, await ask(first), ask, has_cluster)
         return words[first]
 
     for endpoints, expected in {
@@ -387,13 +387,15 @@ def check_votes() -> None:
         "a1 b1 -": {WrongCluster},
         "a1 a1 b1 b1": {WrongCluster},
         "a1 - -": {"a1"},
-        "a1 a2": {"a1", "a2"},
+        "a1 a2": {WrongCluster},
         "a1 m": {"a1"},
-        "?1 ?2": {"?1", "?2"},
+        "?1 ?2": {WrongCluster},
     }.items():
         words = endpoints.split()
         results = {Scene().play(used(words, first)) for first, word in enumerate(words) if word not in "-m"}
         expect(f"the endpoints {endpoints}", results - {Unavailable}, expected)
+    for endpoints, result in {"a1 b1 b1": "a1", "a1 a2 a2": Unavailable, "a1 b1 -": "a1"}.items():
+        expect(f"a client with a cluster at {endpoints}", Scene().play(used(endpoints.split(), 0, True)), result)
     scene = Scene()
     for member, fault in [(1, "other cluster"), (2, "dead")]:
         scene.model.set_fault(member, fault)
@@ -440,7 +442,7 @@ def test_mutations(_: Lab) -> None:
         ("a lower revision", check_servers_without_cursors, mock.patch.object(cursor, "is_ahead_of", lambda *_: False)),
         ("ends its wait", check_waits, without_header("History-Follow")),
         ("never returns", check_waits, mock.patch.object(history, "take", takes_once)),
-        ("a1 b1", check_votes, mock.patch.object(_majority.Majority, "_require_one_origin", lambda *_: None)),
+        ("a1 b1", check_votes, mock.patch.object(_majority.Majority, "_require_one_cluster", lambda *_: None)),
     ]:
         found = "nothing"
         with mutation, contextlib.redirect_stdout(None):

@@ -3,7 +3,7 @@ public import HoldfastAPI
 /// Keeps a client from an endpoint that belongs to another cluster than most of its endpoints.
 ///
 /// That is typically a member that lost its disk and was started as a new cluster. It would acknowledge writes and grant locks.
-/// Without such a majority every endpoint is used: a client may have the endpoints of two sites.
+/// A second site has no vote before it takes over, so a client may have the endpoints of two sites.
 public struct ClusterMajority: Sendable {
     public enum Verdict: Hashable, Sendable {
         case use
@@ -20,9 +20,9 @@ public struct ClusterMajority: Sendable {
     /// The cluster is the last one that the endpoint has named; nil for etcd, and for a cluster that serves no clients.
     private var endpoints: [(state: State, cluster: ClusterIdentity?)]
 
-    /// Nil if there are too few endpoints to outvote one.
+    /// Nil for a single endpoint.
     public init?(endpoints count: Int) {
-        guard count >= 3 else { return nil }
+        guard count >= 2 else { return nil }
         endpoints = Array(repeating: (.undecided, nil), count: count)
     }
 
@@ -34,7 +34,24 @@ public struct ClusterMajority: Sendable {
 
     public mutating func disconnected(_ endpoint: EndpointID) { endpoints[endpoint.index].state = .disconnected }
 
-    public func verdict(on endpoint: EndpointID) -> Verdict {
+    /// Two endpoints of different clusters, if no cluster has most endpoints. A client that has no cluster yet cannot choose then.
+    public var conflict: (EndpointID, EndpointID)? {
+        let known = endpoints.enumerated().compactMap { index, endpoint in
+            endpoint.state == .identified ? endpoint.cluster.map { (id: EndpointID(index: index), cluster: $0) } : nil
+        }
+        guard !known.contains(where: { hasMajority($0.cluster) }) else { return nil }
+        for one in known {
+            if let other = known.first(where: { $0.cluster.differs(from: one.cluster) }) { return (one.id, other.id) }
+        }
+        return nil
+    }
+
+    private func hasMajority(_ cluster: ClusterIdentity) -> Bool {
+        isMajority(endpoints.filter { $0.cluster != nil && !cluster.differs(from: $0.cluster) })
+    }
+
+    /// - Parameter hasCluster: whether the client belongs to a cluster already. Unrelated ones then reject its calls, and have no vote.
+    public func verdict(on endpoint: EndpointID, hasCluster: Bool = true) -> Verdict {
         let own = endpoints[endpoint.index]
         let others = endpoints.indices.filter { $0 != endpoint.index }.map { endpoints[$0] }
         guard own.state == .identified else {
@@ -44,6 +61,7 @@ public struct ClusterMajority: Sendable {
         let undecided = endpoints.count { $0.state == .undecided }
         var mostVotes = 0
         for other in endpoints.compactMap(\.cluster) where other.differs(from: cluster) {
+            if hasCluster, other.isUnrelated(to: cluster) { continue }
             let voters = endpoints.filter { cluster.differs(from: $0.cluster) && !other.differs(from: $0.cluster) }
             if isMajority(voters) {
                 return .reject(majority: other.cluster)
@@ -53,6 +71,7 @@ public struct ClusterMajority: Sendable {
         let doubters = others.filter { cluster.awaitsComparison(with: $0.cluster) }
         if isMajority(doubters) { return .askAgain }
         mostVotes = max(mostVotes, doubters.count { $0.state != .undecided })
+        if !hasCluster, undecided > 0, !hasMajority(cluster) { return .wait }
         return undecided > 0 && mostVotes + undecided > endpoints.count / 2 ? .wait : .use
     }
 

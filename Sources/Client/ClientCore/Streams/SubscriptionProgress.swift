@@ -37,6 +37,8 @@ public struct SubscriptionProgress: StreamProgress {
 
     /// Returns the new messages and advances the positions.
     public mutating func take(_ response: SubscribeResponse) -> [PublishedMessage] {
+        // The first response has only a cursor.
+        guard !response.messages.isEmpty else { return [] }
         #if Mutations
             isUntouched = false
         #endif

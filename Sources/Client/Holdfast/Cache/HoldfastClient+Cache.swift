@@ -3,7 +3,7 @@ internal import EtcdAPI
 extension HoldfastClient {
     /// Keeps a local copy of keys up to date while `body` runs. If no member is reachable, it waits for one before `body` begins, unless it has a file.
     ///
-    /// If changes are compacted before the cache has read them, or the cluster is restored or rebuilt, it reads all keys again.
+    /// If changes are compacted before the cache has read them, or the cluster is restored or set back, it reads all keys again.
     /// The listener then gets the differences. A cancellation ends the updates, even if `body` continues.
     ///
     /// - Parameters:
@@ -63,8 +63,8 @@ extension HoldfastClient {
     }
 
     private func fill(_ cache: KeyCache, _ range: KeyRange) async throws(HoldfastError) -> [WatchEvent] {
-        let (time, history) = (KeyCache.now, try await history())
-        return cache.replace(with: try await listInAnySize(range), of: history, readAt: time)
+        let (time, found) = (KeyCache.now, try await listWithReader(range))
+        return cache.replace(with: found.keys, at: found.source.reader, readAt: time)
     }
 
     private func update(_ cache: KeyCache, _ range: KeyRange, _ listener: (WatchEvent) async -> Void) async throws {
@@ -74,10 +74,8 @@ extension HoldfastClient {
             do {
                 if isBehind { for change in try await fill(cache, range) { await listener(change) } }
                 isBehind = false
-                try await withWatch(of: range, after: cache.revision) { changes in
+                try await reading(cache.current.cursor).withWatch(of: range, after: cache.revision) { changes in
                     async let _ = checkAge(of: cache, range, changes)
-                    // The cluster may have been rebuilt before the watch began.
-                    guard try await history() == cache.current.history else { return }
                     for try await batch in changes {
                         cache.take(batch)
                         for change in batch.events { await listener(change) }

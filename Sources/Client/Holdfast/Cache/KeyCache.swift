@@ -17,8 +17,8 @@ public final class KeyCache: Sendable {
         var isFromFile = false
         /// Rises with each change of the keys.
         var changes = 0
-        /// That of the cluster, if it has one.
-        var history: UInt64?
+        /// That of the keys, which the watch advances. Nil for those of a file.
+        var cursor: ReaderCursor?
     }
 
     private let contents: Mutex<Contents>
@@ -51,24 +51,21 @@ public final class KeyCache: Sendable {
 
     var current: Contents { contents.withLock { $0 } }
 
-    /// The ID of the cluster's history when the keys were read; 0 if the member did not know one yet.
-    package var history: UInt64? { current.history }
-
     /// Returns the differences, unless these are the first keys.
-    func replace(with snapshot: Read<[KeyValue]>, of history: UInt64?, readAt time: UInt64) -> [WatchEvent] {
+    func replace(with snapshot: Read<[KeyValue]>, at cursor: ReaderCursor?, readAt time: UInt64) -> [WatchEvent] {
         let keys = Dictionary(snapshot.content.map { ($0.key, $0) }) { _, last in last }
         let old = contents.withLock { contents in
             defer {
                 contents = Contents(
                     keys: keys, revision: snapshot.revision, checkedAt: time, changes: contents.changes + 1,
-                    history: history)
+                    cursor: cursor)
             }
             return contents
         }
         goal.withLock { $0 = nil }
         #if Mutations
             let gone = old.keys.filter { keys[$0.key] == nil }
-            if !old.isFromFile, old.history == history, !gone.isEmpty, hasMutation(.reloadedCacheKeepsDeletedKeys) {
+            if !old.isFromFile, !gone.isEmpty, hasMutation(.reloadedCacheKeepsDeletedKeys) {
                 contents.withLock { $0.keys.merge(gone) { new, _ in new } }
             }
         #endif

@@ -29,6 +29,9 @@ public struct HoldfastClient: Sendable {
     /// What this client puts before all keys: see ``withPrefix(_:)``.
     public internal(set) var prefix = ""
 
+    /// See ``reading(_:)``.
+    var reader: ReaderCursor?
+
     public init(_ configuration: Configuration) { (runtime, end) = (ClientRuntime(configuration), nil) }
 
     /// Creates a client whose ``run()`` also ends when a function returns.
@@ -113,7 +116,10 @@ extension HoldfastClient {
         request.minRevision = minRevision
         request.attemptFor = attemptFor
         request.fields = fields
-        return removingPrefix(from: try decode(try await runtime.perform(request, isFinal: Self.finishesRequests)))
+        request.cursor = reader?.field
+        let response = try await runtime.perform(request, isFinal: Self.finishesRequests)
+        try reader?.take(response.message, of: method, isCurrent: (message as? RangeRequest)?.serializable == false)
+        return removingPrefix(from: try decode(response))
     }
 
     /// Sends a write request.
@@ -209,8 +215,17 @@ extension HoldfastClient {
     ) async throws(HoldfastError)
         -> CallResponse
     {
-        if let id { return try await perform(request, named: id) }
-        return try await performAtRate(request, isFinal: isFinal || Self.finishesRequests, first: first)
+        var request = request
+        request.cursor = reader?.field
+        let response =
+            if let id {
+                try await perform(request, named: id)
+            } else {
+                try await performAtRate(request, isFinal: isFinal || Self.finishesRequests, first: first)
+            }
+        // A server without cursors has applied the write. The next read reports another cluster.
+        try? reader?.take(response.message, of: request.method)
+        return response
     }
 
     /// Repeats a write that a quota's rate has rejected, if this task waits for that.

@@ -61,7 +61,8 @@ final class CallBatch {
             BatchCall.encodeElement(
                 BatchCall.Method(call.request.method) ?? BatchCall.Method(rawValue: 0), call.request.message,
                 requestID: call.idText ?? "", fences: call.fences,
-                minRevision: UInt64(clamping: call.request.minRevision?.number ?? 0), to: &message)
+                minRevision: UInt64(clamping: call.request.minRevision?.number ?? 0), cursor: call.request.cursor ?? "",
+                to: &message)
         }
         return message
     }

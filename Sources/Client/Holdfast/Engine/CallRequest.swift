@@ -25,6 +25,8 @@ struct CallRequest: Sendable {
     var prefersLeader = false
     /// The lowest revision of the store from which a member may respond.
     var minRevision: Revision?
+    /// The value of a reader's cursor in the metadata.
+    var cursor: String?
     /// Additional request metadata.
     var fields: [(name: String, value: String)] = []
     var grants = FencingContext.current

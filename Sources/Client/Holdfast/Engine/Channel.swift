@@ -80,6 +80,8 @@ final class Channel: ConnectionHandler {
 
     // MARK: Calls
 
+    private static let clientCursorName = Array(CursorFields.client.utf8)
+
     /// Sends a call. Returns false, and sends nothing, if the connection accepts no more calls.
     func start(_ call: PendingCall, within time: Duration) -> Bool {
         guard takesBatches, CallBatch.mayContain(call) else { return startAlone(call, within: time) }
@@ -99,6 +101,7 @@ final class Channel: ConnectionHandler {
         var metadata = Metadata()
         if let token = batch.token { metadata.append("token", token, isSensitive: true) }
         metadata.append(batch.patience)
+        metadata.append(Self.clientCursorName, constant: engine.followed.field)
         batch.id = grpc.call(
             method(.batchesSend), batch.encode(), metadata: metadata,
             timeoutNanoseconds: batch.times.upperBound.nanoseconds, now: engine.now.nanoseconds)
@@ -115,10 +118,12 @@ final class Channel: ConnectionHandler {
 
     private func startAlone(_ call: PendingCall, within time: Duration) -> Bool {
         let isOpenEnded = call.inbox != nil
+        var metadata = call.metadata
+        metadata.append(Self.clientCursorName, constant: engine.followed.field)
         guard
             let id = grpc.call(
                 method(call.request.method), call.request.message, isLast: !call.request.sendsMore,
-                metadata: call.metadata, timeoutNanoseconds: isOpenEnded ? nil : time.nanoseconds,
+                metadata: metadata, timeoutNanoseconds: isOpenEnded ? nil : time.nanoseconds,
                 now: engine.now.nanoseconds)
         else { return false }
         owners[id] = .call(call)
@@ -300,6 +305,7 @@ final class Channel: ConnectionHandler {
                 return
             }
             if call.request.faults?.isCut(at: .response([UInt8](message))) == true { return engine.cut(call) }
+            if !call.hasStreamed { follow(ResponseStart(message), of: call) }
             call.hasStreamed = true
             call.observation?.received([UInt8](message))
             if inbox.put([UInt8](message)) { grpc.pause(id) }
@@ -355,6 +361,13 @@ final class Channel: ConnectionHandler {
         }
     }
 
+    private func follow(_ start: ResponseStart?, of call: PendingCall) {
+        // A second site serves the other methods too, before it takes over.
+        guard let start, call.request.method.needs.contains(.noMigration) else { return }
+        engine.followed.take(start)
+        if !engine.foreign.isEmpty { engine.foreign.remove(endpoint) }
+    }
+
     private func end(_ call: PendingCall, _ status: Status, _ trailers: Metadata) {
         end(call, status, trailers, .unknown)
     }
@@ -363,12 +376,19 @@ final class Channel: ConnectionHandler {
         call.place = nil
         call.end = (status, trailers)
         if status.code != .deadlineExceeded { call.cause = status.message }
+        let start = call.result.flatMap { ResponseStart($0) }
+        follow(start, of: call)
         // A new term means that another member may lead.
-        if !hasReportedTerm, call.request.isWrite, let term = call.result.flatMap(ResponseHeader.first)?.raftTerm {
+        if !hasReportedTerm, call.request.isWrite, let term = start?.header.raftTerm {
             hasReportedTerm = true
             engine.feed(.received(term: term))
         }
-        let end = CallEnd(status, reach, trailers: trailers, hasID: call.hasID)
+        var end = CallEnd(status, reach, trailers: trailers, hasID: call.hasID)
+        if status.code == .failedPrecondition, ErrorMeaning(status, trailers: trailers).errorClass == .otherCluster {
+            // The call fails only if no endpoint is left that may be of the client's cluster.
+            engine.foreign.insert(endpoint)
+            if engine.foreign.count < engine.channels.count { end = .declined(.unable) }
+        }
         call.observation?.endedAttempt(end)
         if let faults = call.request.faults, end == .responded, let response = call.result,
             faults.isCut(at: .response(response))

@@ -50,7 +50,7 @@ final class ClientRuntime: Sendable {
         return header
     }
 
-    /// For a revision that the cluster no longer has, because it was rebuilt.
+    /// For a revision that the cluster no longer has, because it was set back.
     func forget(_ revision: Revision) {
         _ = seen.compareExchange(expected: revision.number, desired: 0, ordering: .acquiringAndReleasing)
     }

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import ClientCore
 internal import EtcdAPI
 package import HoldfastAPI
@@ -40,7 +44,7 @@ extension Engine {
 
     func applyVerdicts() {
         for case let channel? in channels where channel.isReady {
-            switch majority?.verdict(on: channel.endpoint) {
+            switch majority?.verdict(on: channel.endpoint, hasCluster: followed.isKnown) {
             case .use: admit(channel)
             case .reject(let cluster):
                 channel.close(
@@ -49,6 +53,20 @@ extension Engine {
             case .wait, .askAgain, nil: continue
             }
         }
+    }
+
+    /// The error of all calls while the client has no cluster, and its endpoints do not say which to take.
+    var clusterConflict: HoldfastError? {
+        guard !followed.isKnown, let (one, other) = majority?.conflict else { return nil }
+        #if Mutations
+            if hasMutation(.usesEndpointsOfSeveralClusters) { return nil }
+        #endif
+        var error = HoldfastError(
+            .failedPrecondition, .notApplied,
+            "\(configuration.endpoints[one.index]) and \(configuration.endpoints[other.index]) belong to separate clusters: give the endpoints of one cluster, whose members were started with the same --initial-cluster"
+        )
+        error.errorClass = .otherCluster
+        return error
     }
 
     private func admit(_ channel: Channel) {
@@ -60,11 +78,17 @@ extension Engine {
 
 extension HoldfastClient {
     /// The cluster of most endpoints, for commands that then choose one member. Nil for etcd, for a mirror, and without a quick response.
-    package func clusterIdentity() async -> ClusterIdentity? {
+    ///
+    /// - Throws: only if the endpoints belong to separate clusters.
+    package func clusterIdentity() async throws(HoldfastError) -> ClusterIdentity? {
         var request = MigrationStatusRequest()
         request.serializable = true
         let time = min(configuration.requestTimeout, .seconds(2))
-        return (try? await read(.migrationStatus, request, attemptFor: time / 4, within: time)).flatMap(
-            ClusterIdentity.init)
+        do throws(HoldfastError) {
+            return ClusterIdentity(try await read(.migrationStatus, request, attemptFor: time / 4, within: time))
+        } catch {
+            guard error.isOfOtherCluster else { return nil }
+            throw error
+        }
     }
 }

@@ -19,6 +19,7 @@ extension Engine {
             call.beginObservation(by: observer, in: self)
         }
         call.deadline = deadline ?? loop.readClock() + call.request.timeout
+        if let clusterConflict { return end(call, .failure(clusterConflict)) }
         if let user = configuration.user, call.request.method != .authenticate {
             switch login.admit(call) {
             case .ready: break
@@ -114,6 +115,10 @@ extension Engine {
                         cause: .unconfirmedLease)
                 ))
         }
+        if call.attempts == 0, let clusterConflict {
+            feed(.withdrawn(ticket))
+            return end(call, .failure(clusterConflict))
+        }
         (call.token, call.patience) = (login.token(for: call.request.method), patience)
         if call.attempts == 0 { call.sentAt = configuration.time.now }
         call.attempts += 1
@@ -172,6 +177,7 @@ extension Engine {
             let tokens = call.request.isFenced ? call.request.grants.tokens : []
             error.denied = DeniedRequest(method: call.request.method, message: call.request.message, tokens: tokens)
         }
+        if error.isOfOtherHistory { error = error.forReader(of: call.request.method) }
         if login.mustRenew(after: error, call) {
             guard !call.hasStreamed else {
                 // Its reader resumes it behind the last message.

@@ -27,6 +27,7 @@ extension Engine {
     private func disconnected(_ endpoint: EndpointID, reason: String) {
         feed(.disconnected(endpoint, reason: reason))
         majority?.disconnected(endpoint)
+        foreign.remove(endpoint)
         applyVerdicts()
     }
 

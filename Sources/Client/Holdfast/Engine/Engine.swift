@@ -17,8 +17,11 @@ final class Engine {
     /// Nil if no endpoint uses TLS.
     let tls: TLSContext?
     var router: CallRouter
-    /// Nil with too few endpoints.
+    /// Nil with one endpoint.
     var majority: ClusterMajority?
+    var followed = FollowedCluster()
+    /// The endpoints that have rejected this client as one of another cluster, since they were connected.
+    var foreign: Set<EndpointID> = []
     var channels: [Channel?]
     /// Addresses that accepted a connection but never responded, the latest one last.
     var doubtful: [EndpointID: DoubtfulAddresses] = [:]

@@ -69,6 +69,7 @@ final class PendingCall {
         if let idText { metadata.append("holdfast-request-id", idText) }
         for fence in fences { metadata.append("holdfast-fence", fence) }
         if let revision = request.minRevision { metadata.append("holdfast-min-revision", "\(revision)") }
+        if let cursor = request.cursor { metadata.append(CursorFields.reader, cursor) }
         for field in request.fields { metadata.append(field.name, field.value) }
         metadata.append(patience)
         return metadata

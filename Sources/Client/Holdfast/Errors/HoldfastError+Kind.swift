@@ -69,8 +69,13 @@ extension HoldfastError {
     /// Whether the parts of the request might be accepted.
     package var needsSplit: Bool { errorClass.action == .split }
 
-    /// Whether the cluster's data does not continue what a reader has delivered.
-    package var isOfOtherHistory: Bool { errorClass == .otherHistory }
+    /// Whether the cluster's data does not continue what a reader has seen.
+    package var isOfOtherHistory: Bool { errorClass == .otherHistory || isOfRestore }
+
+    package var isOfRestore: Bool { errorClass == .restored }
+
+    /// Whether the endpoints are not those of this client's cluster. Only a new client can use them.
+    package var isOfOtherCluster: Bool { errorClass == .otherCluster }
 
     package var isWrongPassword: Bool { etcdError == .authenticationFailed }
 
@@ -85,7 +90,7 @@ extension HoldfastError {
 
     static func otherHistory(_ code: Code, of subject: String? = nil) -> HoldfastError {
         var error = HoldfastError(
-            code, .notApplied, (subject.map { "\($0): " } ?? "") + TimeRequest.otherHistoryMessage)
+            code, .notApplied, (subject.map { "\($0): " } ?? "") + CursorFields.divergedMessage)
         error.errorClass = .otherHistory
         return error
     }

@@ -29,7 +29,7 @@ extension HoldfastClient {
         return Read(response.kvs.map(KeyValue.init), at: revision ?? self.revision(response.header))
     }
 
-    /// No member of a rebuilt cluster has the last revision that this client saw. A linearizable read tells that from a lag.
+    /// After a set-back no member has the last revision that this client saw. A linearizable read tells that from a lag.
     private func readLocally(_ request: RangeRequest) async throws(HoldfastError) -> RangeResponse {
         let (seen, timeout) = (runtime.lastSeen, configuration.requestTimeout)
         var local = request

@@ -46,14 +46,23 @@ extension HoldfastClient {
 
     /// All keys of the range at one revision, in pages if they are too large for one response.
     func listInAnySize(_ range: KeyRange) async throws(HoldfastError) -> Read<[KeyValue]> {
+        try await listWithReader(range).keys
+    }
+
+    /// The same, and the client with the cursor of these keys.
+    func listWithReader(_ range: KeyRange) async throws(HoldfastError) -> (
+        keys: Read<[KeyValue]>, source: HoldfastClient
+    ) {
         var attempt = 1
         while true {
+            let source = withReader
             do throws(HoldfastError) {
-                return attempt == 1 ? try await list(range) : try await listInPages(range)
+                return (attempt == 1 ? try await source.list(range) : try await source.listInPages(range), source)
             } catch {
                 let isOfSize = !error.isPassing || error.errorClass == .noMemory
                 let isTooLarge = attempt == 1 && error.code == .resourceExhausted && isOfSize
-                guard isTooLarge || (error.code == .compacted && attempt < Self.listingsMax) else { throw error }
+                let isGone = error.code == .compacted || (error.isOfOtherHistory && reader == nil)
+                guard isTooLarge || (isGone && attempt < Self.listingsMax) else { throw error }
                 attempt += 1
             }
         }

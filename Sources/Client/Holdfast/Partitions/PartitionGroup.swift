@@ -61,7 +61,8 @@ public struct PartitionGroup: Sendable {
         fields: [(name: String, value: String)], isolation: isolated (any Actor)? = #isolation,
         _ body: (PartitionTables) async throws -> Result
     ) async throws -> Result {
-        let table = try await tableWhenAvailable()
+        let client = client.withReader
+        let table = try await PartitionGroup(name: name, client: client).tableWhenAvailable()
         let keys = KeyRange.prefix(Key(table.routes.prefix))
         return try await client.withWatch(of: keys, after: table.revision, fields: fields) { changes in
             try await body(PartitionTables(group: self, latest: .init(table), changes: changes))

@@ -34,6 +34,8 @@ struct PartitionWorker {
 
     let group: PartitionGroup
     let member: Int64
+    /// The text of the group's tokens before their partition.
+    private let fencePrefix: String
     let client: HoldfastClient
     let work: @Sendable (Partition) async throws -> Void
     private var tasks: [Int: Task] = [:]
@@ -48,11 +50,16 @@ struct PartitionWorker {
     private var hasUsedEpochs: Bool
 
     init(
-        group: PartitionGroup, member: Int64, name: String, client: HoldfastClient, isResumed: Bool = false,
+        group: PartitionGroup, joined: PartitionsResponse, name: String, client: HoldfastClient,
+        isResumed: Bool = false,
         work: @escaping @Sendable (Partition) async throws -> Void
     ) {
         self.group = group
-        self.member = member
+        member = joined.member
+        // Members of 0.3.0 send none.
+        fencePrefix =
+            joined.fencePrefix.isEmpty
+            ? FencingToken("partition", Array("\(group.name)/".utf8), 0).resource : joined.fencePrefix
         self.name = name
         self.client = client
         self.work = work
@@ -163,7 +170,7 @@ struct PartitionWorker {
             if isSame { return release([(number, place.epoch)], &children, reported) }
         }
         guard isMine, released[number] != place.epoch else { return }
-        let token = FencingToken("partition", Array("\(group.name)/\(number)".utf8), place.epoch)
+        let token = FencingToken(resource: "\(fencePrefix)\(number)", place.epoch)
         let partition = Partition(
             group: group.name, number: number, token: token,
             range: PartitionRange(of: number, routes.shape(of: number)),

@@ -24,19 +24,21 @@ extension Session {
         try names.take(name)
         defer { names.release(name) }
         try await whileAlive {
-            let number = try await join(joining(group, owner), group, waitsForName: true)
-            var worker = PartitionWorker(group: group, member: number, name: owner.name, client: client, work: work)
+            let joined = try await join(joining(group, owner), group, waitsForName: true)
+            var worker = PartitionWorker(group: group, joined: joined, name: owner.name, client: client, work: work)
             do {
                 try await worker.run()
             } catch {
-                await leave(group, number)
+                await leave(group, joined.member)
                 throw error
             }
         }
     }
 
-    /// Returns the number of the member, which may be that of a successor.
-    fileprivate func joinOrSucceed(_ group: PartitionGroup, as owner: PartitionMember) async throws -> Int64 {
+    /// The member may be a successor.
+    fileprivate func joinOrSucceed(_ group: PartitionGroup, as owner: PartitionMember) async throws
+        -> PartitionsResponse
+    {
         var request = joining(group, owner)
         var backoff = Backoff()
         while true {
@@ -59,15 +61,16 @@ extension Session {
     ///
     /// - Parameter rejoinTime: how long the partitions are kept for the name after a cancellation.
     fileprivate func work(
-        in group: PartitionGroup, as owner: PartitionMember, number member: Int64, rejoinTime: Duration,
+        in group: PartitionGroup, as owner: PartitionMember, joined: PartitionsResponse, rejoinTime: Duration,
         beforeResuming: () async throws -> Void, _ work: @escaping @Sendable (Partition, Session) async throws -> Void
     ) async throws {
+        let member = joined.member
         var hasPartitions = false
         do {
             try await resuming { session, isResumed in
                 if isResumed { try await beforeResuming() }
                 var worker = PartitionWorker(
-                    group: group, member: member, name: owner.name, client: client, isResumed: isResumed
+                    group: group, joined: joined, name: owner.name, client: client, isResumed: isResumed
                 ) { try await work($0, session) }
                 do {
                     try await worker.run()
@@ -117,14 +120,14 @@ extension Session {
     }
 
     private func join(_ request: JoinPartitionsRequest, _ group: PartitionGroup, waitsForName: Bool) async throws
-        -> Int64
+        -> PartitionsResponse
     {
         let timeLimit = HoldfastClock().now + timeToLive
         var backoff = Backoff()
         while true {
             try await awaitCleanups(of: "group \(group.name)")
             do throws(HoldfastError) {
-                return (try await client.write(.partitionsJoin, request) as PartitionsResponse).member
+                return try await client.write(.partitionsJoin, request)
             } catch {
                 // The member may have joined, and would then own partitions without working on them.
                 await settle(["group \(group.name)"], after: error, of: .partitionsJoin, request) {
@@ -208,12 +211,12 @@ extension PartitionGroup {
             try await client.withLease(timeToLive: timeToLive) { session in
                 async let _ = session.endAtSetBack()
                 try await session.explainingLoss {
-                    let (member, number) = try await session.whileAlive {
+                    let (member, joined) = try await session.whileAlive {
                         let member = try await prepare(session)
                         return (member, try await session.joinOrSucceed(self, as: member))
                     }
                     try await session.work(
-                        in: self, as: member, number: number, rejoinTime: rejoinTime, beforeResuming: beforeResuming,
+                        in: self, as: member, joined: joined, rejoinTime: rejoinTime, beforeResuming: beforeResuming,
                         work)
                 }
             }

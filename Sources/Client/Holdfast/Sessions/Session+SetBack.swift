@@ -7,22 +7,15 @@ extension Session {
     ///
     /// The cluster has then lost the session's latest releases. Those queue items and partitions stay taken until its lease ends.
     func endAtSetBack() async {
-        var known: StreamHistory?
+        let reader = client.reading(ReaderCursor(acceptsRestore: true))
         repeat {
             do throws(HoldfastError) {
-                guard let now = try await StreamHistory(of: client, after: known) else {
-                    // etcd does not have the call. Any other rejection may pass.
-                    if try await client.timeAndHistory() == nil { return }
-                    continue
-                }
-                // A new cluster has none yet.
-                guard !now.time.bookmark.isEmpty else { continue }
-                if let known, !now.continues(known) {
-                    return end(HoldfastError(.sessionExpired, .notApplied, "the cluster was set back"))
-                }
-                known = now
+                _ = try await reader.time(for: TimeRequest())
             } catch {
-                continue
+                // etcd does not have the call.
+                if error.code == .unsupported { return }
+                guard error.isOfOtherHistory else { continue }
+                return end(HoldfastError(.sessionExpired, .notApplied, "the cluster was set back"))
             }
         } while (try? await client.pause(for: Self.historyInterval)) != nil
     }

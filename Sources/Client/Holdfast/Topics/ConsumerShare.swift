@@ -11,7 +11,8 @@ package struct ConsumerShare: Sendable {
     package let consumer: String
     package let session: Session
     package let token: FencingToken
-    let delivered: ReaderHistory
+    /// Covers all that the consumer has delivered in this process. A cluster that is set back has an earlier position, so only this shows the loss.
+    let delivered: ReaderCursor
     /// Nil without a group.
     package var partition: Int?
     var isOwn: @Sendable (Message) -> Bool = { _ in true }
@@ -70,9 +71,9 @@ package struct ConsumerShare: Sendable {
         for commits: OffsetCommitter, isolation: isolated (any Actor)? = #isolation,
         _ body: (Messages) async throws -> Void
     ) async throws {
-        try await topic.withMessages(from: .consumer(consumer)) { messages in
-            try await topic.checkCluster(continues: delivered)
-            defer { delivered.include(messages.reader.stream.history) }
+        let cursor = delivered.copy()
+        defer { delivered.include(cursor) }
+        try await topic.reading(cursor).withMessages(from: .consumer(consumer)) { messages in
             commits.follow(messages)
             try await body(messages)
         }

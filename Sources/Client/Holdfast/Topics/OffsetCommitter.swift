@@ -64,9 +64,9 @@ package final class OffsetCommitter: Sendable {
 
     private func send(_ offset: Int64, isFinal: Bool = false) async throws(HoldfastError) {
         let floor = state.withLock { $0.endsAtReset ? $0.committed : nil }
-        let seen = state.withLock { $0.reader }?.stream.history?.seen
+        let cursor = state.withLock { $0.reader }?.stream.cursor
         do throws(HoldfastError) {
-            try await topic.commit(offset, of: consumer, token: token, isFinal: isFinal, floor: floor, seen: seen)
+            try await topic.commit(offset, of: consumer, token: token, isFinal: isFinal, floor: floor, after: cursor)
         } catch {
             if error.kind == .limit, error.isOutage, !hasWarned.exchange(true, ordering: .relaxed) {
                 topic.client.configuration.log(

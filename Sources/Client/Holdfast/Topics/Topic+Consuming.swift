@@ -20,7 +20,7 @@ extension Topic {
         of consumer: String, timeToLive: Duration, isolation: isolated (any Actor)? = #isolation,
         _ body: @escaping (ConsumerShare) async throws -> Void
     ) async throws {
-        let delivered = ReaderHistory()
+        let delivered = ReaderCursor(acceptsRestore: true)
         try await client.repeatingAfterLoss {
             try await checkCluster(continues: delivered)
             try await client.withoutPrefix.hold(Acquisition(.locks([lockName(of: consumer)])), timeToLive: timeToLive) {
@@ -32,10 +32,9 @@ extension Topic {
         }
     }
 
-    /// Ends a consumer that would deliver other messages with offsets that it has delivered before.
-    func checkCluster(continues delivered: ReaderHistory) async throws(HoldfastError) {
-        guard let read = delivered.history, try await read.isLost(in: client) else { return }
-        throw HoldfastError.otherHistory(.offsetGone)
+    /// Ends a consumer before it waits for its turn, if it would deliver other messages with offsets that it has delivered before.
+    private func checkCluster(continues delivered: ReaderCursor) async throws(HoldfastError) {
+        if !delivered.text.isEmpty { _ = try await reading(delivered.copy()).description() }
     }
 
     func lockName(of consumer: String) -> String {
@@ -77,7 +76,7 @@ extension Topic {
     ) async throws {
         let members = client.partitions(of: group)
         let use = GroupUse(topic: name, division: division, hasKey: key != nil)
-        let delivered = ReaderHistory()
+        let delivered = ReaderCursor(acceptsRestore: true)
         let backlog = Mutex(OffsetCommitter.Backlog())
         try await members.stay(timeToLive: timeToLive) { session in
             try await checkCluster(continues: delivered)

@@ -44,14 +44,15 @@ extension HoldfastClient {
         of topics: [String: Topic.Start], isolation: isolated (any Actor)? = #isolation,
         _ body: (Messages) async throws -> Result
     ) async throws -> Result {
+        let client = withReader
         var positions: [TopicPosition] = []
         var oldest: [String: Int64] = [:]
         for (name, start) in topics.sorted(by: { $0.key < $1.key }) {
-            let status = try await statusToResolve(start, of: name)
+            let status = try await client.statusToResolve(start, of: name)
             positions.append(TopicPosition(start, of: name, status))
             if positions.last?.offset == 0 { oldest[name] = status?.firstOffset }
         }
-        let stream = ResumingStream(.topicsSubscribe, SubscriptionProgress(positions, oldest: oldest), of: self)
+        let stream = ResumingStream(.topicsSubscribe, SubscriptionProgress(positions, oldest: oldest), of: client)
         defer { stream.end() }
         try await stream.begin()
         let open = Topic.subscriptions + topics.keys.map { (topic: $0, stream: stream) }

@@ -89,6 +89,8 @@ public struct Topic: Sendable {
         }
     }
 
+    func reading(_ cursor: ReaderCursor) -> Topic { Topic(name: name, client: client.reading(cursor)) }
+
     func key(ofConsumer consumer: String) -> Key { Key("\0holdfast/topic/\(name)\0c\(consumer)") }
 
     private var recordKey: Key { Key("\0holdfast/topic/\(name)\0s") }
@@ -138,16 +140,17 @@ public struct Topic: Sendable {
     /// - Parameter offset: the first message that the consumer has not processed.
     public func commit(_ offset: Int64, of consumer: String) async throws(HoldfastError) {
         let stream = Self.subscriptions.last { $0.topic == name && $0.stream.client.runtime === client.runtime }?.stream
-        try await commit(offset, of: consumer, token: 0, isFinal: false, seen: stream?.history?.seen)
+        try await commit(offset, of: consumer, token: 0, isFinal: false, after: stream?.cursor)
     }
 
     /// - Parameters:
     ///   - token: for a task that has none, or a lower one.
     ///   - isFinal: whether the request continues when the task is cancelled.
     ///   - floor: the commit fails if the position was reset below this. For a reader that no token stops.
-    ///   - seen: names the history of the offset.
+    ///   - cursor: that of the messages before the offset.
     func commit(
-        _ offset: Int64, of consumer: String, token: Int64, isFinal: Bool, floor: Int64? = nil, seen: TimeRequest? = nil
+        _ offset: Int64, of consumer: String, token: Int64, isFinal: Bool, floor: Int64? = nil,
+        after cursor: ReaderCursor? = nil
     )
         async throws(HoldfastError)
     {
@@ -155,12 +158,15 @@ public struct Topic: Sendable {
         request.topic = name
         request.consumer = consumer
         request.offset = offset
-        request.seen = seen
         let own = try await FencingContext.current.known(to: client).commitToken(of: consumer, in: name)
         request.token = max(own ?? 0, token)
-        guard let floor else { return _ = try await client.write(.topicsCommit, request, isFinal: isFinal) }
+        #if Mutations
+            let cursor = hasMutation(.commitIgnoresSetBack) ? nil : cursor
+        #endif
+        let checked = cursor.map { reading($0.copy()) } ?? self
+        guard let floor else { return _ = try await checked.client.write(.topicsCommit, request, isFinal: isFinal) }
         try await HoldfastClient.finishingRequests(isFinal) { () throws(HoldfastError) in
-            try await commit(request, unlessBelow: floor)
+            try await checked.commit(request, unlessBelow: floor)
         }
     }
 
@@ -168,7 +174,7 @@ public struct Topic: Sendable {
         var request = request
         let key = key(ofConsumer: request.consumer)
         repeat {
-            let record = try await client.withoutPrefix.get(key).content
+            let record = try await client.withoutPrefix.reading(nil).get(key).content
             let position = try await status().position(of: request.consumer)
             guard position ?? 0 < request.offset else { return }
             guard position ?? floor >= floor else {

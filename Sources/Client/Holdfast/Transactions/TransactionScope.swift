@@ -49,6 +49,8 @@ public final class TransactionScope: Sendable {
     private struct State {
         /// Set by the first read.
         var revision: Revision?
+        /// That of the revision. Revisions of another history would be compared with the wrong data.
+        var cursor: ReaderCursor?
         /// The last change of each key that was read; 0 for a missing key.
         var keys: [Key: Revision] = [:]
         var ranges: [KeyRange] = []
@@ -94,21 +96,26 @@ public final class TransactionScope: Sendable {
     }
 
     private func read(_ range: KeyRange) async throws(HoldfastError) -> [KeyValue] {
-        let known = state.withLock { $0.revision }
+        let (known, cursor) = state.withLock { ($0.revision, ($0.cursor ?? client.reader)?.copy() ?? ReaderCursor()) }
         let found: Read<[KeyValue]>
         do throws(HoldfastError) {
-            found = try await client.list(range, limit: ReadSet.comparisonsMax + 1, at: known)
+            found = try await client.reading(cursor).list(range, limit: ReadSet.comparisonsMax + 1, at: known)
         } catch {
-            if error.code == .compacted { state.withLock { $0.wasCompacted = true } }
+            if error.code == .compacted || isOwnGap(error) { state.withLock { $0.wasCompacted = true } }
             throw error
         }
         guard found.content.count <= ReadSet.comparisonsMax else { throw Self.tooManyReads }
         let revision = state.withLock { state in
-            if state.revision == nil { state.revision = found.revision }
+            if state.revision == nil { (state.revision, state.cursor) = (found.revision, cursor) }
             return state.revision
         }
         // Another first read, in a child task, has chosen the revision meanwhile.
         return revision == found.revision ? found.content : try await read(range)
+    }
+
+    /// Whether the cluster was restored or set back during this attempt. The next one reads what is there then.
+    private func isOwnGap(_ error: HoldfastError) -> Bool {
+        error.isOfOtherHistory && error.outcome == .notApplied && client.reader == nil
     }
 
     private static let tooManyReads = HoldfastError(
@@ -193,20 +200,31 @@ public final class TransactionScope: Sendable {
                 }
             }
         }
-        guard state.published.payloads.isEmpty else {
-            return try await commit(transaction.request, with: state.published)
+        #if Mutations
+            let checked = client.reading(
+                hasMutation(.transactionSendsNoCursor) ? nil : state.cursor?.copy() ?? client.reader)
+        #else
+            let checked = client.reading(state.cursor?.copy() ?? client.reader)
+        #endif
+        do throws(HoldfastError) {
+            guard state.published.payloads.isEmpty else {
+                return try await commit(transaction.request, with: state.published, through: checked)
+            }
+            return try await checked.write(.kvTxn, transaction.request, fields: [(ReadSet.field, "1")]).succeeded
+        } catch {
+            guard isOwnGap(error) else { throw error }
+            return false
         }
-        let response: TxnResponse = try await client.write(.kvTxn, transaction.request, fields: [(ReadSet.field, "1")])
-        _ = client.revision(response.header)
-        return response.succeeded
     }
 
-    private func commit(_ writes: TxnRequest, with messages: PublishRequest) async throws(HoldfastError) -> Bool {
+    private func commit(_ writes: TxnRequest, with messages: PublishRequest, through checked: HoldfastClient)
+        async throws(HoldfastError) -> Bool
+    {
         var (request, transaction) = (messages, client.addingPrefix(to: writes))
         let guards = try await FencingContext.current.known(to: client).conditions.flatMap(\.compares)
         transaction.compares += guards
         request.transaction = transaction.encoded()
-        let response: PublishResponse = try await client.write(.topicsPublish, request)
+        let response: PublishResponse = try await checked.write(.topicsPublish, request)
         guard response.offset > 0 else {
             if !guards.isEmpty, let loss = await client.staleTokenError() { throw loss }
             return false

@@ -29,13 +29,14 @@ extension HoldfastClient {
         isolation: isolated (any Actor)? = #isolation,
         _ body: (WatchEvents) async throws -> Result
     ) async throws -> Result {
-        let current = revision == nil ? try await currentRevision(toWatch: range) : 0
+        let client = withReader
+        let current = revision == nil ? try await client.currentRevision(toWatch: range) : 0
         let range = absolute(range)
         let course = WatchProgress(
             key: range.start, rangeEnd: range.end, from: revision?.next.number ?? 0, current: current,
             withPrevious: withPrevious
         )
-        let reader = WatchReader(self, course, fields: fields, isSpare: isSpare)
+        let reader = WatchReader(client, course, fields: fields, isSpare: isSpare)
         let number = isSpare ? try runtime.spareWatches.add(reader) : nil
         defer {
             if let number { runtime.spareWatches.remove(number) }
@@ -63,8 +64,8 @@ extension HoldfastClient {
         of range: KeyRange, isolation: isolated (any Actor)? = #isolation,
         _ body: (Read<[KeyValue]>, WatchEvents) async throws -> Result
     ) async throws -> Result {
-        let snapshot = try await whenAvailable { () throws(HoldfastError) in try await listInAnySize(range) }
-        return try await withWatch(of: range, after: snapshot.revision) { changes in
+        let (snapshot, source) = try await whenAvailable { () throws(HoldfastError) in try await listWithReader(range) }
+        return try await source.withWatch(of: range, after: snapshot.revision) { changes in
             try await body(snapshot, changes)
         }
     }

@@ -1,5 +1,3 @@
-package import HoldfastAPI
-
 /// The events of a watch from its start on: each once, in the order of the store, from whichever member.
 ///
 /// For one reader. If a member fails, the watch resumes on another one without a gap; while no member is reachable, it waits.
@@ -25,16 +23,11 @@ public struct WatchEvents: AsyncSequence, Sendable {
         }
     }
 
-    /// Nil when the watch has moved to another connection, and so perhaps to a cluster that was rebuilt.
+    /// Nil when the watch has moved to another connection.
     ///
     /// - Parameter joining: whether the batch has the further responses that have arrived too.
     package func nextUnlessResumed(joining: Bool = false) async throws(HoldfastError) -> WatchEventBatch? {
         try await reader.nextUnlessResumed(joining: joining)
-    }
-
-    /// Fails if the cluster has lost events that were read. Call this before you store those with the bookmark of `time`.
-    package func checkDelivered(before time: TimeResponse) async throws(HoldfastError) {
-        try await reader.stream.checkDelivered(before: time)
     }
 
     public func makeAsyncIterator() -> Iterator { Iterator(reader: reader) }

@@ -37,9 +37,7 @@ final class WatchReader: Sendable {
 
     /// Starts the watch, and waits until a member has accepted it.
     func begin() async throws(HoldfastError) {
-        // The reader of a spare watch reads the keys again whenever it resumes.
-        let checksHistory = !isSpare
-        try await stream.begin(checksHistory: checksHistory)
+        try await stream.begin()
         do throws(HoldfastError) {
             while try await step() != .begun {}
         } catch {
@@ -47,7 +45,8 @@ final class WatchReader: Sendable {
             // Readers deal with a gap in their loop, also with one that comes this early.
             return pending.withLock { $0 = .failed(error) }
         }
-        guard checksHistory, !stream.hasHistory else { return }
+        // The reader of a spare watch reads the keys again whenever it resumes.
+        guard !isSpare, stream.cursor.isOwn else { return }
         let isOrdered = try await stream.client.whenAvailable(stream.client.etcdOrdersProgress)
         stream.changeCourse { ($0.trustsRequestedProgress, $0.resumesEarlier) = (isOrdered, true) }
     }
@@ -112,6 +111,7 @@ final class WatchReader: Sendable {
 
     /// Continues a watch that has ended with ``HoldfastError/Code/compacted``, after the revision of a new read.
     func resume(after revision: Revision) async throws(HoldfastError) {
+        stream.cursor.clear()
         stream.changeCourse { $0.skip(through: revision.number) }
         try await stream.beginAgain()
     }
@@ -126,12 +126,27 @@ final class WatchReader: Sendable {
     /// The header of the last response.
     var header: ResponseHeader? { stream.course.header }
 
+    /// A server without cursors has created the watch at a lower revision than it has delivered. A linearizable read tells a lag from a loss.
+    private func checkLag() async throws(HoldfastError) {
+        var course = stream.course
+        guard case .create(let create)? = course.begin().request else { return }
+        var request = RangeRequest(key: create.key.isEmpty ? [0] : create.key)
+        request.countOnly = true
+        let client = stream.client.withoutPrefix.reading(stream.cursor.copy())
+        do throws(HoldfastError) {
+            _ = try await client.whenAvailable { () throws(HoldfastError) in try await client.read(.kvRange, request) }
+        } catch {
+            throw error.isOfOtherHistory ? error.forReader(of: .watch) : error
+        }
+    }
+
     private func step() async throws(HoldfastError) -> WatchProgress.Step {
         let step = try await stream.next()
         switch step {
         case .nothing, .changes, .unchanged: return step
         case .begun:
             staleTokens.store(0, ordering: .relaxed)
+            if stream.cursor.isOwn, header?.revision ?? 0 < stream.cursor.revision { try await checkLag() }
             // Request it again, because the first request may have been lost with the previous connection.
             if awaitsProgress.load(ordering: .relaxed) { requestProgress() }
             return step

@@ -234,21 +234,23 @@ class Cluster:
     # Connections
 
     async def connect(self, member: int, login: str, seconds: float, check: Check) -> Exchange:
-        """`seconds` limits connecting, and then the vote on the cluster, if the client has no cursor yet."""
+        """`seconds` limits connecting, and then the vote on the cluster."""
         # A member closes idle connections. A write on one of those would have an unknown outcome.
         with contextlib.suppress(IndexError):
             while not (connection := self.state.idle.get(member, []).pop()).is_quiet():
                 connection.close()
             return Exchange(member, connection, login, is_reused=True)
         exchange = await self._dial(member, login, min(seconds, check()))
-        if self.size == 1 or self.history.is_checked:
+        has_cluster = self.history.is_checked
+        # Two endpoints cannot outvote one.
+        if self.size < (3 if has_cluster else 2):
             return exchange
         until = self.runtime.now() + seconds
         try:
             vote = await self._identify(exchange, until, check)
             # The call needs time too.
             until = min(until, self.runtime.now() + min(self.configuration.timeout, check()) / 2)
-            await self.majority.admit(member, vote, lambda other: self._vote_of(other, until, check))
+            await self.majority.admit(member, vote, lambda other: self._vote_of(other, until, check), has_cluster)
         except BaseException:
             exchange.connection.close()
             raise

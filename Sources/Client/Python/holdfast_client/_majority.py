@@ -1,7 +1,7 @@
-"""Chooses the cluster of a client that has no cursor yet: that of most endpoints.
+"""Keeps a client from an endpoint that belongs to another cluster than most of its endpoints.
 
-An endpoint of another cluster is typically a member that lost its disk and was started as a new one. It would
-acknowledge writes and grant locks. Without a majority the endpoints must have one origin, as two sites have.
+That is typically a member that lost its disk and was started as a new cluster, or that was restored alone. It would
+acknowledge writes and grant locks. A second site has no vote before it takes over.
 """
 
 import collections
@@ -18,7 +18,9 @@ _UNDECIDED_SECONDS = 30
 
 class Vote(NamedTuple):
     #: Empty for an endpoint that has no vote.
-    cluster: str = ""
+    cluster_id: str = ""
+    #: A first member that has lost its disk starts a cluster with the same ID, but not with the same history.
+    history: int = 0
     #: The same for a cluster and all its restores, moves and takeovers. 0 if it is not known.
     origin: int = 0
 
@@ -27,8 +29,15 @@ class Vote(NamedTuple):
         """From the response of Migration/Status. A mirror has no vote."""
         if status.get("state") == "COPYING" or not _wire.cluster_id(status):
             return Vote()
-        # A first member that has lost its disk starts a cluster with the same ID, but not with the same history.
-        return Vote(f"{_wire.cluster_id(status)}/{_wire.number(status, 'history')}", _wire.number(status, "origin"))
+        return Vote(str(_wire.cluster_id(status)), _wire.number(status, "history"), _wire.number(status, "origin"))
+
+    @property
+    def cluster(self) -> str:
+        return self.cluster_id and f"{self.cluster_id}/{self.history}"
+
+    def differs(self, other: "Vote") -> bool:
+        """A member that is starting has no history yet."""
+        return self.cluster_id != other.cluster_id or 0 != self.history != other.history != 0
 
 
 class Majority:
@@ -38,8 +47,13 @@ class Majority:
         self._cluster = ""
         self._undecided_cluster, self._undecided_until = "", 0.0
 
-    async def admit(self, member: int, own: Vote, ask: Callable[[int], Awaitable[Vote]]) -> None:
-        """Raises Unavailable if the member must not be used, and WrongCluster if none may."""
+    async def admit(
+        self, member: int, own: Vote, ask: Callable[[int], Awaitable[Vote]], has_cluster: bool = False
+    ) -> None:
+        """Raises Unavailable if the member must not be used, and WrongCluster if none may.
+
+        Once the client has a cluster, unrelated ones reject its calls by themselves, and have no vote.
+        """
         if own.cluster in ("", self._cluster):
             return
         if own.cluster == self._undecided_cluster and self._now() < self._undecided_until:
@@ -47,6 +61,8 @@ class Majority:
         size, votes, counts = len(self._endpoints), {member: own}, collections.Counter([own.cluster])
         for other in [*range(member + 1, size), *range(member)]:
             vote = votes[other] = await ask(other)
+            if has_cluster and 0 != vote.origin != own.origin != 0:
+                continue
             counts[vote.cluster] += 1
             if vote.cluster and 2 * counts[vote.cluster] > size:
                 self._cluster, self._undecided_cluster = vote.cluster, ""
@@ -56,17 +72,14 @@ class Majority:
         # A cluster that is gone as a whole may have been restored with fewer members.
         if self._cluster and counts[self._cluster]:
             raise Unavailable("it belongs to another cluster than most endpoints")
-        self._require_one_origin(votes)
+        if not has_cluster:
+            self._require_one_cluster(member, votes)
         self._undecided_cluster, self._undecided_until = own.cluster, self._now() + _UNDECIDED_SECONDS
 
-    def _require_one_origin(self, votes: dict[int, Vote]) -> None:
-        by_origin = collections.defaultdict[int, list[str]](list)
-        for member, vote in sorted(votes.items()):
-            if vote.origin:
-                by_origin[vote.origin].append(self._endpoints[member])
-        if len(by_origin) > 1:
-            clusters = "; ".join(",".join(endpoints) for endpoints in by_origin.values())
-            raise WrongCluster(
-                f"the endpoints belong to {len(by_origin)} separate clusters, and none has most of them: {clusters}. "
-                "Use the endpoints of one cluster"
-            )
+    def _require_one_cluster(self, member: int, votes: dict[int, Vote]) -> None:
+        for other, vote in sorted(votes.items()):
+            if vote.cluster and vote.differs(votes[member]):
+                raise WrongCluster(
+                    f"{self._endpoints[member]} and {self._endpoints[other]} belong to separate clusters, "
+                    "and none has most of the endpoints. Use the endpoints of one cluster"
+                )

@@ -179,7 +179,7 @@ struct CheckCommand: CheckingCommand {
                 let overview = status.appliedIndex > 0 ? try? await TopCommand.overview(client) : nil
                 // A learner and a member without a leader may not respond to that call.
                 let isAsked = overview != nil && status.leader != nil && !status.isLearner
-                return (status, overview, isAsked ? await client.clusterIdentity()?.history ?? 0 : 0)
+                return (status, overview, isAsked ? try await client.clusterIdentity()?.history ?? 0 : 0)
             }
         }
         var visits = members.map { ClusterDiagnosis.Visit(member: $0, result: nil) }

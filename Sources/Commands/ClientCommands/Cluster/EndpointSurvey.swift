@@ -24,9 +24,9 @@ struct EndpointSurvey: Sendable {
         return members.flatMap(\.clientURLs)
     }
 
-    /// A client of one endpoint does not notice that it belongs to another cluster than the others. Nil if there are too few to tell.
+    /// A client of one endpoint does not notice that it belongs to another cluster than the others. Nil for a single endpoint.
     func clusterOfMajority() async throws -> ClusterIdentity? {
-        context.options.endpoints.count < 3 ? nil : try await context.withClient { await $0.clusterIdentity() }
+        context.options.endpoints.count < 2 ? nil : try await context.withClient { try await $0.clusterIdentity() }
     }
 
     /// The results, in the order of the endpoints.
@@ -74,7 +74,7 @@ struct EndpointSurvey: Sendable {
 
 extension HoldfastClient {
     func requireMember(of cluster: ClusterIdentity?) async throws(HoldfastError) {
-        guard let cluster, cluster.differs(from: await clusterIdentity()) else { return }
+        guard let cluster, cluster.differs(from: try await clusterIdentity()) else { return }
         throw HoldfastError(.failed, .notApplied, "it belongs to another cluster than most endpoints")
     }
 }

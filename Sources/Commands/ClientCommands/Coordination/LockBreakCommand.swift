@@ -69,7 +69,10 @@ struct LockBreakCommand: ClientCommand {
 
     /// Nil if the holder has gone. Its token protects a lease that has released the lock since, and is used for other work.
     private func breakLease(of holder: QueueEntry, _ client: HoldfastClient) async throws -> BrokenLease? {
-        let token = FencingToken(holder.isEtcd ? "lock" : "held", Array(name.utf8), holder.listed.token)
+        // Members of 0.3.0 list no text.
+        let token =
+            FencingToken(holder.listed.fence)
+            ?? FencingToken(holder.isEtcd ? "lock" : "held", Array(name.utf8), holder.listed.token)
         do {
             return try await withFencingTokens(holder.listed.broken ? [] : [token]) {
                 try await client.breakLease(holder.lease)

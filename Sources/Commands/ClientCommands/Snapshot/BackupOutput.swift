@@ -71,7 +71,7 @@ enum BackupOutput {
             if hasMutation(.backupReplacesLaterOne) { return }
         #endif
         let contents: String
-        if let new, new.dataID != old.dataID, new.dataID != 0, old.dataID != 0 {
+        if let new, !new.mayFollow(old) {
             contents = "another cluster, or of this one before it was rebuilt"
         } else if case let revision = new?.revision ?? .zero, revision < old.revision {
             contents = "revision \(old.revision.number), and the cluster is only at \(revision.number)"

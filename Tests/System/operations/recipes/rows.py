@@ -10,7 +10,7 @@ from harness import ROOT, Lab, expect
 IN_OTHER_PARTS = {
     "is relative and has no data": ("operations/founding.py", "test_relative_directory"),
     "asks for a new cluster": ("operations/founding.py", "test_founded_once"),
-    "has no data, and no file new-cluster": ("operations/founding.py", "test_founded_once"),
+    "has no data, and no file": ("operations/founding.py", "test_founded_once"),
     "would be a cluster of its own": ("operations/founding.py", "test_first_member_loses_its_disk"),
     "has format version": ("operations/upgrade.py", "test_new_directory_stops_released_programs"),
     "this release is too old for the cluster": ("operations/upgrade.py", "test_from_681333c0"),

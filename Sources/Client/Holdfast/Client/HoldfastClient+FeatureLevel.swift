@@ -2,34 +2,25 @@ internal import EtcdAPI
 package import HoldfastAPI
 
 extension HoldfastClient {
-    /// The random ID of the cluster's history. 0 in the first moments of a cluster; nil for etcd.
-    ///
-    /// - Parameter revision: one that the member must have applied. Before that it may not know the ID.
-    package func history(at revision: Revision? = nil) async throws(HoldfastError) -> UInt64? {
-        try await timeAndHistory(at: revision)?.history
+    func time(for request: TimeRequest) async throws(HoldfastError) -> TimeResponse {
+        try await read(.operationsTime, request)
     }
 
+    package func isEtcd() async throws(HoldfastError) -> Bool { try await timeUnlessEtcd() == nil }
+
     /// Nil for etcd.
-    ///
-    /// - Parameter bookmark: that of an earlier response. This one then says whether the cluster was set back since.
-    package func timeAndHistory(at revision: Revision? = nil, since bookmark: String = "") async throws(HoldfastError)
-        -> TimeResponse?
-    {
+    private func timeUnlessEtcd() async throws(HoldfastError) -> TimeResponse? {
         do throws(HoldfastError) {
-            return try await time(for: TimeRequest(bookmark: bookmark), at: revision)
+            return try await time(for: TimeRequest())
         } catch {
             guard error.code == .unsupported else { throw error }
             return nil
         }
     }
 
-    func time(for request: TimeRequest, at revision: Revision? = nil) async throws(HoldfastError) -> TimeResponse {
-        try await read(.operationsTime, request, minRevision: revision)
-    }
-
     /// Fails for a Holdfast cluster below feature level 6, which cannot tell whether it was restored or set back. etcd passes.
     package func requireCurrentCluster() async throws(HoldfastError) {
-        guard try await timeAndHistory()?.bookmark.isEmpty == true else { return }
+        guard try await timeUnlessEtcd()?.bookmark.isEmpty == true else { return }
         // A new cluster has no bookmark yet either.
         do throws(HoldfastError) { _ = try await migrationStatus() } catch {
             throw error.code == .unsupported ? clusterIsTooOld : error
@@ -41,7 +32,7 @@ extension HoldfastClient {
         var status: MigrationResponse = try await ask(.migrationStatus, MigrationStatusRequest())
         if status.featureLevel < Self.levelMin, status.state != .copying {
             // A new cluster raises its level itself, and responds to this call only afterwards.
-            _ = try await timeAndHistory()
+            _ = try await timeUnlessEtcd()
             status = try await ask(.migrationStatus, MigrationStatusRequest())
         }
         guard status.featureLevel >= Self.levelMin else { throw clusterIsTooOld }
@@ -58,9 +49,4 @@ extension HoldfastClient {
         error.clusterRole = configuration.clusterRole
         return error
     }
-}
-
-extension TimeResponse {
-    /// False if the cluster is known to be no restored copy of one with this data ID.
-    func mayHaveData(of other: UInt64) -> Bool { dataID == 0 || other == 0 || dataID == other }
 }

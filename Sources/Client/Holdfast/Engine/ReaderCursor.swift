@@ -1,0 +1,87 @@
+internal import ClientCore
+internal import EtcdAPI
+internal import HoldfastAPI
+internal import Synchronization
+
+/// The cursor of one sequence of reads. A call beside an open stream needs a ``copy()``: its response would otherwise stand for
+/// responses of the stream that are still to be taken.
+package final class ReaderCursor: Sendable {
+    private let position: Mutex<ReadPosition>
+    private let acceptsRestore: Bool
+
+    /// - Parameters:
+    ///   - text: empty for a reader that has read nothing yet.
+    ///   - acceptsRestore: whether calls succeed after a restore or a takeover, as they do after a move.
+    package convenience init(_ text: String = "", acceptsRestore: Bool = false) {
+        self.init(position: ReadPosition(text), acceptsRestore: acceptsRestore)
+    }
+
+    /// For a stored position of 0.3.0, which has only the ID of its history.
+    package convenience init(history: UInt64) {
+        self.init(history == 0 ? "" : "\(String(history & 0xFFFF_FFFF, radix: 16))-0-0")
+    }
+
+    private init(position: ReadPosition, acceptsRestore: Bool) {
+        self.position = Mutex(position)
+        self.acceptsRestore = acceptsRestore
+    }
+
+    /// It covers every response that was taken. Store it with their data.
+    package var text: String { position.withLock { $0.text } }
+
+    package func copy() -> ReaderCursor {
+        ReaderCursor(position: position.withLock { $0 }, acceptsRestore: acceptsRestore)
+    }
+
+    package func clear() { position.withLock { $0 = ReadPosition() } }
+
+    /// For a reader with several streams: the one that has come furthest counts.
+    func include(_ other: ReaderCursor) {
+        let other = other.position.withLock { $0 }
+        position.withLock { if other.revision >= $0.revision { $0 = other } }
+    }
+
+    var revision: Int64 { position.withLock { $0.revision } }
+
+    /// Whether the server sends no cursors, as etcd.
+    package var isOwn: Bool { position.withLock { $0.isOwn } }
+
+    /// The value of the call's metadata.
+    var field: String {
+        let text = text
+        return text.isEmpty ? CursorFields.none : acceptsRestore ? text + CursorFields.orRestored : text
+    }
+
+    /// - Parameter isCurrent: whether the response is that of a linearizable read.
+    func take(_ response: [UInt8], of method: AnyMethod, isCurrent: Bool = false) throws(HoldfastError) {
+        guard let start = ResponseStart(response), !position.withLock({ $0.take(start, isCurrent: isCurrent) }) else {
+            return
+        }
+        var error = HoldfastError.otherHistory(.failedPrecondition)
+        error.current = start.header.revision
+        throw error.forReader(of: method)
+    }
+}
+
+extension HoldfastClient {
+    /// The same client, whose calls and streams all send the cursor and advance it. They fail if the cluster does not continue it.
+    package func reading(_ cursor: ReaderCursor?) -> HoldfastClient {
+        var client = self
+        client.reader = cursor
+        return client
+    }
+
+    /// For several calls that make one read. After a restore their revisions are compacted, so that needs no error of its own.
+    var withReader: HoldfastClient { reader == nil ? reading(ReaderCursor(acceptsRestore: true)) : self }
+}
+
+extension HoldfastError {
+    /// Gives the rejection of a cursor the code that readers of this method expect for a gap.
+    func forReader(of method: AnyMethod) -> HoldfastError {
+        var error = self
+        error.code =
+            method == .watch ? .compacted : method.service.hasSuffix(".Topics") ? .offsetGone : .failedPrecondition
+        if method == .watch { error.restartAt = current.map { Revision($0) } }
+        return error
+    }
+}
