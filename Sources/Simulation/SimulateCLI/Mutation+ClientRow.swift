@@ -15,6 +15,20 @@
                 Row("`mirror takeover` takes over from a first site that responds", whole: "mirror-steps", seeds: 40)
             case .relayWaitEndsEarly:
                 Row("`relay --wait-for` ends before its message is copied", whole: "relay-steps", seeds: 40)
+            case .relayIgnoresDeletedTarget:
+                Row("a relay goes on after its target was deleted", whole: "copy-sequences", seeds: 16)
+            case .copyNeedsNoExplicitStart:
+                Row("a copy without a position starts in a target that has data", whole: "copy-sequences", seeds: 16)
+            case .copyIgnoresCircle:
+                Row("a relay copies the copies of an opposite relay back", whole: "copy-sequences", seeds: 16)
+            case .resetContinuesAfterSetBack:
+                Row(
+                    "`relay --reset continue` accepts a source that uses offsets again", whole: "copy-sequences",
+                    seeds: 16)
+            case .readerSkipsDeleted:
+                Row("a copy skips what its source has deleted", whole: "copy-sequences", seeds: 16)
+            case .circleIgnoresRestoredCluster:
+                Row("copies return to a cluster that was restored since", whole: "copy-sequences", seeds: 16)
             case .learnerGetsVote:
                 Row("`member add --learner` adds a member that votes", whole: "member-steps", seeds: 40)
             case .feedProgramGetsLastChange:
@@ -129,6 +143,14 @@
                 Row("a lock with a lease of its own takes four requests", whole: "hold-calls", seeds: 40)
             case .releaseForgetsDelay:
                 Row("a release after a loss does not begin the lock delay", whole: "hold-calls", seeds: 100)
+            case .scheduledBackupIsUnproved:
+                Row("a member that is behind makes a scheduled backup", whole: "archive,cut-links", seeds: 60)
+            case .newCopyDeletesOldOne:
+                Row("a mirror deletes its copy when it begins a new one", whole: "mirror-steps", seeds: 40)
+            case .listOfNamesMixesRevisions:
+                Row("each page of a list of names is of another revision", whole: "rename,small-slices", seeds: 60)
+            case .backupReplacesLaterOne:
+                Row("`snapshot save` replaces a later backup", whole: "restore-steps", seeds: 40)
             default: nil
             }
         }

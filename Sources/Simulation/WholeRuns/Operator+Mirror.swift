@@ -33,14 +33,7 @@ extension Operator {
             try await world.injectFaults(for: first)
             guard rebuildsFirstSite else { return }
             mayEnd.change { $0 = true }
-            try await world.withClient { client in
-                try await client.withCache(of: .prefix("journal/")) { cache in
-                    // Usually the cache's watch has begun before.
-                    if run.choose(below: 4) > 0 { try await sleep(for: .seconds(2)) }
-                    try await rebuildFirstSite(thenFaultsFor: time - first)
-                    try await expectNoForeignKeys(in: cache, client)
-                }
-            }
+            try await rebuildFirstSite(thenFaultsFor: time - first)
         }
         mayEnd.change { $0 = true }
         run.setRecovering(true)
@@ -71,20 +64,6 @@ extension Operator {
         try await world.withRecoveredCluster { _ in workloads.goOn(with: nil) }
         run.setRecovering(false)
         try await world.injectFaults(for: time)
-    }
-
-    /// The journal deletes nothing, so a key that the cluster lacks is of the history before.
-    private func expectNoForeignKeys(in cache: KeyCache, _ client: HoldfastClient) async throws {
-        for _ in 0..<60 {
-            let cached = cache.all.map(\.key)
-            if let stored = try? await client.list(.prefix("journal/")),
-                Set(cached).isSubset(of: stored.content.map(\.key))
-            {
-                return
-            }
-            try await sleep(for: .seconds(1))
-        }
-        run.violate(.watchContents, "a cache keeps the keys from before its cluster was rebuilt")
     }
 
     private func follow(

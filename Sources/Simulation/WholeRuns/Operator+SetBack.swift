@@ -11,7 +11,7 @@ extension Operator {
         async let faults: Void = world.injectFaults(for: time)
         // A copy from before the cluster has named its history would become another cluster.
         try await HoldfastClient.connected(with: second) { client in
-            while try await client.history() == 0 { try await sleep(for: .milliseconds(100)) }
+            _ = try await client.reading(ReaderCursor()).get("any")
         }
         for round in 0..<6 {
             try await HoldfastClient.connected(with: second) { client in

@@ -69,8 +69,9 @@ extension CommandRunner {
     func start(_ site: SpareSite) async throws {
         site.start()
         try await site.connected { client in
-            try await waitUntilNil { (try? await client.history()) ?? 0 != 0 ? nil : "\(site.name) does not serve" }
-            _ = try await client.get("any")
+            try await waitUntilNil {
+                (try? await client.reading(ReaderCursor()).get("any")) != nil ? nil : "\(site.name) does not serve"
+            }
         }
     }
 
