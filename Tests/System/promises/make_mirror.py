@@ -62,6 +62,27 @@ def test_stops_until_it_is_reset(lab: Lab) -> None:
     expect("the destination keeps its own key", keys(there), ["k/new", "k/own"])
 
 
+def test_rev_does_not_undo_a_reset(lab: Lab) -> None:
+    sh, there = Shell(lab.member().start()), Shell(lab.member().start())
+    line, start = f"holdfast make-mirror {there.member.endpoint}", sh.member.put("k/early") + 1
+    sh(f"{line} --reset")
+    sh.start("copy", f"{line} --rev {start}")
+    arrives(sh, there, "k/late")
+    expect("it copies all keys", keys(there), ["k/early", "k/late"])
+
+
+def test_circle_of_etcd_under_two_names(lab: Lab) -> None:
+    first, second = (Shell(lab.member(server=programs.etcd_3_5()).start()) for _ in range(2))
+    copies = []
+    for here, there in [(first, second), (second, first)]:
+        line = f"holdfast make-mirror {there.member.endpoint},{there.member.endpoint.replace('127.0.0.1', 'localhost')}"
+        here(f"{line} --reset")
+        copies.append(here.start(f"copy{len(copies)}", line))
+    arrives(first, second, "key")
+    wait_until("one of them stops", lambda: not all(copy.is_running() for copy in copies))
+    expect("the key was written once", '"version":1' in first("holdfast get key -w json"))
+
+
 def test_two_sources(lab: Lab) -> None:
     sh, other, there = (Shell(lab.member().start()) for _ in range(3))
     sh.start("first", line := f"holdfast make-mirror {there.member.endpoint}")
@@ -221,7 +242,7 @@ def test_rejected_runs_end_no_other(lab: Lab) -> None:
     sh(f"holdfast compaction {sh.member.put('p/k', 'first')}")
     sh.start("copy", line := f"holdfast make-mirror {there.member.endpoint} --prefix p/")
     there.until("holdfast get p/k | grep first")
-    sh.fails(f"{line} --rev 2", "compacted")
+    sh.fails(f"{line} --name other --rev 2", "compacted")
     there.fails(f"holdfast make-mirror {sh.member.endpoint}", "no position of this copy")
     there.start("back", f"holdfast make-mirror {sh.member.endpoint} --prefix q/")
     there.member.put("q/k", "back")

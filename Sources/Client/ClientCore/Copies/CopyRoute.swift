@@ -12,13 +12,13 @@ package struct CopyPlace: Hashable, Sendable {
 }
 
 extension CopyPlace {
-    /// - Parameter address: tells apart clusters without a history, because two clusters of etcd can have one ID.
-    package init(_ name: String, at cursor: String, address: String = "0") {
+    /// etcd has no history, so its cluster ID stands for the cluster.
+    package init(_ name: String, at cursor: String) {
         let parts = cursor.utf8.split(separator: UInt8(ascii: "-")).map { String(decoding: $0, as: UTF8.self) }
         if parts.count >= 3, parts[0] != "0" {
             self.init(origin: parts.count > 3 ? parts[3] : parts[0], history: parts[0], name: name)
         } else {
-            self.init(origin: parts.dropFirst().first ?? "0", history: address, name: name)
+            self.init(origin: parts.dropFirst().first ?? "0", history: "0", name: name)
         }
     }
 }

@@ -20,8 +20,6 @@ package struct MirrorPosition: Hashable, Sendable {
     /// All changes up to this revision are copied; 0 until a run begins to copy all keys.
     package private(set) var revision: Int64 = 0
     package private(set) var unfinished: Unfinished?
-    /// The `--rev` with which it began, so that the same command line continues; 0 without one.
-    package private(set) var start: Int64 = 0
     package private(set) var route: CopyRoute
 
     /// That of a first run.
@@ -36,7 +34,7 @@ package struct MirrorPosition: Hashable, Sendable {
     ///   - current: the source's revision.
     package func explicit(at start: Int64, from source: CopyPlace, current: Int64, to target: CopyPlace) -> Self {
         var position = self
-        (position.start, position.revision) = (start, max(start - 1, 0))
+        position.revision = max(start - 1, 0)
         position.route = CopyRoute(from: source, at: current, to: target)
         return position
     }
@@ -94,13 +92,12 @@ extension MirrorPosition {
             let cursor = fields["cursor"]
         else { return nil }
         (self.revision, self.target, self.cursor, route) = (revision, target, cursor, CopyRoute(fields))
-        (unfinished, start) = (fields["unfinished"].flatMap(Unfinished.init), fields.number("start") ?? 0)
+        unfinished = fields["unfinished"].flatMap(Unfinished.init)
     }
 
     package var text: String {
         var words = ["revision=\(revision)", "into=\(target)", "cursor=\(cursor)"]
         if let unfinished { words.append("unfinished=\(unfinished.rawValue)") }
-        if start != 0 { words.append("start=\(start)") }
         return (words + route.words).joined(separator: " ")
     }
 }

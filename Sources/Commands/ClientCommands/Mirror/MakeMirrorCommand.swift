@@ -21,7 +21,7 @@ struct MakeMirrorCommand: TwoClusterCommand {
             return MakeMirrorCopy.Start(
                 revision: Int64(number), cursor: cursors.first ?? "", destinationCursor: cursors.last ?? "")
         },
-        "begin with the changes of this revision (default: continue, or else copy all keys)")
+        "without a stored position, begin with the changes of this revision (default: all keys, then their changes)")
     private static let reset = Flag(
         "reset", "copy nothing; make the next run copy all keys, beside those that the destination has")
     private static let name = Flag(

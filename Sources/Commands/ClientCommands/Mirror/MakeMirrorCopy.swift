@@ -36,12 +36,12 @@ final class MakeMirrorCopy: Sendable {
     }
 
     /// Runs until it is cancelled or stops.
+    ///
+    /// - Parameter start: counts only without a position.
     func run(from start: Start?) async throws {
-        var start = start
         try await stored.follow(as: "make-mirror", regularly: { nil }) {
             var writer = try await MakeMirrorWriter(self)
-            if let given = start, writer.position?.start != given.revision { try await begin(at: given, &writer) }
-            start = nil
+            if let start, writer.position == nil { try await begin(at: start, &writer) }
             try await attempt(&writer)
         } explain: {
             Self.error($0)
@@ -70,8 +70,11 @@ final class MakeMirrorCopy: Sendable {
     /// Whether the source continues the cursor, and has all changes after a revision.
     private func ask(_ cursor: ReaderCursor, after revision: Int64) async throws -> ReaderStop.Source {
         let (source, range) = (source.reading(cursor), KeyRange.prefix(prefix))
+        let isOfMember = !cursor.text.isEmpty && !cursor.isOwn
         do throws(HoldfastError) {
             guard try await source.currentRevision(readableIn: range).number >= revision else { return .diverged }
+            // etcd ignores the cursor of a member.
+            if isOfMember, cursor.isOwn, try await source.isEtcd() { return .diverged }
             // etcd may omit deletions from a watch that begins at the compacted revision. This read then fails.
             if revision > 0 { _ = try await source.count(.key(Key(range.bounds.key)), at: Revision(revision)) }
             return .continues
@@ -148,13 +151,10 @@ final class MakeMirrorCopy: Sendable {
     }
 
     private func places(_ cursor: ReaderCursor, _ writer: MakeMirrorWriter) -> (from: CopyPlace, to: CopyPlace) {
-        func place(_ prefix: Key, _ cursor: ReaderCursor, _ client: HoldfastClient) -> CopyPlace {
-            var hash = StableHash()
-            for endpoint in client.configuration.endpoints.sorted() { hash.add(Array(endpoint.utf8)) }
-            let address = String(hash.value & 0xFFFF_FFFF, radix: 16)
-            return CopyPlace(FencingToken.escaped(prefix.bytes), at: cursor.text, address: address)
-        }
-        return (place(prefix, cursor, source), place(newPrefix, writer.cursor, target))
+        (
+            CopyPlace(FencingToken.escaped(prefix.bytes), at: cursor.text),
+            CopyPlace(FencingToken.escaped(newPrefix.bytes), at: writer.cursor.text)
+        )
     }
 
     private static func error(_ stop: ReaderStop) -> CommandError {
@@ -172,7 +172,7 @@ final class MakeMirrorCopy: Sendable {
             )
         case .circle:
             CommandError(
-                "these keys have come from the destination, so old values would replace new ones. Stop the copy in the opposite direction, and use --rev with the first revision after its last write, or --reset."
+                "these keys have come from the destination, so old values would replace new ones. Stop the copy in the opposite direction, and run this command once with --reset."
             )
         }
     }

@@ -162,6 +162,8 @@ private struct Round {
 
     /// The opposite copy takes one key back. The first one must not return it.
     private func turn() async throws {
+        // With the position of an earlier turn, --rev would not count.
+        try await source.connected { try await $0.delete(.prefix(Key(MirrorFenceKey.prefix))) }
         let flags = try line(sites.reversed, back) + ["--rev=\(destination.revision + 1)"]
         let value = Value("\(commands.run.choose(below: .max))")
         try await destination.connected { try await $0.put(Key("\(route.newPrefix)back"), value) }
