@@ -173,7 +173,8 @@ def test_first_member_starts_without_its_disk(lab: Lab) -> None:
         other.launch()
     first.process.wait_for_output("belong to another cluster with the same ID")
     first.process.exit_code()
-    # Now no peer tells it.
+    # Now it has forgotten the rejection, and no peer tells it.
+    shutil.rmtree(first.directory)
     sh.until(f"holdfast member remove {first.name}")
     first.launch("--listen-peer-urls", f"http://127.0.0.1:{free_port()}", among=[first]).wait_until_ready()
     sh.until("holdfast check | grep 'a second cluster with the ID'")
