@@ -58,7 +58,9 @@ def test_endpoint_of_another_cluster(lab: Lab) -> None:
     sh.variables["HOLDFAST_ENDPOINTS"] = cluster.endpoints
     stranger.kill()
     shutil.rmtree(stranger.directory)
-    stranger.launch("--initial-cluster-token", "etcd-cluster", among=[stranger]).wait_until_ready()
+    # Its former peers must not reach it.
+    stranger.launch("--initial-cluster-token", "etcd-cluster", "--listen-peer-urls", f"http://127.0.0.1:{free_port()}",
+                    among=[stranger]).wait_until_ready()
     # A client uses any endpoint if the others are silent for too long, which a busy machine can cause.
     wait_until("twenty writes in a row reach the cluster", lambda: sh(
         "holdfast del k --prefix >/dev/null; for n in $(seq 20); do holdfast put k$n v >/dev/null; done; "

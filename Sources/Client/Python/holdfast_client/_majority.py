@@ -77,9 +77,9 @@ class Majority:
         self._undecided_cluster, self._undecided_until = own.cluster, self._now() + _UNDECIDED_SECONDS
 
     def _require_one_cluster(self, member: int, votes: dict[int, Vote]) -> None:
-        for other, vote in sorted(votes.items()):
-            if vote.cluster and vote.differs(votes[member]):
-                raise WrongCluster(
-                    f"{self._endpoints[member]} and {self._endpoints[other]} belong to separate clusters, "
-                    "and none has most of the endpoints. Use the endpoints of one cluster"
-                )
+        voters = {self._endpoints[other]: vote for other, vote in sorted(votes.items()) if vote.cluster}
+        if any(vote.differs(votes[member]) for vote in voters.values()):
+            raise WrongCluster(
+                f"the endpoints {', '.join(voters)} belong to separate clusters, and none has most of them. "
+                "Use the endpoints of one cluster"
+            )
