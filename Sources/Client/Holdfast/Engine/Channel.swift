@@ -16,7 +16,7 @@ final class Channel: ConnectionHandler {
         /// A status request of the client itself, to find the leader and to see whether the member serves.
         case probe(sentAt: Instant, found: MemberHealth)
         /// A request for the ID of the member's cluster.
-        case cluster(found: ClusterIdentity?)
+        case cluster(found: MigrationResponse?)
     }
 
     let endpoint: EndpointID
@@ -35,6 +35,8 @@ final class Channel: ConnectionHandler {
     private(set) var isReady = false
     /// Whether the router may send calls here.
     var isAdmitted = false
+    /// Whether the member was of a second site, or of the target of a migration, when it was last asked.
+    private var isOfCopy = false
     var peer: SocketAddress { connection.peer }
     /// Whether it is a second connection to the only endpoint, and has no calls yet.
     var isSpare = false
@@ -296,8 +298,7 @@ final class Channel: ConnectionHandler {
         case nil: return
         case .probe(let sentAt, _): owners[id] = .probe(sentAt: sentAt, found: engine.learn(from: message, endpoint))
         case .cluster:
-            let status = try? MigrationResponse(decoding: message, limits: .response)
-            owners[id] = .cluster(found: status.flatMap(ClusterIdentity.init))
+            owners[id] = .cluster(found: try? MigrationResponse(decoding: message, limits: .response))
         case .batch(let batch): batch.take(message, end)
         case .call(let call):
             guard let inbox = call.inbox else {
@@ -316,7 +317,9 @@ final class Channel: ConnectionHandler {
         switch owners.removeValue(forKey: id) {
         case nil: return
         case .probe(let sentAt, let found): finishedProbe(sentAt: sentAt, found, status)
-        case .cluster(let found): if closure == nil { engine.identified(self, as: found) }
+        case .cluster(let found):
+            isOfCopy = found?.state == .copying
+            if closure == nil { engine.identified(self, as: found.flatMap(ClusterIdentity.init)) }
         case .call(let call): end(call, status, grpc.received, reach)
         case .batch(let batch): finished(batch, status, reach)
         }
@@ -388,6 +391,13 @@ final class Channel: ConnectionHandler {
             // The call fails only if no endpoint is left that may be of the client's cluster.
             engine.foreign.insert(endpoint)
             if engine.foreign.count < engine.channels.count { end = .declined(.unable) }
+        }
+        // Such a member has users of its own, so the login belongs to the cluster that serves.
+        if isOfCopy, call.request.method == .authenticate,
+            engine.channels.contains(where: { $0?.isAdmitted == true && $0?.isOfCopy == false })
+        {
+            end = .declined(.unable)
+            askForCluster()
         }
         call.observation?.endedAttempt(end)
         if let faults = call.request.faults, end == .responded, let response = call.result,
