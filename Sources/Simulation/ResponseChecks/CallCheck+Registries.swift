@@ -32,7 +32,9 @@ extension CallCheck {
         let (operation, found) = (
             RequestOp(request: .txn(try decode(request))), ResponseOp(response: .txn(try decode(response)))
         )
-        let expected = store.execute(operation).response
+        let expected = store.execute(operation)
+        // The model does not know revisions from before its first one.
+        let isExpected = expected.response.map { $0 == found.withoutHeaders } ?? expected.errors.isEmpty
         let changes = history.moments[moment].outcome?.changes.filter { change in
             // A leader's release deletes its key.
             let isOfRelease =
@@ -42,7 +44,7 @@ extension CallCheck {
             return !KeyVersions.isOfRegistry(change.current.key) && !isOfRelease
         }
         try require(
-            expected == found.withoutHeaders && changes == store.changes, .k8,
+            isExpected && changes == store.changes, .k8,
             "with \(brief(operation)) returns \(brief(found))")
     }
 

@@ -28,7 +28,8 @@ import Testing
         for method in AnyMethod.all where !ServiceTable.methodsWithoutHeader.contains(method) {
             let member = try MemberInMemory(copying: prepared)
             let call = try SampleRequests.send(method, to: member) { $0.cursors.reader = .wanted }
-            for response in call.responses {
+            // That of Defragment is empty, as in etcd.
+            for response in call.responses where !response.isEmpty {
                 let start = try #require(ResponseStart(response), "\(method)")
                 let state = member.host.node.state
                 let revision = start.header.revision > 0 ? Revision(start.header.revision) : state.revision

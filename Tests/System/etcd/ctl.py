@@ -72,6 +72,7 @@ def command_lines():
     yield from each("compaction 5", "compaction 4", "compaction x", "compaction 6 --physical", "get foo --rev=3",
                     "lease list", "lease grant 100", "put leased 1 --lease=LEASE", "lease timetolive LEASE",
                     "lease timetolive LEASE --keys", "lease list", "lease keep-alive --once LEASE", "lease keep-alive LEASE",
+                    "put e/LEASE leader --lease=LEASE", "elect e --listen",
                     "lease revoke LEASE", "lease revoke 1234", "lease timetolive 1234", "lease keep-alive --once 1234",
                     "member list", "endpoint status", "endpoint health", "endpoint hashkv", "endpoint hashkv --rev=8",
                     *(f"endpoint {name} --cluster" for name in ("status", "health", "hashkv")),
@@ -80,7 +81,7 @@ def command_lines():
                     "member promote MEMBER", "member remove MEMBER", "snapshot save backup", "snapshot status absent",
                     "lock l echo hi", "lock l --ttl=5")
     yield ["lock", "l", "--", "sh", "-c", "exit 7"], None
-    yield from each("elect e proposal", "put e/1 leader", "elect e --listen")
+    yield from each("elect e proposal")
     yield ["user", "add", "bob", "--interactive=false"], "secret\n"
     yield ["user", "passwd", "bob", "--interactive=false"], "other\n"
     yield from each("user add ann:secret", "user add ann:secret", "user add cy --new-user-password=secret", "user add di --no-password",
@@ -237,7 +238,11 @@ def main():
             members = [lab.member().launch() for _ in paths]
             for member in members:
                 member.wait_until_ready().put("w", "1")
-            programs = [Program(name, path, member.endpoint, lab.folder) for (name, path), member in zip(paths.items(), members)]
+            # Each has a folder, because a backup does not replace that of another cluster.
+            for name in paths:
+                (lab.folder / f"of-{name}").mkdir()
+            programs = [Program(name, path, member.endpoint, lab.folder / f"of-{name}")
+                        for (name, path), member in zip(paths.items(), members)]
             for arguments, text in command_lines():
                 compare(programs, arguments[:1] + [f"-w={form}"] + arguments[1:] if "--" in arguments or arguments[0] == "lock"
                         else arguments + [f"-w={form}"], text, counts)

@@ -137,6 +137,8 @@ extension ProgramWorkload {
         checkExitCode(code, of: command, summary)
         checkCommittedWork(command.worker.client)
         guard command.isUndisturbed, !record.wasRemoved, !record.hasMetShortage else { return }
+        // The wait for former holders is a disturbance too. It can outlast the timeout of a request.
+        guard !record.errors.contains("BUSY: after a restore or a takeover") else { return }
         let isUnhealthy = record.error is ProgramRunner.Loss && record.cause == nil
         if isUnhealthy { checkHealthFailure(of: command, summary) }
         let isStopped = code == 143 && record.stoppedAt != nil

@@ -173,7 +173,9 @@ struct MirrorScenario {
             result.number(after: $0.simple) ?? result.number(at: format == .json ? $0.json : $0.table)
         }
         let responds = isForced && asksSource
-        let lost = responds ? (knowsSource ? source.revision - kept : numbers[2]) : 0
+        // A new copy that was interrupted has reported a later revision of the first site.
+        let reported = role == nil ? numbers[2].map { min($0, source.revision - kept) } : 0
+        let lost = responds ? (knowsSource ? source.revision - kept : numbers[2]) : reported
         let expected = [destination.history?.keys.first, kept, lost]
         commands.require(numbers == expected, "a takeover must print the revisions \(expected)", result)
         let authenticates = destination.user != nil
