@@ -62,7 +62,7 @@ class Holders:
             process = self.lab.start(f"holder-{number}", *line, environment={**VARIABLES, "HOLDFAST_TIMEOUT": "3s"})
             while process.is_running() and self.cluster is cluster and not self.stop.wait(0.02):
                 pass
-            # A command that waits at a lost site would write to the new cluster there, which must stay empty.
+            # It must follow the change of the site.
             process.stop()
 
     @staticmethod
@@ -95,8 +95,9 @@ def restore(lab: Lab, cluster: Cluster) -> None:
     cluster.kill()
     for member in cluster:
         shutil.rmtree(member.directory / "member.old", ignore_errors=True)
-        for command in commands(lab, "backup.md", "member.old", member):
-            run(*command)
+        # These members are started with flags.
+        for containing in ["member.old", "restore backup.db --name m1 --data-dir /var/lib/holdfast"]:
+            run(*next(commands(lab, "backup.md", containing, member)))
     cluster.start()
 
 
