@@ -72,7 +72,7 @@ def command_lines():
     yield from each("compaction 5", "compaction 4", "compaction x", "compaction 6 --physical", "get foo --rev=3",
                     "lease list", "lease grant 100", "put leased 1 --lease=LEASE", "lease timetolive LEASE",
                     "lease timetolive LEASE --keys", "lease list", "lease keep-alive --once LEASE", "lease keep-alive LEASE",
-                    "put e/LEASE leader --lease=LEASE", "elect e --listen",
+                    "put e/LEASE leader --lease=LEASE", "elect e --listen", "del e/LEASE",
                     "lease revoke LEASE", "lease revoke 1234", "lease timetolive 1234", "lease keep-alive --once 1234",
                     "member list", "endpoint status", "endpoint health", "endpoint hashkv", "endpoint hashkv --rev=8",
                     *(f"endpoint {name} --cluster" for name in ("status", "health", "hashkv")),
