@@ -78,7 +78,8 @@ def test_circle_of_etcd_under_two_names(lab: Lab) -> None:
         line = f"holdfast make-mirror {there.member.endpoint},{there.member.endpoint.replace('127.0.0.1', 'localhost')}"
         here(f"{line} --reset")
         copies.append(here.start(f"copy{len(copies)}", line))
-    arrives(first, second, "key")
+    # Either may be the one that stops, so the key need not arrive.
+    first("holdfast put key value")
     wait_until("one of them stops", lambda: not all(copy.is_running() for copy in copies))
     expect("the key was written once", '"version":1' in first("holdfast get key -w json"))
 
