@@ -88,7 +88,7 @@ extension CommandWorkload {
     func saveSnapshot(_ worker: Worker) async throws {
         let identity = try AgeIdentity(secret: [UInt8](repeating: 9, count: 32))
         let encryption = worker.pickFlags([], ["--recipient", "\(identity.recipient)"])
-        let isRescue = worker.draw(below: 4) == 0
+        let isRescue = !worker.pickFlags([], [], [], ["--rescue"]).isEmpty
         let path = isRescue ? "/rescue-\(worker.draw(below: 1 << 30))" : "/backup"
         let flags =
             encryption + (isRescue ? ["--rescue"] : [])
