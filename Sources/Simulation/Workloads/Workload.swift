@@ -116,7 +116,7 @@ package enum Promise: String, CaseIterable, Sendable {
 extension HoldfastError {
     /// An outage, a lost session, a full disk, a quota, or a compaction between two requests.
     package var isExplainedByFaults: Bool {
-        [.unavailable, .lost, .limit, .cancelled, .historyGone].contains(kind) || code == .applied
+        [.unavailable, .lost, .limit, .cancelled, .historyGone].contains(kind) || isOfOtherHistory || code == .applied
     }
 }
 
