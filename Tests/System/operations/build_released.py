@@ -1,4 +1,4 @@
-"""Builds the `holdfast` of each released commit for upgrade.py, unless it exists."""
+"""Builds the `holdfast` of each released commit for the tests of upgrades, unless it exists."""
 
 import shutil
 import subprocess

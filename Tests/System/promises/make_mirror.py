@@ -95,21 +95,6 @@ def test_two_sources(lab: Lab) -> None:
     arrives(sh, there, "k/third")
 
 
-def test_continues_at_the_rev_of_0_3_0(lab: Lab) -> None:
-    sh, there = Shell(lab.member().start()), Shell(lab.member().start())
-    words = f"make-mirror {there.member.endpoint} --prefix k/"
-    older = sh.start("older", f"{programs.released('681333c0')} {words}")
-    for key in ["k/deleted", "k/followed"]:
-        arrives(sh, there, key)
-    older.stop()
-    start = older.wait_for_output("--rev [^.]*")[0]
-    Shell(lab.member().start()).fails(f"holdfast {words} {start}", "is another cluster")
-    sh("holdfast del k/deleted")
-    sh.start("copy", f"holdfast {words} {start}")
-    arrives(sh, there, "k/last")
-    expect("no change is left out", keys(there), ["k/followed", "k/last"])
-
-
 def test_circle_of_three(lab: Lab) -> None:
     sites = [Shell(lab.member().start()) for _ in range(3)]
     copies = []

@@ -5,7 +5,7 @@ import signal
 from shell import Shell
 from topics import relay_line, restore, save_and_restore, start
 
-from harness import Cluster, Lab, expect, programs, wait_until
+from harness import Cluster, Lab, expect, wait_until
 
 NEEDS_START = "it has no position"
 CIRCLE = "would be copied without end"
@@ -184,19 +184,7 @@ def test_chain_into_a_cluster_that_was_restored_from_the_first(lab: Lab) -> None
     third.until("holdfast topic info t | grep '^5 messages'")
 
 
-# Names, permissions and earlier releases.
-
-
-def test_position_of_0_3_0(lab: Lab) -> None:
-    sh = start(lab)
-    older = sh.start("older", (line := relay_line(sh)).replace("holdfast", programs.released("681333c0"), 1))
-    sh.until("holdfast topic info t | grep 'relay/u: next offset 5'")
-    older.stop()
-    sh(f"{(back := opposite(line))} --reset next")
-    copy_through(sh, line, sh("holdfast topic publish t 5"))
-    expect("each message once", messages(sh, "u"), "1 2 3 4 5")
-    expect("the source shows the lag", "relay/u: next offset 6," in sh("holdfast topic info t"))
-    sh.fails(back, CIRCLE)
+# Names and permissions.
 
 
 def test_rejected_relays_leave_nothing(lab: Lab) -> None:

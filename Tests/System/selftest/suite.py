@@ -1,6 +1,7 @@
 """The runner and the harness themselves: a run that passes has run its parts, and no failure is hidden."""
 
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -70,6 +71,10 @@ def test_table(_: Lab) -> None:
     expect("names are unique", len(set(names)), len(names))
     expect("each part comes after its builds",
            [part.name for part in PARTS if not set(part.after) <= set(names[:names.index(part.name)])], [])
+    files = {part.name: ROOT / part.command[-1] for part in PARTS if "released-build" not in [part.name, *part.after]}
+    use = re.compile(r"programs\.released\(")
+    expect("a part that runs a released program comes after its build",
+           [name for name, file in files.items() if file.suffix == ".py" and use.search(file.read_text())], [])
     expect("each tool is known", {tool for part in PARTS for tool in part.needs} - {*DEBIAN, *CONDA},
            {"python", "etcd-3.5", "guest"})
     expect("a part brings its builds", [part.name for part in with_prerequisites([PARTS[names.index("tls")]], PARTS)],
