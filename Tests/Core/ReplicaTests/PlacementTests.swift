@@ -151,6 +151,27 @@ import Testing
         #expect(cluster[leader]?.raft.transferTarget == near)
     }
 
+    @Test(arguments: [(1, 1), (3, 2), (3, 3)])
+    func `a leader with a full disk serves reads while no other can be elected`(members: Int, full: Int) throws {
+        var options = SimulatedCluster.smallOptions
+        (options.tickNanoseconds, options.electionTicks, options.reportsHealth) = (50_000_000, 20, true)
+        var (cluster, leader, followers) = try SimulatedCluster.led(members: members, options: options)
+        for member in followers.prefix(full - 1) { cluster.fillDisk(member) }
+        cluster.put("k", at: leader)
+        cluster.run(milliseconds: 1_000)
+        cluster.fillDisk(leader)
+        cluster.put("k", at: leader)
+        cluster.run(milliseconds: 6_000)
+        let read = cluster.get("k", at: leader)
+        cluster.settle(read)
+        #expect(cluster[leader]?.isOutOfSpace == true && cluster.isRead(read))
+        for member in cluster.ids { cluster.repairDisk(member) }
+        cluster.run(milliseconds: 2_000)
+        let write = cluster.put("k", at: leader)
+        cluster.settle(write)
+        #expect(cluster.isApplied(write))
+    }
+
     @Test mutating func `no lease expires while no quorum can store entries`() {
         let grant = Command.grantLease(LeaseID(7), TimeToLive(seconds: 10))
         cluster.settle(cluster.operate(.write(command: grant.encode()), at: leader, deadline: 3_000))

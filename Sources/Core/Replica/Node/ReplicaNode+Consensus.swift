@@ -104,7 +104,7 @@ extension ReplicaNode {
             // Retry the preallocation of a segment that failed earlier for lack of space.
             // Otherwise the member could lose its leadership when it needs the segment.
             if isDiskFull || storage.lacksSpare { record(storage.step(.retry), &effects) }
-            if mode == .leaving || isDiskFull {
+            if mode == .leaving || (isDiskFull && !leadsWithFullDisk) {
                 giveUpLeadership(because: isDiskFull ? .diskFull : .stopping, &effects)
             }
             checkOwnRecord(&effects)
@@ -114,6 +114,7 @@ extension ReplicaNode {
             keepPledge(&effects)
             keepLeases(&effects)
             keepDeadlines(&effects)
+            keepSweeping(&effects)
             if !state.alarms.raised.isEmpty || !raft.mayLead { applyAlarms(&effects) }
             keepChecking(&effects)
         }

@@ -70,6 +70,6 @@ extension ReplicaNode {
         isDiskFull = true
         effects.events.append(.diskFull(failure))
         for request in pending.held.removeAll(where: \.isWrite) { effects.reject(request.id, .diskFull) }
-        giveUpLeadership(because: .diskFull, &effects)
+        if !leadsWithFullDisk { giveUpLeadership(because: .diskFull, &effects) }
     }
 }

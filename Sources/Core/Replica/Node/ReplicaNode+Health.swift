@@ -126,6 +126,10 @@ extension ReplicaNode {
         return able <= voters.count / 2
     }
 
+    /// Whether this leader keeps its place although its disk is full. An election needs a quorum that can store its votes.
+    /// Without one the cluster would have no leader, and serve no reads either.
+    var leadsWithFullDisk: Bool { isDiskFull && raft.facts.isLeader && lacksWriteQuorum }
+
     // MARK: Transfers
 
     /// Tells the core where its own transfers go.
@@ -138,12 +142,14 @@ extension ReplicaNode {
         // The core acts when a flush has taken an election timeout.
         let own = max(health.monitor.election, .microseconds(ownHealth.flushMicroseconds))
         raft.succession.toleratesStalledDisk =
-            !others.isEmpty
-            && others.allSatisfy {
-                health.monitor[$0.member].map {
-                    !$0.isEligible || .microseconds(UInt64($0.worstFlushMicroseconds) * VoterRanking.slowFactor) > own
-                } == true
-            }
+            leadsWithFullDisk
+            || !others.isEmpty
+                && others.allSatisfy {
+                    health.monitor[$0.member].map {
+                        !$0.isEligible
+                            || .microseconds(UInt64($0.worstFlushMicroseconds) * VoterRanking.slowFactor) > own
+                    } == true
+                }
     }
 
     /// Every transfer of the replica begins here. Without a target it goes to the best voter.
