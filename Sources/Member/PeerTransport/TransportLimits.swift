@@ -21,8 +21,12 @@ public struct TransportLimits: Sendable {
     /// Maximum bytes that wait for one peer. Above it, frames to the peer are dropped and counted, and Raft sends them again.
     /// Frames that may overtake others are dropped only if the connection itself has this many bytes pending.
     public var queueBytesMax = 64 << 20
+    /// The same for all peers together. Each gets an equal part.
+    public var allQueuesBytesMax = Int.max
     /// Maximum number of connections in the handshake. Further ones are rejected as busy.
     public var greetingsMax = 64
+    /// Connections to the peer port get only descriptors below this number.
+    public var descriptorsMax = Int.max
     public var connectWithin: Duration = .seconds(2)
     /// The time limit from the connection to the end of the handshake.
     public var greetWithin: Duration = .seconds(2)

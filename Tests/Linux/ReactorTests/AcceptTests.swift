@@ -31,6 +31,25 @@ import TimeTestKit
         #expect(loop.statistics.accepted == 20)
     }
 
+    @Test("a connection whose descriptor is too high is closed at once, and another listener may still have it")
+    func descriptors() throws {
+        var limits = LoopLimits()
+        limits.acceptedDescriptorsMax = 0
+        let loop = try EventLoop(limits: limits)
+        let listeners = try (0..<2).map { _ in try loop.listen(on: .loopback(port: 0)) { $0.handler = Recorder() } }
+        listeners[1].descriptorsMax = .max
+        var clients: [Connection?] = [nil, nil]
+        for (place, listener) in listeners.enumerated() {
+            loop.connect(to: listener.address, within: .forever) { outcome in
+                guard case .connected(let connection) = outcome else { return }
+                connection.handler = Recorder()
+                clients[place] = connection
+            }
+        }
+        #expect(try loop.turn { clients[0]?.isOpen == false && clients[1] != nil && loop.statistics.accepted == 1 })
+        #expect(clients[1]?.isOpen == true)
+    }
+
     @Test("an accepted connection is probed when it is idle")
     func keepAlive() throws {
         let loop = try EventLoop()

@@ -304,9 +304,10 @@ def test_connections_leave_descriptors_for_files(lab: Lab) -> None:
     member.server = dataclasses.replace(member.server, wrapper=("prlimit", "--nofile=256"))
     member.start()
     with contextlib.ExitStack() as connections:
-        for _ in range(300):
-            connections.enter_context(socket.create_connection(("127.0.0.1", member.port)))
-        member.process.wait_for_output("too many connections")
+        for port in (member.port, member.peer_port):
+            for _ in range(300):
+                connections.enter_context(socket.create_connection(("127.0.0.1", port)))
+            member.process.wait_for_output(f"too many connections for the limit of open files.*:{port}")
         expect("some are free", len(os.listdir(f"/proc/{member.process.pid}/fd")) < 240)
 
 

@@ -15,6 +15,8 @@ extension FileName {
         return others.contains(self) || segmentNumber != nil || snapshotIdentity != nil
     }
 
+    public var isSegment: Bool { segmentNumber != nil }
+
     static func segment(_ number: UInt64) -> FileName { FileName("wal-" + hexadecimal(number)) }
 
     static func snapshot(index: UInt64, term: UInt64) -> FileName {

@@ -13,6 +13,9 @@ public struct Socket: ~Copyable, Sendable {
     ) throws(Failure) -> Result {
         try descriptor.withRaw(body)
     }
+
+    /// The descriptor's place among the open files of its process. A new descriptor gets the lowest free one.
+    public var place: Int { withRaw { Int($0) & ~Int(CLINUX_SIMULATED_DESCRIPTOR) } }
 }
 
 // MARK: Creation

@@ -6,6 +6,8 @@ internal import TLS
 public final class Listener {
     /// The address it listens on, with the port that the kernel chose if port 0 was requested.
     public let address: SocketAddress
+    /// See ``LoopLimits/acceptedDescriptorsMax``, with which it begins.
+    public var descriptorsMax: Int
     private unowned let loop: EventLoop
     private let limits: ConnectionLimits
     private let tls: TLSContext?
@@ -15,6 +17,7 @@ public final class Listener {
     private let raw: Int32
     private var number: UInt32 = 0
     private var hasLoggedError = false
+    private var logsLimitFrom = Instant(nanoseconds: 0)
 
     init(
         _ socket: consuming Socket, on loop: EventLoop, _ limits: ConnectionLimits, tls: TLSContext?,
@@ -23,6 +26,7 @@ public final class Listener {
     ) throws(SystemError) {
         address = try socket.localAddress()
         self.loop = loop
+        descriptorsMax = loop.limits.acceptedDescriptorsMax
         self.limits = limits
         self.tls = tls
         self.allowsPlain = allowsPlain
@@ -58,6 +62,7 @@ public final class Listener {
     private func adopt(_ arrived: consuming AcceptedSocket) throws(SystemError) {
         let peer = arrived.peer
         let socket = arrived.socket
+        guard socket.place < descriptorsMax else { return logLimit() }
         try socket.setNoDelay()
         // A client that vanishes would keep its watches and waits for hours. Unix sockets reject the options.
         try? socket.setKeepAlive(idleSeconds: 30, intervalSeconds: 15, count: 4)
@@ -67,6 +72,12 @@ public final class Listener {
         hasLoggedError = false
         accepted(connection)
         if connection.handler == nil { connection.close() }
+    }
+
+    private func logLimit() {
+        guard loop.now >= logsLimitFrom else { return }
+        logsLimitFrom = loop.now + .seconds(10)
+        loop.log("too many connections for the limit of open files: closing new ones on \(address)")
     }
 
     private func mayContinue(after error: SystemError) -> Bool {

@@ -17,6 +17,9 @@ public struct LoopLimits: Sendable {
     public var closingFor: Duration = .microseconds(250)
     /// Connections accepted from one listener in one turn; the rest wait for the next turn.
     public var acceptsPerTurnMax = 64
+    /// A listener closes a new connection at once unless its descriptor is below this number. A new socket gets the lowest free descriptor,
+    /// so accepted connections never have the higher ones, whichever loop serves them and however long they take to close.
+    public var acceptedDescriptorsMax = Int.max
     /// How long a listener pauses when the process has no free descriptors.
     public var acceptPause: Duration = .milliseconds(100)
     /// A timer this late means that the loop was blocked: it drains priority connections before it runs any timer. Half an election timeout is a good

@@ -68,7 +68,7 @@ final class OutgoingLink: ConnectionHandler {
             return false
         }
         let ahead = connection.pendingOutputBytes + (precedence == .overtaking ? 0 : queue.bytes)
-        guard ahead <= links.limits.queueBytesMax else {
+        guard ahead == 0 || ahead <= links.queueBytesMax else {
             record.counters.framesDroppedFull += 1
             return false
         }

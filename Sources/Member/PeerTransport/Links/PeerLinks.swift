@@ -56,6 +56,7 @@ public final class PeerLinks {
     @discardableResult
     public func listen(on address: SocketAddress, tls: TLSContext? = nil) throws(SystemError) -> SocketAddress {
         let made = try loop.listen(on: address, tls: tls) { [weak self] in self?.greet($0) }
+        made.descriptorsMax = limits.descriptorsMax
         listeners.append(made)
         return made.address
     }
@@ -77,6 +78,8 @@ public final class PeerLinks {
 extension PeerLinks {
     /// The peers that this member dials, in ascending order.
     public var peers: [MemberID] { outgoing.keys.sorted() }
+
+    var queueBytesMax: Int { min(limits.queueBytesMax, limits.allQueuesBytesMax / max(outgoing.count, 1)) }
 
     /// Sets the address at which the peer is dialed. An established link is kept until it is lost, even if it uses another address.
     public func setPeer(_ member: MemberID, at address: SocketAddress) { setPeer(member, at: [PeerEndpoint(address)]) }

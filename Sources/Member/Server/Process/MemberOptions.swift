@@ -5,13 +5,14 @@ internal import PeerTransport
 internal import Raft
 internal import Replica
 internal import ServerConfiguration
+internal import Services
 internal import Storage
 
 /// Options for the parts of a member, derived from its settings.
 struct MemberOptions {
     let settings: ServerSettings
-    /// The memory limit, in bytes.
-    let memory: Int
+    let memory: MemoryParts
+    let openFiles: OpenFiles
     let limitChanges: MemberLimits
 
     /// etcd allows a message to exceed the maximum request size by this much, for fields of the transport.
@@ -38,8 +39,8 @@ struct MemberOptions {
         return limits
     }
 
-    /// One connection for each 4 MiB, beside the member's own descriptors. Idle connections of a large pool would otherwise fill the process.
-    static func descriptorsWithLargeBuffers(memory: Int) -> Int { 32 + memory / (4 << 20) }
+    /// One connection for each 32 MiB, beside the member's own descriptors. Idle connections of a large pool would otherwise fill the process.
+    static func descriptorsWithLargeBuffers(memory: Int) -> Int { 32 + memory / (32 << 20) }
 
     /// Ticks per heartbeat interval. Several of them give randomized election timeouts a fine resolution.
     private static let ticksPerHeartbeat = 10
@@ -49,8 +50,6 @@ struct MemberOptions {
 
     /// How many requests of the maximum size may wait for the log at once. Further ones fail with ResourceExhausted.
     private static let largestRequestsPending = 8
-    /// How many applied entries of the maximum size stay in memory for members that lag.
-    private static let largestRequestsRetained = 4
 
     @_optimize(none)
     var replica: Replica.Options {
@@ -75,17 +74,16 @@ struct MemberOptions {
         options.finishesUpgrades = settings.finishesUpgrades
         options.pledgesVote = settings.leaderLeaseReads
         // The log takes about an eighth of the memory at most, and as much when a start reads it.
-        options.logBytesMax = UInt64(memory / 8)
-        options.retainedBytesMax = min(options.retainedBytesMax, memory / 128)
-        options.commandBytesPendingMax = min(options.commandBytesPendingMax, memory / 32)
-        options.core.uncommittedBytesMax = min(
-            options.core.uncommittedBytesMax, max(memory / 16, Self.largestRequestsPending * settings.requestBytesMax))
-        // A member that missed one long entry should not need a snapshot for it.
-        options.retainedBytesMax = max(
-            options.retainedBytesMax, Self.largestRequestsRetained * settings.requestBytesMax)
+        options.logBytesMax = UInt64(memory.limit / 8)
+        options.core.uncommittedBytesMax = min(options.core.uncommittedBytesMax, memory.uncommittedEntries)
+        // A member that missed a few long entries should not need a snapshot for them.
+        options.retainedBytesMax = min(
+            max(options.retainedBytesMax, 4 * settings.requestBytesMax), memory.retainedEntries)
+        options.retainedStretch = min(options.retainedStretch, memory.retainedEntries / options.retainedBytesMax)
+        // Their memory is that of their clients.
         options.commandBytesPendingMax = max(
-            options.commandBytesPendingMax, Self.largestRequestsPending * settings.requestBytesMax)
-        options.retainedStretch = max(1, min(options.retainedStretch, memory / 16 / options.retainedBytesMax))
+            min(options.commandBytesPendingMax, options.core.uncommittedBytesMax),
+            Self.largestRequestsPending * settings.requestBytesMax)
         limitChanges.replica(&options)
         return options
     }
@@ -93,8 +91,9 @@ struct MemberOptions {
     @_optimize(none)
     var transport: TransportLimits {
         var limits = TransportLimits()
-        let least = Self.largestRequestsRetained * settings.requestBytesMax
-        limits.queueBytesMax = min(limits.queueBytesMax, max(memory / 32, least, 4 << 20))
+        limits.descriptorsMax = openFiles.peersMax
+        limits.queueBytesMax = max(limits.queueBytesMax, 4 * settings.requestBytesMax)
+        limits.allQueuesBytesMax = memory.messagesToPeers
         return limits
     }
 

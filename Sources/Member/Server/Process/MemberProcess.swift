@@ -39,8 +39,6 @@ final class MemberProcess {
     private var hasServed = false
     /// Free memory is not returned to the kernel before this time.
     private var nextTrim = Instant(nanoseconds: 0)
-    /// When free memory was last returned to the kernel.
-    private(set) var trimmedAt = Instant(nanoseconds: 0)
 
     /// - Parameter waitsForClients: whether a gRPC client may take any time to read and to write, as in a test on a busy machine.
     @_optimize(none)
@@ -54,7 +52,9 @@ final class MemberProcess {
         certificates = try Certificates(settings, self.log)
 
         let memoryLimit = settings.memoryLimit.bytes(available: resources.memoryBytes)
+        let openFiles = OpenFiles.raised()
         var loopLimits = LoopLimits()
+        loopLimits.acceptedDescriptorsMax = openFiles.clientsMax
         loopLimits.descriptorsWithLargeBuffers = MemberOptions.descriptorsWithLargeBuffers(memory: memoryLimit)
         loopLimits.lateAfter = .milliseconds(settings.electionMilliseconds / 2)
         let loopLog = self.log
@@ -67,7 +67,9 @@ final class MemberProcess {
         var setup = try ServiceSetup(
             settings, loop, self.log, responseBytesMax: grpcLimits.sentMessageBytesMax, memoryLimit: memoryLimit)
         setup.sliceMax = changes.sliceMax
-        options = MemberOptions(settings: settings, memory: setup.memory.limit, limitChanges: changes)
+        setup.memory.parts.clients = min(setup.memory.parts.clients, changes.clientBytesMax)
+        options = MemberOptions(
+            settings: settings, memory: setup.memory.parts, openFiles: openFiles, limitChanges: changes)
         folder = try MemberFolder.path(in: settings.dataDirectory)
         let directory = try Self.openDirectory(folder)
         let freeBytes = (try? directory.freeBytes()) ?? .max
@@ -103,8 +105,6 @@ final class MemberProcess {
 
     /// Runs until the member stops or fails.
     func run() -> MemberExit {
-        // If the limit cannot be raised, fewer clients fit, and the member pauses accepting them.
-        _ = try? ThisProcess.raiseDescriptorLimit()
         if settings.requestBytesMax > SettingsLimits.requestBytesRecommended {
             log.warn(
                 "--max-request-bytes is above the recommended limit: each request of that size delays all others",
@@ -193,10 +193,10 @@ final class MemberProcess {
     // MARK: Memory
 
     /// Call this after each measurement. Returns free memory to the kernel, and stops a member whose data does not fit.
-    func keep(within memory: inout MemoryBudget) {
+    func keep(within memory: MemoryLedger) {
         if loop.now >= nextTrim, memory.wantsTrim || (memory.isHigh && loop.now >= nextTrim + .seconds(3)) {
             // Not the start of the turn, which is long when memory is short.
-            trimmedAt = loop.readClock()
+            let trimmedAt = loop.readClock()
             ResidentMemory.trim()
             memory.trimmed(to: ResidentMemory.bytes)
             // At most a twentieth of the time.

@@ -64,7 +64,7 @@ final class MemberStartup {
 
     private func measureMemory() {
         setup.measureMemory(resident: ResidentMemory.bytes)
-        process.keep(within: &setup.memory)
+        process.keep(within: setup.memory)
     }
 
     func startRecovery(as origin: MemberIdentity) {
