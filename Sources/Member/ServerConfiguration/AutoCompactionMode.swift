@@ -2,6 +2,8 @@ internal import Arguments
 
 /// Which old revisions are compacted automatically.
 public enum AutoCompactionMode: Hashable, Sendable {
+    /// No retention is configured: history is kept for a day, and takes at most a quarter of the quota.
+    case standard
     case off
     /// Deletes what is older than this time, in milliseconds.
     case periodic(Int64)

@@ -119,7 +119,8 @@ extension ServerSettings {
         }
         memoryLimit = limit
         let mode = values.text(.autoCompactionMode) ?? "periodic"
-        let retention = values.text(.autoCompactionRetention) ?? "0"
+        if !compactsNearQuota { autoCompaction = .off }
+        guard let retention = values.text(.autoCompactionRetention) else { return }
         guard ["periodic", "revision"].contains(mode) || retention == "0" else {
             throw SettingsError(
                 values.subject(.autoCompactionMode), "must be periodic or revision, not \(SettingsText.quoted(mode))")

@@ -60,7 +60,7 @@ public struct ServerSettings: Hashable, Sendable {
     public var leaseMinMilliseconds: Int?
     /// Maximum size of the store in bytes: keys, values and old revisions; nil for no limit.
     public var quotaBytes: Int?
-    /// Whether old revisions are compacted automatically before the quota is reached.
+    /// Whether old revisions are compacted when the store needs their room.
     public var compactsNearQuota: Bool
     public var memoryLimit = MemoryLimit.automatic
     public var autoCompaction: AutoCompactionMode
@@ -117,7 +117,7 @@ public struct ServerSettings: Hashable, Sendable {
         watchProgressMilliseconds = 600_000
         quotaBytes = Self.quotaDefault
         compactsNearQuota = true
-        autoCompaction = .off
+        autoCompaction = .standard
         origins = .only([])
         hosts = .own
         servesGateway = true

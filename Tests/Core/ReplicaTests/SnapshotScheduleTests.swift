@@ -1,6 +1,7 @@
 import Coordination
 import MVCC
 import Raft
+import Storage
 import Testing
 
 @testable import Replica
@@ -21,5 +22,18 @@ import Testing
         }
         let snapshots = cluster.count({ if case .snapshotStarted = $0 { true } else { false } }, at: leader)
         #expect(snapshots == (operations == 1 ? 0 : 1))
+    }
+
+    @Test func `a small disk gets a snapshot before the log fills it`() throws {
+        var options = SimulatedCluster.smallOptions
+        (options.snapshotEntriesMin, options.snapshotBytesMin) = (10_000, 1 << 30)
+        var (cluster, leader, followers) = try SimulatedCluster.led(options: options)
+        let segment = SimulatedCluster.smallStorage.segmentBytes
+        cluster.step(leader, .diskMeasured(bytes: 10 * segment))
+        cluster.write(segment / 1_000 + 1, at: leader, bytes: 1_000)
+        let snapshots = [leader, followers[0]].map { member in
+            cluster.count({ if case .snapshotStarted = $0 { true } else { false } }, at: member)
+        }
+        #expect(snapshots == [1, 0] && cluster[leader]?.stateBytesMaxOnDisk == 2 * segment)
     }
 }

@@ -55,6 +55,14 @@ import Testing
         #expect(compaction.target(view(30, compacted: 30), now: at(400)) == nil)
     }
 
+    @Test("without a retention: keeps a day")
+    func standard() {
+        var compaction = AutoCompaction(.standard)
+        #expect(compaction.target(view(5), now: at(0)) == nil)
+        #expect(compaction.target(view(9), now: at(86_399)) == nil)
+        #expect(compaction.target(view(9), now: at(86_400)) == Revision(5))
+    }
+
     @Test("nothing is compacted when disabled")
     func off() {
         var compaction = AutoCompaction(.off)

@@ -17,7 +17,7 @@ import Testing
 /// The services of a cluster of one member, on a simulated disk and without sockets. Nothing happens between calls of ``settle()``.
 final class MemberInMemory {
     let host: ServiceHost
-    let connection = RecordingConnection()
+    private(set) lazy var connection = RecordingConnection(in: host.memory)
     private let clock: ManualClock
     private let flags: [String]
     private var disk: SimulatedDisk
@@ -125,10 +125,15 @@ final class MemberInMemory {
         return outcome
     }
 
-    /// Lets time pass, and fires the timers.
-    func pass(_ time: Duration) throws {
+    /// Fires the timers, and steps nothing.
+    func advanceClock(by time: Duration) throws {
         clock.advance(by: time)
         try host.loop.turn(waitingAtMost: .zero)
+    }
+
+    /// Lets time pass, and fires the timers.
+    func pass(_ time: Duration) throws {
+        try advanceClock(by: time)
         host.enqueueTick()
         host.everySecond()
         settle()

@@ -18,7 +18,7 @@ import Testing
         case none, storeQuota, memoryLimit, tenantQuota, rate, noPermission, expiredToken, noSpace, corruptMember
         case corruptCluster, migrationTarget, mirrorTarget, learner, lowFeatureLevel, staleFencingToken
         case repeatedRequestID, reusedRequestID, forgottenRequestID, noLeader, fullQueue, stopping
-        case belowFloor, joining, catchingUp, cutOff, estimatedMemory
+        case belowFloor, joining, catchingUp, cutOff
 
         // A new error of the store, a registry, the users or the replica does not compile until it has a condition here, or is named as one
         // that only its request can cause.
@@ -28,7 +28,7 @@ import Testing
             case .corrupt: [.corruptMember, .corruptCluster]
             case .keyNotProvided, .keyNotFound, .valueProvided, .leaseProvided, .leaseNotFound, .tooManyOperations,
                 .duplicateKey, .compacted, .futureRevision, .invalidSortOption, .requestTooLarge, .reservedKey,
-                .leaseExists:
+                .leaseExists, .overBudget:
                 []
             }
         }
@@ -88,7 +88,7 @@ import Testing
             case .noLeader, .cutOff, .belowFloor: "timed out"
             case .joining: "is joining"
             case .catchingUp: "user name is empty"
-            case .fullQueue, .estimatedMemory: "too many requests"
+            case .fullQueue: "too many requests"
             case .stopping: "server stopped"
             }
         }
@@ -117,8 +117,7 @@ import Testing
                 ])
             case .none, .storeQuota, .memoryLimit, .tenantQuota, .rate, .noPermission, .expiredToken, .noSpace,
                 .corruptCluster, .migrationTarget, .mirrorTarget, .learner, .lowFeatureLevel, .staleFencingToken,
-                .repeatedRequestID, .reusedRequestID, .forgottenRequestID, .noLeader, .fullQueue, .stopping,
-                .estimatedMemory:
+                .repeatedRequestID, .reusedRequestID, .forgottenRequestID, .noLeader, .fullQueue, .stopping:
                 nil
             }
         }
@@ -163,8 +162,7 @@ import Testing
         }
         switch condition {
         case .storeQuota: member = try MemberInMemory(copying: member, flags: ["--quota-backend-bytes=10"])
-        case .memoryLimit, .estimatedMemory:
-            member = try MemberInMemory(copying: member, flags: ["--memory-limit=1GiB"])
+        case .memoryLimit: member = try MemberInMemory(copying: member, flags: ["--memory-limit=1GiB"])
         case .tenantQuota, .rate:
             if condition == .rate { quota.writesPerSecond = 1 } else { quota.keys = 1 }
             try member.apply(.policy(.quota(quota)))
@@ -203,8 +201,9 @@ import Testing
     private func begin(_ condition: Condition, on member: MemberInMemory) throws -> (RecordedCall) -> Void {
         let id = Array("u/order;expires=\((member.host.node.state.time) / 1_000_000 + 600_000)".utf8)
         switch condition {
-        case .memoryLimit: member.host.memory.measured(resident: 1 << 30, state: member.host.node.state.memory)
-        case .estimatedMemory: member.host.memory.add(1 << 30)
+        case .memoryLimit:
+            let room = member.host.room
+            member.host.room.set(quota: room.quota, memory: StoreRoom.Space(kind: .memory, limit: 0), disk: room.disk)
         case .rate: _ = try SampleRequests.send(.kvPut, to: member)
         case .learner:
             member.host.condition.isLearner = true
@@ -289,7 +288,7 @@ import Testing
             + AuthError.allCases.flatMap(Condition.of)
             + [RequestFailureReason.noLeader, .tooManyRequests, .featureLevel(needed: 9, heldBackBy: []), .timedOut]
             .flatMap(Condition.of)
-        let others: Set<Condition> = [.none, .learner, .repeatedRequestID, .catchingUp, .estimatedMemory]
+        let others: Set<Condition> = [.none, .learner, .repeatedRequestID, .catchingUp]
         #expect(Set(Condition.allCases).subtracting(named) == others)
     }
 }

@@ -15,6 +15,8 @@ public enum Input: Sendable {
     case cancelled(RequestID)
     /// Completions from the disk, in order.
     case disk([DiskCompletion])
+    /// The log's files and the free space beside them have this many bytes.
+    case diskMeasured(bytes: Int)
     /// This member's own connection to a peer was established.
     case connected(MemberID)
     /// This member's own connection to a peer was closed.

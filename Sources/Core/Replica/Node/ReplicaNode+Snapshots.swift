@@ -10,7 +10,7 @@ extension ReplicaNode {
     mutating func takeSnapshotIfDue(_ effects: inout Effects) {
         let makesUpForDamage = storage.repairIndex.map { $0.position <= state.appliedIndex } ?? false
         guard mode != .closing, makesUpForDamage || snapshots.isDue(options), ticks >= snapshots.notBeforeTick,
-            !isSendingOldest || snapshots.bytesSince / 4 > options.logBytesMax
+            !isSendingOldest || snapshots.bytesSince / 4 > snapshots.logBytesMax(options)
         else { return }
         beginSnapshot(&effects)
     }
@@ -125,9 +125,6 @@ extension ReplicaNode {
         case nil: break
         }
     }
-
-    /// Whether the state of an earlier index is kept for a snapshot that is being written.
-    public var isWritingSnapshot: Bool { snapshots.writing != nil }
 
     // MARK: Installing snapshots
 

@@ -106,6 +106,7 @@ public struct ReplicaNode: Sendable {
         }
         if mode != .closing { advanceRepair(&effects) }
         apply(&effects)
+        if state.hasNewSweeps { keepSweeping(&effects) }
         boundClock()
         checkInvariants()
         if mode == .failed { effects.withdraw() }
@@ -120,6 +121,7 @@ public struct ReplicaNode: Sendable {
         case .requests(let requests): admit(requests, &effects)
         case .cancelled(let request): pending.cancel(request)
         case .disk(let completions): completed(completions, &effects)
+        case .diskMeasured(let bytes): snapshots.fit(disk: bytes, segmentBytes: storage.options.segmentBytes)
         case .connected(let member):
             peers.connect(member)
             if !isAdmitted { introduce(to: member, &effects) }
@@ -155,7 +157,7 @@ public struct ReplicaNode: Sendable {
             expireRequests(&effects)
             if isDiskFull { record(storage.step(.retry), &effects) }
         case .received, .rejectedByPeer, .connected, .disconnected, .connectionRefused, .proceed, .stoodStill,
-            .timeOfDay, .stepDown,
+            .timeOfDay, .stepDown, .diskMeasured,
             .handOver, .close:
             break
         }
@@ -194,6 +196,9 @@ public struct ReplicaNode: Sendable {
 
     /// Whether writes are rejected because the disk is full.
     public var isOutOfSpace: Bool { isDiskFull }
+
+    /// The bytes that the state may take so that its snapshots and the log fit on the disk; nil before ``Input/diskMeasured(bytes:)``.
+    public var stateBytesMaxOnDisk: Int? { snapshots.stateBytesMax }
 
     @inline(__always)
     private func checkInvariants() {

@@ -16,6 +16,9 @@ struct SnapshotWork: Sendable {
     private(set) var bytesSince: UInt64 = 0
     /// What their commands have taken from the budgets of steps.
     var workSince: UInt64 = 0
+    /// What the disk has room for: a snapshot, and the log between two of them.
+    private(set) var stateBytesMax: Int?
+    private var logBytesMaxOnDisk = UInt64.max
     /// Whether the consensus core waits for a snapshot to send.
     var isWanted = false
     /// No snapshot is started before this tick, because there was no space for the last one.
@@ -67,13 +70,23 @@ struct SnapshotWork: Sendable {
         bytesSince += UInt64(entry.payload.count)
     }
 
+    /// Divides the disk into fifths: three for the two stored snapshots and the one that is being written, one for the log since the oldest
+    /// of them, and one for the segments that are partly used. A log that is shorter than a segment would save nothing.
+    mutating func fit(disk bytes: Int, segmentBytes: Int) {
+        (stateBytesMax, logBytesMaxOnDisk) = (bytes / 5, UInt64(max(bytes / 10, segmentBytes)))
+    }
+
+    /// The longest log between two snapshots that memory and disk allow.
+    @inline(__always)
+    func logBytesMax(_ options: Options) -> UInt64 { min(options.logBytesMax, logBytesMaxOnDisk) }
+
     /// Whether the log since the latest snapshot is long enough for another one.
     ///
     /// A large number of bytes is sufficient by itself, so that a few large entries cannot fill the disk.
     @inline(__always)
     func isDue(_ options: Options) -> Bool {
         guard writing == nil, restoring == nil else { return false }
-        if bytesSince + entriesSince * UInt64(RetainedLog.entryOverheadBytes) >= options.logBytesMax { return true }
+        if bytesSince + entriesSince * UInt64(RetainedLog.entryOverheadBytes) >= logBytesMax(options) { return true }
         let bytesWanted = max(options.snapshotBytesMin, UInt64(latestBytes / 2))
         if bytesSince / Self.bytesStretch >= bytesWanted { return true }
         return max(entriesSince, workSince / Self.workOfEntry) >= options.snapshotEntriesMin

@@ -186,7 +186,7 @@ final class ClusterReporter: MemberPart {
         let memory = host.memory
         report.residentBytes = UInt64(clamping: memory.resident)
         report.memoryLimitBytes = settings.memoryLimit == .unlimited ? 0 : UInt64(memory.limit)
-        report.storeMemoryPercent = UInt64(clamping: memory.storeBytes / (memory.storeBytesMax / 100))
+        report.storeMemoryPercent = UInt64(clamping: host.storeMemoryBytes / (memory.storeBytesMax / 100))
         (report.outOfMemory, report.usage) = (host.isOutOfMemory, host.usageText)
         if let advice = Advice.memory(report) { report.problems.append(Finding(.warning, advice)) }
         report.watchers = UInt64(host.watchers.watcherCount)
@@ -247,10 +247,18 @@ final class ClusterReporter: MemberPart {
         guard let thread, thread.outstanding == 0 else { return }
         let path = member.process.folder
         thread.submit {
-            try? Directory.open(path).freeBytes()
-        } then: { [unowned self] free in
-            diskFreeBytes = free
+            try? Self.measureDisk(at: path)
+        } then: { [unowned self] disk in
+            diskFreeBytes = disk?.free
+            guard let own = disk?.own, let diskFreeBytes else { return }
+            host.enqueue(notice: .diskMeasured(bytes: own + diskFreeBytes))
         }
+    }
+
+    /// `own` is the size of the member's files; nil if they could not be listed.
+    private static func measureDisk(at path: String) throws(SystemError) -> (free: Int, own: Int?) {
+        let directory = try Directory.open(path)
+        return (try directory.freeBytes(), (try? directory.items())?.reduce(0) { $0 + $1.size })
     }
 }
 

@@ -85,7 +85,7 @@ extension FlagTable {
             default: .value("2147483648")),
         .init(
             .compactsNearQuota, "BOOL",
-            "delete old revisions when memory runs short or the store exceeds 80 % of --quota-backend-bytes",
+            "delete old revisions when the store needs their room; with false, only a configured retention deletes them",
             default: .value("true")),
         .init(
             .memoryLimit, "SIZE",
@@ -97,8 +97,8 @@ extension FlagTable {
             default: .value("periodic")),
         .init(
             .autoCompactionRetention, "N",
-            "history to keep: with periodic, hours or a time such as 30m; with revision, a number of revisions; 0 keeps everything",
-            default: .value("0")),
+            "history to keep: with periodic, hours or a time such as 30m; with revision, a number of revisions; 0 keeps all that fits",
+            default: .text("a day, and at most a quarter of the quota")),
         .init(.enableGateway, "BOOL", "accept calls as JSON under /v3/", default: .value("true")),
         .init(.webPage, "BOOL", "serve the web page that shows the cluster and its data", default: .value("true")),
         .init(

@@ -3,7 +3,7 @@ internal import Replica
 
 /// A request that waits for the replica, and what to do with its result.
 enum PendingRequest {
-    /// For a client's call. `growth` is what a write counts in the ``MemoryBudget`` until it has ended.
+    /// For a client's call. `growth` is what a write counts in the ``StoreRoom`` until it has ended.
     case call(Call, Completion, isWrite: Bool, growth: Int)
     /// Of the member itself. No client waits for it, or its result matters even without the client.
     case own((Reply) -> Void)
@@ -13,7 +13,7 @@ enum PendingRequest {
         /// The result of the write is the response: see ``WriteResponse``.
         case response
         case write((Outcome) throws(RequestError) -> Void)
-        /// The local state is recent enough. Read it now.
+        /// The local state is recent enough for a read, or has room for a write. Continue now.
         case read(() throws(RequestError) -> Void)
         /// For every kind of result.
         case reply((Reply) throws(RequestError) -> Void)

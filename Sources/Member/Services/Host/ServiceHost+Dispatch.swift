@@ -14,12 +14,15 @@ extension ServiceHost {
     ///
     /// - Parameter hasRead: whether the call was deferred, and a linearizable read has just succeeded for it.
     public func request(_ methodIndex: Int, _ message: UnsafeRawBufferPointer, _ call: Call, hasRead: Bool = false) {
-        var call = call
         do throws(RequestError) {
-            guard try admit(methodIndex, message, &call, hasRead: hasRead) else { return }
-            switch services.handlers[methodIndex] {
-            case .request(let handle): try handle(message, call)
-            case .open: throw unexpected("a method with one request has the handler of a stream")
+            let entrance = try admit(methodIndex, message, call, hasRead: hasRead)
+            guard case .request(let handle) = services.handlers[methodIndex] else {
+                throw unexpected("a method with one request has the handler of a stream")
+            }
+            switch entrance {
+            case .deferred: break
+            case .admitted: try handle(message, call)
+            case .withCursors: try handle(message, call.withCursors(of: self))
             }
         } catch {
             call.fail(error)
@@ -28,11 +31,11 @@ extension ServiceHost {
 
     /// A call whose requests follow.
     public func open(_ methodIndex: Int, _ call: Call, hasRead: Bool = false) {
-        var call = call
         do throws(RequestError) {
-            guard try admit(methodIndex, nil, &call, hasRead: hasRead) else { return }
+            let entrance = try admit(methodIndex, nil, call, hasRead: hasRead)
+            guard entrance != .deferred else { return }
             switch services.handlers[methodIndex] {
-            case .open(let handle): try handle(call)
+            case .open(let handle): try handle(entrance == .withCursors ? call.withCursors(of: self) : call)
             case .request: throw unexpected("a stream has the handler of a method with one request")
             }
         } catch {
@@ -43,7 +46,7 @@ extension ServiceHost {
     /// A request of an open call.
     public func message(_ methodIndex: Int, _ message: UnsafeRawBufferPointer, _ call: Call) {
         guard deferred.contains(call) else { return services[methodIndex].message(message, call) }
-        guard !deferred.add(message, to: call) else { return memory.add(message.count) }
+        guard !deferred.add(message, to: call) else { return }
         cancelled(call)
         call.fail(RequestError(EtcdError.tooManyRequests))
     }
@@ -66,10 +69,11 @@ extension ServiceHost {
         }
         takeDeferred(call)
         cancelRevisionWait(call)
+        services.kv.costlyWrites.cancelled(call)
         let id = call.requestID
         largeResponses.cancel(call)
         guard case .call(_, _, _, let growth) = pending.remove(id.number) else { return }
-        memory.endWrite(growth: growth)
+        room.inFlight &-= growth
         withdraw(id)
     }
 

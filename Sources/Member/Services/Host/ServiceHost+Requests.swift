@@ -61,7 +61,11 @@ extension ServiceHost {
         }
         try attribute(&envelope, to: call)
         envelope.encodeHead(to: &head)
-        try propose(command, as: head, encoded, call, completion)
+        guard command.hasCostlyTransaction else { return try propose(command, as: head, encoded, call, completion) }
+        try services.kv.costlyWrites.admit(command, as: encoded, call) {
+            [unowned self, head, encoded] command throws(RequestError) in
+            try propose(command, as: head, encoded, call, completion)
+        }
     }
 
     /// A relay adds its position to a message that may be as large as a request, and `make-mirror` its fence to such a put.
@@ -92,20 +96,23 @@ extension ServiceHost {
         guard bytes <= settings.requestBytesMax || isLargestCopy(command, bytes: bytes) else {
             throw RequestError(.requestTooLarge)
         }
-        if command.isOfRegistry { try check(command, head.isEmpty ? body : head + body, call) }
-        submit(
-            .write(command: ArraySlice()), call, completion, growth: try checkMemory(for: command, bytes: bytes, call))
+        if command.isOfRegistry { try checkDecodable(head.isEmpty ? body : head + body) }
+        let need = roomNeeded(by: command, encoded: bytes)
+        guard hasRoom(for: need) else {
+            return try waitForRoom(need, of: command, keeping: bytes, call) { [unowned self, whole = head + body] in
+                submit(.write(command: whole), call, completion, growth: need)
+            }
+        }
+        submit(.write(command: ArraySlice()), call, completion, growth: need)
         inputs.setCommand(head, body)
     }
 
     /// Registries have their own limits, and members apply them to each entry that they read from the log.
     /// An entry beyond them would stop every member.
-    private func check(_ command: Command, _ encoded: [UInt8], _ call: Call) throws(RequestError) {
+    private func checkDecodable(_ encoded: [UInt8]) throws(RequestError) {
         guard Command.isDecodable(encoded[...]) else {
             throw RequestError(.invalidArgument, "holdfast: a field of the request is too long")
         }
-        guard command.needsRoom else { return }
-        try checkRoom(for: StoreQuota.putOverheadBytes + encoded.count, of: call, usesReserve: freesSpace(command))
     }
 
     /// Runs `body` once the local state contains every write that was acknowledged before: a linearizable read.
@@ -130,7 +137,7 @@ extension ServiceHost {
         let id = call.requestID
         let isWrite = if case .write = operation { true } else { false }
         pending.set(.call(call, completion, isWrite: isWrite, growth: growth), for: id.number)
-        memory.beginWrite(growth: growth)
+        room.inFlight &+= growth
         inputs.append(
             Request(id: id, operation: operation, deadline: deadline(of: call), requiresLeader: call.requiresLeader))
     }
@@ -178,8 +185,9 @@ extension ServiceHost {
         case nil: break
         case .own(let completion): completion(completed.result)
         case .call(let call, let completion, let isWrite, let growth):
-            memory.endWrite(growth: growth)
+            room.inFlight &-= growth
             if case .rejected(let rejection) = completed.result { metrics.rejected(isProposal: isWrite, rejection) }
+            if flags.hasQuotas, case .applied(let outcome) = completed.result { services.quotas.note(outcome) }
             do throws(RequestError) {
                 try complete(call, completion, completed.result)
             } catch {
@@ -236,7 +244,7 @@ extension ServiceHost {
     func isSmall(_ read: ReadSize, for call: Call) -> Bool {
         guard !read.hasDeferred else { return false }
         let bytes = read.bytes + read.keys * ResponseParts.keyOverheadBytes
-        return bytes <= MemoryBudget.smallResponseBytes
+        return bytes <= MemoryLedger.smallBytes
             || (bytes <= 64 << 10 && !memory.isShort && !call.hasUnreadResponses)
     }
 

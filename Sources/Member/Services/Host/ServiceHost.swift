@@ -56,22 +56,18 @@ public final class ServiceHost {
     public internal(set) var metrics = RequestMetrics()
 
     public internal(set) var quota: StoreQuota
-    var quotaLevel = StoreQuota.Level.comfortable
-    /// The alarm has been requested recently.
-    var isAlarmRequested = false
+    var room = StoreRoom()
+    var roomWork = RoomWork()
     /// What takes most of a store that is nearly full, as of the last second; otherwise empty.
     public internal(set) var usageText = ""
     var autoCompaction: AutoCompaction
 
-    public var memory: MemoryBudget
+    public let memory: MemoryLedger
     /// Whether another member has reported ``isOutOfMemory``. The NOSPACE alarm then stays.
     public var isPeerOutOfMemory = false
-    /// A compaction for lack of memory waits for the log.
-    var isCompacting = false
     var isEvicting = false
     var feeds = FeedScan()
     var consumers = ConsumerScan()
-    var compactionsLogged: UInt64 = 0
     private(set) lazy var largeResponses = LargeResponses(self)
 
     /// Begins to serve from a replica that has read its log.
@@ -86,10 +82,11 @@ public final class ServiceHost {
         (id, self.clusterID, self.node) = (node.id, clusterID, node)
         (pending, revisionWaits) = (IntegerMap(seed: setup.seeds.requests), IntegerMap(seed: setup.seeds.revisionWaits))
         condition = MemberCondition(node, entries: entries, isInitialMember: isInitialMember)
-        deferred = DeferredCalls(bytesMax: min(32 << 20, setup.memory.limit / 16) + 2 * setup.settings.requestBytesMax)
+        deferred = DeferredCalls(bytesMax: min(32 << 20, setup.memory.parts.clients) + 2 * setup.settings.requestBytesMax)
         quota = StoreQuota(bytesMax: setup.settings.quotaBytes)
         autoCompaction = AutoCompaction(setup.settings.autoCompaction)
         readFlags()
+        measureRoom()
         unmetAtLastTurn = condition.unmet
         // Watchers begin at the revision of the start.
         _ = services
@@ -110,6 +107,7 @@ public final class ServiceHost {
         followCondition()
         resumeRevisionWaits()
         checkOpenCalls()
+        keepRoom()
         for service in services.all { service.endTurn() }
         largeResponses.advance()
         services.batches.sendResults()

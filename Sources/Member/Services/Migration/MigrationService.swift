@@ -91,17 +91,14 @@ final class MigrationService: Service {
         // Deletions are not counted, so that a full copy can shrink.
         let puts = step.versions.lazy.map(\.keyValue).filter { $0.version != 0 }
         let bytes = puts.reduce(0) { $0 + $1.key.count + $1.value.count }
-        let growth = 2 * (bytes + Self.keyOverheadBytes * puts.count)
+        let (memory, growth) = (member.room.memory, bytes + Self.keyOverheadBytes * puts.count)
         // The workers of queues may exceed the limits of the first site. The next report compacts the history here.
         let isChange = if case .mirror = step { true } else { false }
-        let allowance = member.quota.reserveBytes + member.settings.requestBytesMax + copy.historyBytes
+        let allowance = member.room.quota.reserve + copy.historyBytes
         if bytes > 0, !member.quota.hasRoom(for: isChange ? -allowance : bytes, in: copy) {
             throw RequestError(.resourceExhausted, "holdfast: the \(data) exceed --quota-backend-bytes; \(remedy)")
         }
-        if bytes > 0,
-            member.isPeerOutOfMemory
-                || (member.memory.admission(ofGrowth: growth, compacts: false) == .noSpace
-                    && !(isChange && member.memory.hasReserve(for: growth)))
+        if bytes > 0, member.isPeerOutOfMemory || memory.used + growth > memory.limit + (isChange ? memory.reserve : 0)
         {
             throw RequestError(
                 .resourceExhausted,

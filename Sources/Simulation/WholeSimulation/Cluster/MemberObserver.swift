@@ -16,6 +16,9 @@ final class MemberObserver: @unchecked Sendable {
     /// The entries at which the hash and the whole state were last compared, and the last one that was committed.
     private var (checked, compared, committed): (UInt64, UInt64?, UInt64) = (0, nil, 0)
     private var isOutOfSpace = false
+    /// Since when, and for how many turns, clients have had all their room.
+    private var overdraft: (since: Duration, turns: Int)?
+    private var room = RoomChecker()
 
     init(of member: MemberService, _ process: SimulatedProcess) {
         (self.member, self.process, model) = (member, process, member.model)
@@ -37,12 +40,24 @@ final class MemberObserver: @unchecked Sendable {
         }
     }
 
+    /// V6. A process that was paused needs some turns to notice the time.
+    private func check(_ ledger: MemoryLedger, of name: String) {
+        if let imbalance = ledger.imbalance { member.kernel.violate(.v6, "in the ledger of \(name), \(imbalance)") }
+        guard ledger.hasOverdraft else { return overdraft = nil }
+        let (since, turns) = overdraft ?? (member.world.elapsed, 0)
+        let isLate = member.world.elapsed > since + MemoryLedger.patience + .seconds(2)
+        overdraft = (since, isLate ? turns + 1 : 0)
+        if turns == 20 { member.kernel.violate(.v6, "the clients of \(name) have had all their room since \(since)") }
+    }
+
     private func endedTurn(_ services: ServiceHost) {
         let name = member.machine.name
+        check(services.memory, of: name)
         if let token = services.overlookedLockToken {
             member.kernel.violate(.l10, "\(name) lets a call wait for token \(token), which holds its lock or is gone")
         }
         if services.areWatchersAhead { member.kernel.violate(.w3, "the watchers of \(name) skip the next revisions") }
+        if let finding = room.finding(in: services) { member.kernel.violate(.k9, "\(name) \(finding)") }
         if isOutOfSpace != services.node.isOutOfSpace {
             isOutOfSpace.toggle()
             if isOutOfSpace { member.world.faults?.beginPhase() }

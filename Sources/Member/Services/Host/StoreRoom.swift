@@ -1,0 +1,143 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import Coordination
+internal import MVCC
+
+/// The three limits of a store, and their one rule. All figures follow from the state, and none from the size of the process.
+///
+/// A write that fits is admitted. One that fits beside the live data waits for a compaction. Only the others fail.
+/// So that writes seldom wait, the older half of the history is compacted when 80 % of a limit is used.
+struct StoreRoom {
+    enum Kind: String {
+        case quota, memory
+        /// It rejects nothing here. A member whose disk is full says so itself, and the other members continue.
+        case disk
+    }
+
+    /// One limit, and what takes it.
+    struct Space {
+        let kind: Kind
+        var limit = unlimited
+        /// What no compaction frees.
+        var live = 0
+        /// What a compaction of the users' keys frees, and one of the registries' keys.
+        var history = (users: 0, registries: 0)
+        /// By how much the workers of queues may exceed the limit.
+        var reserve = 0
+
+        /// Low enough for sums.
+        static let unlimited = Int.max / 4
+
+        var used: Int { live + history.users + history.registries }
+
+        var isNearlyFull: Bool { live >= limit / 5 * 4 }
+
+        /// The NOSPACE alarm is raised only while this holds, and cleared when it no longer does.
+        var isFull: Bool { live >= limit / 10 * 9 }
+
+        /// A little history stays until a write needs its room, so that watchers can continue in a store that is nearly full.
+        fileprivate var wantsCompaction: Bool { used >= limit / 5 * 4 && used - live > limit / 32 }
+    }
+
+    enum Admission: Equatable {
+        case admitted
+        /// Until a compaction or earlier writes have ended.
+        case waits
+        case noSpace(Kind)
+    }
+
+    private(set) var quota = Space(kind: .quota)
+    /// For one of the two copies that the store's share of the memory has room for.
+    private(set) var memory = Space(kind: .memory)
+    private(set) var disk = Space(kind: .disk)
+    /// The least that a space has left.
+    private var free = Space.unlimited
+    /// What the admitted writes that wait for the log need.
+    var inFlight = 0
+
+    subscript(kind: Kind) -> Space {
+        switch kind {
+        case .quota: quota
+        case .memory: memory
+        case .disk: disk
+        }
+    }
+
+    mutating func set(quota: Space, memory: Space, disk: Space) {
+        (self.quota, self.memory, self.disk) = (quota, memory, disk)
+        free = min(quota.limit - quota.used, memory.limit - memory.used, disk.limit - disk.used)
+    }
+
+    /// Whether a write fits without a compaction or a reserve.
+    @inline(__always)
+    func fits(_ need: Int) -> Bool { need &+ inFlight <= free }
+
+    func admission(of need: Int, usesReserve: Bool) -> Admission {
+        var admission = Admission.admitted
+        for space in [quota, memory, disk] {
+            let left = space.limit + (usesReserve ? space.reserve : 0) - need
+            var lasting = space.live
+            #if Mutations
+                if lasting <= left, space.used > left, hasMutation(.historyRaisesNoSpace) { lasting = space.used }
+            #endif
+            if lasting > left {
+                if space.kind != .disk { return .noSpace(space.kind) }
+            } else if space.used + inFlight > left {
+                admission = .waits
+            }
+        }
+        return admission
+    }
+
+    /// The space whose history is to be compacted now.
+    ///
+    /// - Parameters:
+    ///   - need: of the first write that waits; nil if none does.
+    ///   - knowsQuota: whether the quota is the cluster's. That of a follower may be lower until it has learned the leader's.
+    @inline(__always)
+    func crowded(for need: Int?, knowsQuota: Bool) -> Space? {
+        func isCrowded(_ space: Space) -> Bool {
+            space.wantsCompaction || need.map { space.used > space.live && space.used + $0 > space.limit } == true
+        }
+        if knowsQuota || need != nil, isCrowded(quota) { return quota }
+        return isCrowded(memory) ? memory : isCrowded(disk) ? disk : nil
+    }
+}
+
+extension StoreRoom {
+    /// - Parameter compactsKeys: whether the history of the users' keys gives way. That of the registries always does: no client can compact it.
+    mutating func measure(
+        _ state: CoordinationState, quotaBytes: Int?, memoryBytes: Int, diskBytes: Int?, requestBytesMax: Int,
+        compactsKeys: Bool
+    ) {
+        let (view, counted) = (state.storedView, state.memory)
+        let versions = (users: view.historyBytes - view.registryHistoryBytes, registries: view.registryHistoryBytes)
+        // The list of the last revision's changes stays after any compaction.
+        let freesUsers =
+            compactsKeys && !state.isMigrating
+            && (versions.users > 0 || view.compacted < view.revision || !view.isSwept)
+        let freesRegistries =
+            !state.isMigrating && (versions.registries > 0 || view.registriesCompacted < view.revision || !view.isSwept)
+        func space(_ kind: Kind, _ limit: Int?, used: Int, _ users: Int, _ registries: Int) -> Space {
+            let limit = min(limit ?? .max, Space.unlimited)
+            let history = (users: freesUsers ? users : 0, registries: freesRegistries ? registries : 0)
+            return Space(
+                kind: kind, limit: limit, live: used - history.users - history.registries, history: history,
+                reserve: limit / 16)
+        }
+        var quota = space(
+            .quota, quotaBytes, used: view.liveBytes + view.historyBytes + counted.audit, versions.users,
+            versions.registries)
+        quota.reserve += requestBytesMax
+        let (total, store) = (counted.total, counted.store)
+        var memory = space(.memory, memoryBytes / 2, used: total, store.history, store.registryHistory)
+        // A deletion is never rejected. If one of all keys needs more than the second copy, that counts instead.
+        memory.live += max(store.deletion - memory.live, 0) / 2
+        // A snapshot is smaller than its state in memory.
+        set(
+            quota: quota, memory: memory,
+            disk: space(.disk, diskBytes, used: total, store.history, store.registryHistory))
+    }
+}
