@@ -79,14 +79,14 @@ import Testing
         #expect(log.keys.count <= 4 * UniqueLimits.stepsMax)
     }
 
-    @Test("a lease with very many keys gets no other claim, and keeps those that it has")
+    @Test("below level 7 a lease with very many keys gets no other claim, and keeps those that it has")
     func leaseLimit() throws {
         var log = try log()
         _ = try log.log.grant(7, seconds: 1_000)
         let terms = ClaimStep.Terms(lease: LeaseID(7))
         let claim = ClaimStep.Action.claim(original: [1], terms, metadata: [])
         try log.change(log.step("names/first", "1", claim))
-        let puts = (1..<UniqueLimits.keysPerLeaseMax).map { number in
+        let puts = (1..<UniqueLimits.formerKeysPerLeaseMax).map { number in
             MVCC.Operation.put(PutOperation(key: Array("k\(number)".utf8), value: [], lease: LeaseID(7)))
         }
         try log.log.add(.transaction(Transaction(success: puts)))

@@ -59,7 +59,9 @@ struct TopicInfoCommand: ClientCommand {
             for (name, offset) in status.listedConsumers {
                 // Deleted messages do not count as unread, nor do the offsets that a restore has left out.
                 var behind = Int(max(status.nextOffset - max(offset, status.firstOffset), 0))
-                if behind > status.messages { behind = try await client.topic(topic).countMessages(from: offset) }
+                if behind > status.messages {
+                    behind = try await client.topic(topic).countMessages(from: max(offset, status.firstOffset))
+                }
                 rows.append((name, offset, behind))
             }
             // An offset below the oldest message may also be in the gap of a restore.

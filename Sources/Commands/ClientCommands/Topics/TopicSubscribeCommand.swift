@@ -134,8 +134,10 @@ struct TopicSubscribeCommand: ClientCommand {
             case .offset(let offset): offset
             case .consumer(let name): status.position(of: name) ?? 0
             }
+        // The key of the newest message may be that of a deleted topic, which is not swept yet.
+        let last = status.messages == 0 ? -1 : newest ?? -1
         // The member rejects an offset that is gone, or was never assigned.
-        return first > newest ?? -1 && (isSubscribed || first == 0 || first >= status.firstOffset)
+        return first > last && (isSubscribed || first == 0 || first >= status.firstOffset)
             && first <= status.nextOffset
     }
 

@@ -11,6 +11,8 @@ public struct Deadline: Hashable, Comparable, Sendable {
         /// The reservations, blocks and quarantines of the namespace with the name. They end by the time of any entry.
         case names = 3
         case recovery = 4
+        /// The next piece of the `Sweep` with the name. It is always due, and the leader finds it by ``CoordinationState/nextSweeps()``.
+        case sweep = 5
     }
 
     public var kind: Kind
@@ -29,6 +31,8 @@ public struct Deadline: Hashable, Comparable, Sendable {
             self.init(.names, namespace)
         } else if key == Recovery.key {
             self.init(.recovery)
+        } else if key.starts(with: Sweep.root) {
+            self.init(.sweep, Array(key.dropFirst(Sweep.root.count)))
         } else {
             return nil
         }
@@ -52,15 +56,15 @@ public struct Deadline: Hashable, Comparable, Sendable {
         case .messages: Topic(name)?.nextTrim(in: store, at: now)
         case .names: ClaimName.nextEnd(in: name, after: logged, store)
         case .recovery: store.get(Recovery.key).map { Recovery.end(in: $0.value) }
+        case .sweep: logged
         }
     }
 
     /// Ends what is due by the time of the entry.
     fileprivate func changes(in registry: RegistryView) -> [MVCC.Operation] {
         let (time, timeOfDay) = (registry.time, registry.timeOfDay)
-        guard let due = next(in: registry.store, logged: time, now: time, timeOfDay: timeOfDay), due <= time else {
-            return []
-        }
+        let due = kind == .names ? time : next(in: registry.store, logged: time, now: time, timeOfDay: timeOfDay)
+        guard let due, due <= time else { return [] }
         switch kind {
         case .delays:
             let queue = FencedLockQueue(unchecked: name)
@@ -71,7 +75,8 @@ public struct Deadline: Hashable, Comparable, Sendable {
             var changes: [MVCC.Operation] = []
             if let topic = Topic(name) { registry.trimNow(topic, nil, &changes) }
             return changes
-        case .names: return []
+        case .names: return registry.beginningSweep(ofEndedNamesIn: name)
+        case .sweep: return Sweep(named: name)?.changes(in: registry) ?? []
         case .recovery: return registry.endOfRecovery
         }
     }

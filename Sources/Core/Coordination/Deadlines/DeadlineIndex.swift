@@ -10,6 +10,7 @@ internal import MVCC
 struct DeadlineIndex: Sendable {
     private var times: [Deadline: UInt64] = [:]
     private var heap = DeadlineHeap<Deadline>()
+    var sweeps = SweepTurns()
 
     var isEmpty: Bool { times.isEmpty }
 
@@ -42,6 +43,7 @@ struct DeadlineIndex: Sendable {
 
     /// An earlier time stays.
     mutating func add(_ deadline: Deadline, at time: UInt64) {
+        guard deadline.kind != .sweep else { return sweeps.hasChanged = true }
         guard times[deadline].map({ time < $0 }) ?? true else { return }
         times[deadline] = time
         heap.add(deadline, at: time)
@@ -73,9 +75,15 @@ extension CoordinationState {
         var due: [Deadline] = []
         for _ in 0..<Self.looksMax {
             guard let deadline = deadlines.take(dueBy: now) else { break }
+            if deadline.kind == .names, ClaimName.needsSweep(deadline.name, in: view, at: time, registryBounds) {
+                if allows(.sweeps) { due.append(deadline) }
+                deadlines.add(deadline, at: now + Self.retryNanoseconds)
+                continue
+            }
             let timeOfDay = history.unixNanoseconds(at: time)
             guard let next = deadline.next(in: view, logged: time, now: now, timeOfDay: timeOfDay) else { continue }
-            if next <= now { due.append(deadline) }
+            // Names end by the time of any entry.
+            if next <= now, deadline.kind != .names { due.append(deadline) }
             deadlines.add(deadline, at: next <= now ? now + Self.retryNanoseconds : next)
         }
         return due

@@ -37,7 +37,8 @@ extension CoordinationState {
         }
         return RegistryView(
             locks: locks(at: time(at: place)), timeOfDay: history.unixNanoseconds(at: time(at: place)), user: user,
-            operation: underWay?.id, featureLevel: featureLevel, enclosingTokens: enclosing.map(\.token))
+            operation: underWay?.id, featureLevel: featureLevel, enclosingTokens: enclosing.map(\.token),
+            bounds: registryBounds)
     }
 
     /// Lets a registry decide, and makes its changes together with the client's transaction: both at one revision, or neither.
@@ -55,6 +56,11 @@ extension CoordinationState {
         // The view is released before anything is written. Otherwise the write would copy what the view refers to.
         let decision = command.decision(
             in: registryView(at: place, for: user, under: fences), hasTransaction: transaction != nil)
+        if !quotas.isEmpty, case .done(let changes, _) = decision,
+            let rejection = quotaError(of: command, making: changes, with: transaction)
+        {
+            return forget(finish(.rejected(rejection), at: place, about: payload))
+        }
         if case .done = decision { prepare(for: command) }
         switch decision {
         case .rejected(let rejection): return finish(.rejected(rejection), at: place, about: payload)

@@ -22,9 +22,19 @@ struct RegistryHistory: Hashable, Sendable {
 
     mutating func count(_ changed: [Change]) {
         for index in changed.indices where SystemKeyspace.contains(changed[index].current.key) {
-            changes += 1
-            bytes += UInt64(changed[index].previous?.value.count ?? 0)
+            changes &+= 1
+            bytes &+= UInt64(changed[index].previous?.value.count ?? 0)
+            if changed[index].current.key.starts(with: HiddenKeys.records) { countSweep(changed[index]) }
         }
+    }
+
+    /// The deletions of a sweep count when it ends, as if they had one revision. Otherwise it would compact them before its watchers have them.
+    /// The sums can be negative in the middle of a revision.
+    private mutating func countSweep(_ change: Change) {
+        let before = HiddenKeys.Progress(change.previous?.value ?? [])
+        let after = HiddenKeys.Progress(change.current.value)
+        changes &+= before.keys &- after.keys
+        bytes &+= before.bytes &- after.bytes
     }
 
     /// Call this after the changes of a revision. If they complete a part, returns the revision up to which the history is now compacted.

@@ -19,13 +19,14 @@ final class RegistryView: Sendable {
     let featureLevel: UInt32
     /// The tokens of the locks and elections among the command's fences.
     let enclosingTokens: [Int64]
+    let bounds: RegistryBounds
 
     init(
         locks: LockView, timeOfDay: UInt64? = nil, user: UserName, operation: ClientRequestID?, featureLevel: UInt32,
-        enclosingTokens: [Int64] = []
+        enclosingTokens: [Int64] = [], bounds: RegistryBounds = RegistryBounds()
     ) {
         (self.locks, self.timeOfDay, self.user, self.operation) = (locks, timeOfDay, user, operation)
-        (self.featureLevel, self.enclosingTokens) = (featureLevel, enclosingTokens)
+        (self.featureLevel, self.enclosingTokens, self.bounds) = (featureLevel, enclosingTokens, bounds)
     }
 
     func allows(_ feature: Feature) -> Bool { featureLevel >= feature.level }

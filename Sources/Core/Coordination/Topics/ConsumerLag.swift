@@ -37,7 +37,7 @@ public struct ConsumerLag: Hashable, Sendable {
 
     private init(_ name: String, at offset: Int64, of topic: Topic, _ tail: TopicTail, in store: StoreView, now: UInt64)
     {
-        let (unread, retention) = (KeyRange(key: topic.key(of: offset), end: topic.messages.end), tail.record.retention)
+        let (unread, retention) = (topic.keptMessages(from: offset, in: store), tail.record.retention)
         (self.topic, consumer, messages) = (topic.text, name, store.count(unread))
         guard let (key, value) = Self.first(in: unread, store) else {
             (retentionPercent, isOvertaken) = (0, false)

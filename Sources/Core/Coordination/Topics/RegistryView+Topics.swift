@@ -1,7 +1,7 @@
 internal import MVCC
 
 extension RegistryView {
-    /// Adds changes that append messages to a topic, and delete some of the oldest ones that exceed its retention.
+    /// Adds changes that append messages to a topic, and delete the oldest ones that exceed its retention.
     /// Returns the offset of the first new message.
     func append(
         _ payloads: [[UInt8]], to topic: Topic, _ tail: TopicTail, _ changes: inout [MVCC.Operation]
@@ -38,13 +38,46 @@ extension RegistryView {
     private func trim(
         _ topic: Topic, to retention: TopicRetention, _ end: TopicEnd, added: Int, _ changes: inout [MVCC.Operation]
     ) {
+        if allows(.sweeps) {
+            guard let last = searchLastOutdated(of: topic, retention, end, added) else { return }
+            return changes += deletingMessages(of: topic, before: last + 1, added: added)
+        }
         let messages = topic.messages
         guard let last = lastOutdated(of: messages, retention, end, added) else { return }
         changes.append(.deleteRange(DeleteRangeOperation(KeyRange(key: messages.key, end: topic.key(of: last + 1)))))
     }
 
-    /// The last offset that can be deleted when `added` messages are appended. The number is limited,
-    /// so a much stricter retention takes effect over several publishes.
+    /// Hides them all, and deletes the first. A publish deletes more than it adds, so publishers cannot outrun the sweep.
+    func deletingMessages(of topic: Topic, before offset: Int64, added: Int = 0) -> [MVCC.Operation] {
+        HiddenKeys(below: topic.messagesKey, before: topic.key(of: offset), adding: store)
+            .deleting(atMost: added + bounds.keysAtOnce, in: store)
+    }
+
+    /// The last offset that exceeds the retention when `added` messages are appended. All earlier ones do too, so this is a binary search.
+    private func searchLastOutdated(
+        of topic: Topic, _ retention: TopicRetention, _ end: TopicEnd, _ added: Int
+    ) -> Int64? {
+        var rest = topic.keptMessages(in: store)
+        func firstIfOutdated() -> Int64? {
+            let count = store.count(rest) + added
+            var offset: Int64?
+            store.scan(rest) { key, value in
+                if count > 1, retention.lets(go: value, of: count, before: end) { offset = Topic.offset(inKey: key) }
+                return false
+            }
+            return offset
+        }
+        guard var last = firstIfOutdated() else { return nil }
+        var kept = end.next
+        while kept - last > 1 {
+            let middle = last + (kept - last) / 2
+            rest.key = topic.key(of: middle)
+            if let offset = firstIfOutdated() { last = offset } else { kept = middle }
+        }
+        return last
+    }
+
+    /// The same below ``Feature/sweeps``. The number is limited, so a much stricter retention takes effect over several publishes.
     private func lastOutdated(
         of messages: KeyRange, _ retention: TopicRetention, _ end: TopicEnd, _ added: Int
     ) -> Int64? {
@@ -56,16 +89,23 @@ extension RegistryView {
         var gone = 0
         var last: Int64?
         store.scan(messages) { key, value in
-            let head = TopicMessageHead(value)
-            let age = end.milliseconds - min(head.milliseconds, end.milliseconds)
-            guard gone < min(most, count - 1),
-                retention.lets(go: UInt64(count - gone), bytes: end.bytes - head.bytesBefore, age: age)
-            else { return false }
+            guard gone < min(most, count - 1), retention.lets(go: value, of: count - gone, before: end) else {
+                return false
+            }
             gone += 1
             last = Topic.offset(inKey: key)
             return true
         }
         return last
+    }
+}
+
+extension TopicRetention {
+    /// Whether a message can be deleted if it is the oldest of `count`.
+    fileprivate func lets(go message: [UInt8], of count: Int, before end: TopicEnd) -> Bool {
+        let head = TopicMessageHead(message)
+        let age = end.milliseconds - min(head.milliseconds, end.milliseconds)
+        return lets(go: UInt64(count), bytes: end.bytes - head.bytesBefore, age: age)
     }
 }
 
@@ -78,6 +118,7 @@ extension Topic {
         // Messages wait this long, so that one entry deletes many.
         let patience = min(max(age / 16, 1_000), 60_000)
         var left = patience
+        let messages = keptMessages(in: store)
         if store.count(messages) > 1 {
             let now = TopicClock.milliseconds(at: time, in: store)
             store.scan(messages) { _, value in

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Bytes
 public import MVCC
 
@@ -38,6 +42,22 @@ public struct Topic: Hashable, Sendable {
     /// The prefix of its messages' keys. The offset follows it.
     var messagesKey: [UInt8] { part("m") }
     public var messages: KeyRange { KeyRange.prefix(messagesKey) }
+    /// Without those that a deletion or the retention has hidden, and that wait for their `Sweep`.
+    func keptMessages(in store: StoreView) -> KeyRange {
+        guard let hidden = HiddenKeys(below: messagesKey, in: store) else { return messages }
+        #if Mutations
+            if hasMutation(.hiddenMessagesAreRead) { return messages }
+        #endif
+        return KeyRange(key: hidden.range.end, end: messages.end)
+    }
+
+    /// The same from an offset on.
+    func keptMessages(from offset: Int64, in store: StoreView) -> KeyRange {
+        var kept = keptMessages(in: store)
+        if case let first = key(of: offset), KeyRange.precedes(kept.key, first) { kept.key = first }
+        return kept
+    }
+
     public var consumers: KeyRange { KeyRange.prefix(part("c")) }
     /// All keys of the topic.
     public var keys: KeyRange { KeyRange(key: Self.all.key + name + [0], end: Self.all.key + name + [1]) }
@@ -70,7 +90,7 @@ public struct Topic: Hashable, Sendable {
         key.dropFirst(Self.all.key.count + name.count + 1).first == UInt8(ascii: "c")
     }
 
-    /// The topics after a name, in order. Each takes one search, however many messages it has.
+    /// The topics after a name, in order. Each takes two searches, however many messages it has.
     ///
     /// - Parameter ranges: ascending parts of ``all``. Only topics whose record is in one are returned.
     public static func all(
@@ -85,7 +105,9 @@ public struct Topic: Hashable, Sendable {
                 guard let key = (try? store.range(query))?.keyValues.first?.key, let topic = Topic(ofKey: key) else {
                     break
                 }
-                if range.contains(topic.recordKey) { topics.append(topic) }
+                // The messages of a deleted topic are stored until they are swept.
+                let exists = topic == .audit || store.count(KeyRange(key: topic.recordKey)) > 0
+                if exists, range.contains(topic.recordKey) { topics.append(topic) }
                 next = topic.keys.end
             }
         }

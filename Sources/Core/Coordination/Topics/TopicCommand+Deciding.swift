@@ -57,7 +57,16 @@ extension TopicCommand {
         guard !topic.isReserved else { return .rejected(topic.reservation) }
         guard let tail = TopicTail(of: topic, in: registry.store) else { return .rejected(topic.absence) }
         let end = TopicEnd.storingDeleted(max(tail.end.next, TopicEnd.ofDeleted(in: registry.store)))
-        return .done([.deleteRange(DeleteRangeOperation(topic.keys)), .put(end)], .topic(.deleted))
+        guard registry.allows(.sweeps) else {
+            return .done([.deleteRange(DeleteRangeOperation(topic.keys)), .put(end)], .topic(.deleted))
+        }
+        // A new topic of this name begins after these messages, so it need not wait for their sweep.
+        let changes: [[MVCC.Operation]] = [
+            [.deleteRange(DeleteRangeOperation(KeyRange(key: topic.keys.key, end: topic.messagesKey)))],
+            registry.deletingMessages(of: topic, before: tail.end.next),
+            [.deleteRange(DeleteRangeOperation(KeyRange(key: topic.recordKey))), .put(end)],
+        ]
+        return .done(Array(changes.joined()), .topic(.deleted))
     }
 }
 

@@ -4,7 +4,7 @@ public enum TopicLimits {
     public static let nameBytesMax = 200
     /// Messages in one publish. Offsets after a restore depend on this number (`TopicEnd`).
     public static let messagesPerPublishMax = 1_024
-    /// Old messages that one publish deletes, beyond as many as it adds.
+    /// Below ``Feature/sweeps``: old messages that one publish deletes, beyond as many as it adds.
     static let deletedPerPublishMax = 16_384
     /// Consumers of one topic with a stored offset.
     public static let consumersMax = 1_024

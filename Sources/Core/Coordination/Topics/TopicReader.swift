@@ -91,8 +91,7 @@ public struct TopicReader: Hashable, Sendable {
         at index: Int, _ view: StoreView, atMost count: Int
     ) throws(RegistryError) -> [TopicMessage] {
         let (topic, next) = (places[index].topic, places[index].next)
-        let range = KeyRange(key: topic.key(of: next), end: topic.messages.end)
-        let found = try? view.range(RangeQuery(range, limit: Int64(count)))
+        let found = try? view.range(RangeQuery(topic.keptMessages(from: next, in: view), limit: Int64(count)))
         let messages = (found?.keyValues ?? []).map { TopicMessage($0, of: topic) }
         places[index].mayHaveMore = found?.more == true
         if let first = messages.first {

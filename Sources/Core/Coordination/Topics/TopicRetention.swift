@@ -6,7 +6,7 @@ internal import Bytes
 
 /// How many messages of a topic are kept. Messages that exceed any of these limits are deleted, the oldest first; the newest one always stays.
 ///
-/// A change of the retention, later publishes and a ``Deadline`` delete them, a few at a time. Until then they are still delivered.
+/// A change of the retention, later publishes and a ``Deadline`` delete them. Until then they are still delivered.
 public struct TopicRetention: Hashable, Sendable {
     /// The number of messages; 0 for no limit.
     public var messages: UInt64

@@ -17,7 +17,7 @@ public struct TopicStatus: Hashable, Sendable {
     public init?(of topic: Topic, in store: StoreView) {
         guard let tail = TopicTail(of: topic, in: store) else { return nil }
         let end = tail.end
-        let oldest = try? store.range(RangeQuery(topic.messages, limit: 1))
+        let oldest = try? store.range(RangeQuery(topic.keptMessages(in: store), limit: 1))
         let first = (oldest?.keyValues.first).map { TopicMessage($0, of: topic) }
         (retention, initial) = (tail.record.retention, tail.record.first)
         next = max(end.next, TopicEnd.floor(at: store.revision, in: store))

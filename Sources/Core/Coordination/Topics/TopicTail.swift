@@ -20,6 +20,7 @@ struct TopicTail {
         }
         guard let record else { return nil }
         self.record = record
-        self.end = end ?? TopicEnd(next: record.first)
+        // An earlier message is one of a deleted topic, which is not swept yet.
+        self.end = end.flatMap { $0.next > record.first ? $0 : nil } ?? TopicEnd(next: record.first)
     }
 }

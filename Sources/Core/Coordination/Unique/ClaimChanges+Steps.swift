@@ -262,16 +262,26 @@ extension ClaimChanges {
         )
     }
 
+    private func checkRoom(in lease: LeaseID) throws(RegistryError) {
+        if registry.allows(.sweeps) {
+            let most = UniqueLimits.keysPerLeaseMax
+            guard registry.leases.attached.count(of: lease, in: .prefix(ClaimName.root)) >= most else { return }
+            throw RegistryError(
+                .limit, "the names of the lease have their maximum of \(most) keys; use another lease",
+                current: Int64(most))
+        }
+        let most = UniqueLimits.formerKeysPerLeaseMax
+        guard registry.leases.attached.count(of: lease) >= most else { return }
+        throw RegistryError(
+            .limit, "the lease has \(most) keys, too many to get a claim; use another", current: Int64(most))
+    }
+
     /// - Parameter keepsOthers: whether the record keeps its lease, or its end, if the terms have none.
     private mutating func set(
         _ terms: ClaimStep.Terms, in record: inout ClaimRecord, _ namespace: UniqueNamespace, keepsOthers: Bool = false
     ) throws(RegistryError) {
         if terms.lease != .none, terms.lease != record.lease {
-            guard registry.leases.attached.count(of: terms.lease) < UniqueLimits.keysPerLeaseMax else {
-                throw RegistryError(
-                    .limit, "the lease has \(UniqueLimits.keysPerLeaseMax) keys, too many to get a claim; use another",
-                    current: Int64(UniqueLimits.keysPerLeaseMax))
-            }
+            try checkRoom(in: terms.lease)
             // When the lease ends, it leaves a block, which has an end itself.
             if namespace.quarantineMilliseconds > 0 { hasEndings = true }
         }

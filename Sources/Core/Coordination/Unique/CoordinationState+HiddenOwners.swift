@@ -15,8 +15,10 @@ extension CoordinationState {
         // Nearly every range lies within one namespace, and then the others need not be read.
         let own = Array(range.key.dropFirst(all.count).prefix { $0 != UInt8(ascii: "/") })
         let isWithin = range.isSingleKey || ClaimName.keysWithOwners(in: own).contains(where: range.lies)
+        // Otherwise only those whose names begin with what both ends of the range have in common.
+        let common = zip(range.key, range.end).prefix { $0 == $1 }.dropFirst(all.count).count
         var found: [UInt8]?
-        view.scan(isWithin ? KeyRange(key: all + own) : .prefix(all)) { key, value in
+        view.scan(isWithin ? KeyRange(key: all + own) : .prefix(all + own.prefix(common))) { key, value in
             let name = Array(key.dropFirst(all.count))
             if ClaimName.keysWithOwners(in: name).contains(where: range.hasKeys),
                 UniqueNamespace(Array(value)).hidesOwners, auth.writeError([all + name], principal) != nil

@@ -156,17 +156,17 @@ extension UniqueCommand {
     private static func remove(_ name: [UInt8], isForced: Bool, in registry: RegistryView) -> RegistryDecision {
         do throws(RegistryError) {
             let namespace = try registry.namespace(name)
-            guard isForced || ClaimChanges(registry).isEmpty(name) else {
+            if !isForced, try !ClaimChanges(registry).isEmpty(name) {
                 throw RegistryError(.exists, "the namespace has claims, blocks or quarantines")
             }
             var version: [UInt8] = []
             version.appendBigEndian(max(namespace.version, registry.removedVersion))
-            let ranges =
-                ClaimName.contents(of: name).map { KeyRange.prefix($0) }
-                + [KeyRange(key: ClaimName.conversionKey(name)), KeyRange(key: ClaimName.namespaceKey(name))]
-            return .done(
-                [.put(PutOperation(key: ClaimName.removedVersionKey, value: version))]
-                    + ranges.map { .deleteRange(DeleteRangeOperation($0)) }, .unique(.namespace(version: 0)))
+            var changes = [MVCC.Operation.put(PutOperation(key: ClaimName.removedVersionKey, value: version))]
+            changes += registry.deletingContents(of: name)
+            for key in [ClaimName.conversionKey(name), ClaimName.namespaceKey(name)] {
+                changes.append(.deleteRange(DeleteRangeOperation(KeyRange(key: key))))
+            }
+            return .done(changes, .unique(.namespace(version: 0)))
         } catch {
             return .rejected(error)
         }

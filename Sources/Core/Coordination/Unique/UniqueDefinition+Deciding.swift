@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import MVCC
 
 extension UniqueDefinition {
@@ -27,6 +31,8 @@ extension UniqueDefinition {
                 conversion = PolicyConversion(formerSteps: old.policy.steps)
             } else if namespace.version != 0 {
                 throw RegistryError(.notFound, "there is no such namespace")
+            } else if waitsForSweep(in: registry.store) {
+                throw RegistryError(.busy, "the names of the removed namespace are still being deleted")
             } else {
                 // A request that was prepared for a namespace of this name that has been removed must not fit the new one.
                 next.version = registry.removedVersion
@@ -40,6 +46,14 @@ extension UniqueDefinition {
             return .rejected(error)
         }
     }
+
+    private func waitsForSweep(in store: StoreView) -> Bool {
+        guard ClaimName.hasRemains(of: name, in: store) else { return false }
+        #if Mutations
+            if hasMutation(.namespaceBeginsDuringSweep) { return false }
+        #endif
+        return true
+    }
 }
 
 extension ClaimChanges {
@@ -47,13 +61,16 @@ extension ClaimChanges {
         count(.prefix(ClaimName.claims(in: namespace))) + count(.prefix(ClaimName.blocks(in: namespace))) > 0
     }
 
-    /// Whether all claims and blocks of a namespace have ended.
-    func isEmpty(_ namespace: [UInt8]) -> Bool {
+    /// Whether all claims and blocks of a namespace have ended. Throws if too many blocks have, whose sweep is then due.
+    func isEmpty(_ namespace: [UInt8]) throws(RegistryError) -> Bool {
+        var left = registry.allows(.sweeps) ? registry.bounds.keysPerSweep : .max
         var isEmpty = count(.prefix(ClaimName.claims(in: namespace))) == countEnded(in: namespace)
         registry.store.scan(.prefix(ClaimName.blocks(in: namespace))) { _, value in
             isEmpty = isEmpty && ClaimBlock(value).isOver(at: registry.time)
-            return isEmpty
+            left -= 1
+            return isEmpty && left >= 0
         }
+        if isEmpty, left < 0 { throw RegistryError(.busy, "the blocks that have ended are still being deleted") }
         return isEmpty
     }
 }

@@ -12,9 +12,11 @@ public enum UniqueLimits {
     public static let stepsMax = 32
     /// The highest limit for claims of one owner. When an owner reaches its limit, its claims are read.
     public static let claimsPerOwnerMax = 1_000
-    /// The number of a lease's keys from which on it cannot get another claim. A claim has up to five keys,
-    /// and one entry deletes all keys when the lease ends.
-    public static let keysPerLeaseMax = 16_384
+    /// The number of keys of claims from which on a lease cannot get another claim. A claim has up to five keys,
+    /// and the entry that ends the lease deletes them all and begins their quarantines.
+    public static let keysPerLeaseMax = 2_048
+    /// The same below ``Feature/sweeps``, where all keys of the lease count.
+    static let formerKeysPerLeaseMax = 16_384
     /// Bytes of the text that lists the allowed characters: enough for each of them.
     public static let allowedBytesMax = 256
     /// Bytes of all reserved values of a policy together.

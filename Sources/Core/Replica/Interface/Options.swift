@@ -64,6 +64,8 @@ public struct Options: Sendable {
     public var resultsKept = ClientRequestLimits.sequencesMax
     /// Number of clients that may have an ID. The same holds for this value.
     public var clientIDsMax = ClientRequestLimits.clientsMax
+    /// How much a registry does in one entry. The same holds for these values.
+    public var registryBounds = RegistryBounds()
     /// Bytes of keys that the result of a write keeps. With more, they are read later, and only by the member that has the client.
     public var keyBytesKept = FoundKeys.keyBytesKept
     /// Whether each step of the consensus core is reported in ``Effects/consensusSteps``. This copies the log's index at every step.
@@ -77,7 +79,7 @@ public struct Options: Sendable {
     /// Sets what is not a part of the replicated state.
     func configure(_ state: inout CoordinationState) {
         (state.resultsKept, state.clientIDsMax, state.keyBytesKept) = (resultsKept, clientIDsMax, keyBytesKept)
-        state.reportsAllChanges = false
+        (state.registryBounds, state.reportsAllChanges) = (registryBounds, false)
     }
 
     /// The options of the consensus core.

@@ -16,6 +16,8 @@ struct Leadership: Sendable {
     var lease = LeaderLease(after: 0)
     /// The time of day at cluster time 0 that was last logged.
     var loggedEpoch: UInt64?
+    /// The entry with the last piece of a sweep that it has proposed.
+    var sweptThrough: LogIndex?
     /// Whether its entries are no longer committed.
     var isStalled = false
     /// The tick until which it appends no writes, because a change of the members waits for the end of the log.

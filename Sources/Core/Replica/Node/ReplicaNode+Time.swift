@@ -32,12 +32,25 @@ extension ReplicaNode {
         guard mayEndByTime else { return }
         // That alarm stops the writes before a move.
         if state.allows(.deadlines), !state.alarms.isCorrupt(Alarm.everyone) {
-            for deadline in due where deadline.kind != .names {
+            for deadline in due {
                 _ = proposeOwn(.registry(.deadline(.due(deadline)), nil), &effects)
             }
         }
         if state.hasDeadlines, raft.lastStamp.nanoseconds + Self.stampInterval <= time {
             _ = proposeOwn(.stamp, &effects)
+        }
+    }
+
+    /// Proposes the next pieces of the registries' sweeps when the last ones are applied. So no write waits for more than one of each kind.
+    mutating func keepSweeping(_ effects: inout Effects) {
+        if let last = leadership?.sweptThrough, appliedIndex < last { return }
+        state.hasNewSweeps = false
+        guard mayEndByTime, mode != .failed, state.allows(.sweeps), !state.alarms.isCorrupt(Alarm.everyone) else {
+            return
+        }
+        for sweep in state.nextSweeps() where proposeOwn(.registry(.deadline(.due(sweep)), nil), &effects) != nil {
+            let last = raft.lastIndex
+            leadership?.sweptThrough = last
         }
     }
 }

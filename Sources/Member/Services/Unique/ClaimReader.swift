@@ -65,7 +65,10 @@ struct ClaimReader {
             taken.compared = state.compared
             return taken
         }
-        if let kept = try claim(of: value, forms[0], namespace, at: revision) { return taken(kept) }
+        // The keys of a removed namespace are stored until they are swept.
+        let key = ClaimName.namespaceKey(forms[0].namespace)
+        let existed = if revision > .zero { try get(key, at: revision) != nil } else { true }
+        if existed, let kept = try claim(of: value, forms[0], namespace, at: revision) { return taken(kept) }
         // Blocks and look-alikes may still be stored by the former steps.
         guard !namespace.isConverting else { throw RequestError(UniqueNamespace.beingChanged) }
         var admitted: NameForms?
@@ -74,6 +77,7 @@ struct ClaimReader {
         } catch {
             (state.state, state.reason) = (.unfit, error.reason)
         }
+        guard existed else { return state }
         if namespace.policy.steps.contains(.lookalike) {
             let other = admitted?.lookalike(in: forms[0].namespace, at: time) { key in
                 (try? get(key, at: revision)).map { ($0.value, $0.lease) }
@@ -153,12 +157,8 @@ struct ClaimReader {
 
     func list(_ request: ListClaimsRequest) throws(RequestError) -> ClaimsResponse {
         let (name, revision) = (Array(request.namespace.utf8), Revision(request.revision))
-        let namespace: UniqueNamespace
-        if let stored = try get(ClaimName.namespaceKey(name), at: revision) {
-            namespace = UniqueNamespace(stored.value)
-        } else {
-            namespace = try self.namespace(request.namespace)
-        }
+        let stored = try get(ClaimName.namespaceKey(name), at: revision)
+        let namespace = if let stored { UniqueNamespace(stored.value) } else { try self.namespace(request.namespace) }
         let owner = Array(request.owner.utf8)
         // A claim that moves could be listed twice, or not at all.
         guard !namespace.isConverting else { throw RequestError(UniqueNamespace.beingChanged) }
@@ -178,6 +178,7 @@ struct ClaimReader {
         let limit = min(request.limit > 0 ? request.limit : .max, Self.claimsMax, sliceMax)
         var response = ClaimsResponse()
         response.listsBlocks = request.blocks
+        guard stored != nil else { return response }
         var last: [UInt8]?
         // Expired claims leave room in the response.
         var left = min(Self.keysMax, sliceMax)

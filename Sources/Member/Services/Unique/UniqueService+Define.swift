@@ -102,7 +102,9 @@ extension UniqueService {
             response.version = version
             call.respond(response.encoded())
         } else {
-            try member.write(.registry(.unique(command), nil), call)
+            try sweepWaiters.wait(for: name, call) { [unowned self] () throws(RequestError) in
+                try member.write(.registry(.unique(command), nil), call)
+            }
         }
     }
 
@@ -120,6 +122,7 @@ extension UniqueService {
     }
 
     func endTurn() {
+        sweepWaiters.endTurn()
         guard let isUnicode = policyChanges.first?.new.policy.steps.contains(.unicode) else { return }
         if policyChanges[0].advance(keysMax: member.slice(isUnicode ? Self.unicodeKeysPerTurn : Self.keysPerTurn)) {
             let change = policyChanges.removeFirst()

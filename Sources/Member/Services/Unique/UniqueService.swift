@@ -21,6 +21,7 @@ final class UniqueService: Service {
     /// The namespaces that calls of this member have locked, or may have.
     var standstills: [Standstill] = []
     private(set) lazy var conversions = ConversionDriver(member)
+    private(set) lazy var sweepWaiters = SweepWaiters(member)
 
     /// How often a change is prepared if its policy is replaced each time before the change is applied.
     private static let attemptsMax = 10
@@ -59,11 +60,13 @@ final class UniqueService: Service {
     func cancelled(_ call: Call) {
         policyChanges.removeAll { $0.call == call }
         conversions.cancelled(call)
+        sweepWaiters.cancelled(call)
         endStandstills { $0 == call }
     }
 
     func everySecond() {
         conversions.everySecond()
+        sweepWaiters.everySecond()
         endStandstills { call in
             !policyChanges.contains { $0.call == call } && member.pending[call.requestID.number] == nil
         }

@@ -45,6 +45,22 @@ import TimeTestKit
         return request
     }
 
+    @Test("a namespace can be created right after its removal, although its claims need a sweep")
+    func createdAgain() throws {
+        try ServedMember.with { member in
+            var caller = try Caller(member.address)
+            let _: DefineNamespaceResponse = try ask(.uniqueDefine, namespace("names"), &caller)
+            let values = (0..<9).map { batch in (0..<32).map { "\(batch)-\($0)" } }
+            for batch in values { let _: ClaimsResponse = try ask(.uniqueChange, claims(batch, "1"), &caller) }
+            var removal = RemoveNamespaceRequest()
+            (removal.name, removal.force) = ("names", true)
+            #expect(try respond(.uniqueRemove, removal, &caller).status?.code == .ok)
+            let _: DefineNamespaceResponse = try ask(.uniqueDefine, namespace("names"), &caller)
+            let made: ClaimsResponse = try ask(.uniqueChange, claims(values[8], "2"), &caller)
+            #expect(made.claims.map(\.owner) == Array(repeating: "2", count: 32))
+        }
+    }
+
     @Test("values are found in each of their states, and errors hide owners if the namespace requires it")
     func finding() throws {
         try ServedMember.with { member in
