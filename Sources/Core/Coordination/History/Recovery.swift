@@ -29,13 +29,11 @@ extension RegistryView {
     var endOfRecovery: [MVCC.Operation] {
         guard store.get(Recovery.key) != nil else { return [] }
         var changes: [MVCC.Operation] = [.deleteRange(DeleteRangeOperation(KeyRange(key: Recovery.key)))]
-        for name in PartitionKeys.groups(in: store) {
-            guard var group = PartitionGroup(name, in: store, featureLevel: featureLevel), !group.members.isEmpty else {
-                continue
-            }
+        let waiting = PartitionKeys.groups(in: store).filter { store.count(.prefix(PartitionKeys($0).members)) > 0 }
+        for (count, name) in waiting.enumerated() {
+            guard var group = group(name, leftBy: [], after: count) else { continue }
             group.isRecovering = false
-            group.settle(at: revision)
-            changes += group.changes.map(MVCC.Operation.put)
+            changes += group.place(in: self).map(MVCC.Operation.put)
         }
         return changes
     }

@@ -15,7 +15,7 @@ public struct PartitionFollower: Sendable {
     }
 
     private let keys: PartitionKeys
-    private let number: Revision
+    public let number: Revision
     private let name: [UInt8]
 
     /// Nil unless `range` has the keys of one group, and that has a member or a successor with this number.
@@ -27,6 +27,11 @@ public struct PartitionFollower: Sendable {
             let member = PartitionMember(record.value)
         else { return nil }
         (self.keys, self.number, name) = (keys, number, member.name)
+    }
+
+    /// The name of the group, if the key is that of a block of its table.
+    public func group(ofBlock key: [UInt8]) -> [UInt8]? {
+        key.starts(with: keys.table) ? Array(keys.prefix.dropFirst(PartitionKeys.all.count).dropLast()) : nil
     }
 
     public func isIn(_ audience: Audience) -> Bool {

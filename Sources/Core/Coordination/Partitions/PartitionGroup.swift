@@ -20,6 +20,8 @@ public struct PartitionGroup: Sendable {
     var featureLevel: UInt32 = 0
     /// During a ``Recovery`` no partition gets an owner.
     var isRecovering = false
+    /// Nil if the whole group was read.
+    var excerpt: Excerpt?
     /// The partitions as the store has them.
     private var stored: [Partition] = []
 
@@ -34,11 +36,26 @@ public struct PartitionGroup: Sendable {
     ///
     /// - Parameter featureLevel: that of the cluster. Only ``plan`` and the decisions need it.
     public init?(_ name: [UInt8], in store: StoreView, at revision: Revision = .zero, featureLevel: UInt32 = 0) {
+        self.init(name, asStoredIn: store, at: revision, featureLevel: featureLevel)
+        forgetTheGone()
+    }
+
+    /// For an entry that places the group. It gives successors the partitions that they wait for.
+    init?(_ name: [UInt8], decidedIn registry: RegistryView) {
+        self.init(name, asStoredIn: registry.store, at: .zero, featureLevel: registry.featureLevel)
+        if let pending = PendingPlacement(of: keys, in: registry.store) {
+            let seats = seats
+            pass(to: pending.heirs.filter { seats[$0.value] != nil }, at: registry.revision)
+        }
+        forgetTheGone()
+    }
+
+    private init?(_ name: [UInt8], asStoredIn store: StoreView, at revision: Revision, featureLevel: UInt32) {
         self.featureLevel = featureLevel
         let keys = PartitionKeys(name)
         let query = RangeQuery(.prefix(keys.prefix), revision: revision)
         guard PartitionLimits.isGroup(name), let records = try? store.range(query).keyValues else { return nil }
-        var settings: PartitionSettings?
+        var (settings, waiting) = (PartitionSettings?.none, [Successor]())
         for record in records {
             if record.key == keys.settings {
                 settings = PartitionSettings(record.value)
@@ -51,11 +68,7 @@ public struct PartitionGroup: Sendable {
             } else if let (_, number) = PartitionKeys.successor(in: record.key) {
                 guard var member = PartitionMember(record.value) else { return nil }
                 member.number = number
-                // The key stays until its lease ends. Those of the members come before it.
-                guard !members.contains(where: { $0.number == number }) else { continue }
-                if !member.isAway || members.contains(where: { $0.number == member.origin }) {
-                    successors.append(Successor(member: member, lease: record.lease))
-                }
+                waiting.append(Successor(member: member, lease: record.lease))
             } else {
                 guard let block = PartitionBlock(record.value) else { return nil }
                 partitions += block.partitions
@@ -65,15 +78,26 @@ public struct PartitionGroup: Sendable {
         self.settings = settings
         self.keys = keys
         stored = partitions
+        successors = stillWaiting(waiting)
         isRecovering = revision == .zero && store.get(Recovery.key) != nil
         if settings.assignor == .load, revision == .zero, let record = store.get(keys.proposal) {
             proposal = LoadPlan(record.value) ?? LoadPlan()
         }
-        forgetTheGone()
+    }
+
+    /// The key of a successor stays until its lease ends: also if it has become a member, or is away and has lost the member that it waited for.
+    func stillWaiting(_ stored: [Successor]) -> [Successor] {
+        let seats = seats
+        return stored.filter { seats[$0.member.number] == nil && (!$0.member.isAway || seats[$0.member.origin] != nil) }
     }
 
     /// All keys of a group.
     public static func range(of name: [UInt8]) -> KeyRange { .prefix(PartitionKeys(name).prefix) }
+
+    /// The keys on which a group and its ``plan`` depend.
+    public static func ranges(readFor name: [UInt8]) -> [KeyRange] {
+        [range(of: name), KeyRange(key: PartitionKeys(name).proposal)]
+    }
 
     /// The prefix of the keys of all groups.
     public static let prefix = PartitionKeys.all

@@ -10,7 +10,8 @@ internal import Replica
 /// A read of a partition group.
 struct PartitionRead {
     enum Subject {
-        case table
+        /// With the fencing tokens of this member.
+        case table(member: Int64)
         case plan
         case loads
         case partitions([UInt64])
@@ -26,16 +27,22 @@ extension PartitionsService {
     func respond(_ read: PartitionRead, _ call: Call) throws(RequestError) {
         try member.requireReadable(PartitionGroup.range(of: read.group), call)
         let store = member.node.state.view
-        guard let group = PartitionGroup(read.group, in: store, featureLevel: member.node.state.featureLevel) else {
+        guard let found = recent.read(read.group, in: store, featureLevel: member.node.state.featureLevel) else {
             throw RequestError(RegistryError(.notFound, "there is no group of partitions of this name"))
         }
+        let group = found.group
         switch read.subject {
-        case .table: call.respond(try table(read.group, group).encoded())
-        case .plan: call.respond(plan(group).encoded())
+        case .table(let number):
+            var response = try table(read.group, group)
+            for (place, block) in response.blocks.enumerated() {
+                response.blocks[place].fences = PartitionTokens.texts(of: number, in: block, of: read.group)
+            }
+            call.respond(response.encoded())
+        case .plan: call.respond(response(found.plan, of: group).encoded())
         case .loads: call.respond(response(loads.summary(of: read.group, group)).encoded())
-        case .key(let key): call.respond(try places([group.partition(of: key)], read.group, group).encoded())
+        case .key(let key): call.respond(try places([group.partition(of: key)], read.group, found).encoded())
         case .partitions(let numbers):
-            call.respond(try places(numbers.map { Int(clamping: $0) }, read.group, group).encoded())
+            call.respond(try places(numbers.map { Int(clamping: $0) }, read.group, found).encoded())
         }
     }
 
@@ -73,23 +80,24 @@ extension PartitionsService {
         return response
     }
 
-    private func plan(_ group: PartitionGroup) -> PartitionPlanResponse {
-        let plan = group.plan
+    private func response(_ plan: PartitionPlan, of group: PartitionGroup) -> PartitionPlanResponse {
         var response = PartitionPlanResponse()
         (response.header, response.plan) = (member.header(), plan.id)
+        let names = Dictionary(group.members.map { ($0.number, String(decoding: $0.name, as: UTF8.self)) }) { $1 }
         response.moves = plan.moves.map { move in
             var message = PartitionMoveMessage()
             message.partition = UInt32(move.partition)
-            (message.from, message.to) = (group.name(of: move.from), group.name(of: move.to))
+            (message.from, message.to) = (names[move.from] ?? "", names[move.to] ?? "")
             message.reason = "\(move.reason)"
             return message
         }
         return response
     }
 
-    private func places(_ partitions: [Int], _ name: [UInt8], _ group: PartitionGroup) throws(RequestError)
+    private func places(_ partitions: [Int], _ name: [UInt8], _ found: RecentGroups.Read) throws(RequestError)
         -> FindPartitionsResponse
     {
+        let group = found.group
         guard partitions.count <= PartitionRead.partitionsMax,
             partitions.allSatisfy(group.partitions.indices.contains)
         else {
@@ -100,14 +108,14 @@ extension PartitionsService {
         }
         var response = FindPartitionsResponse()
         response.header = member.header()
-        let (plan, summary) = (group.plan, loads.summary(of: name, group))
+        let (plan, summary) = (found.plan, loads.summary(of: name, group))
         for partition in partitions {
             let place = group.partitions[partition]
             var message = PartitionPlaceMessage()
             (message.partition, message.epoch) = (UInt32(partition), place.epoch.number)
             message.owner = partitionMember(place.owner, of: group)
             if message.owner != nil {
-                message.fence = ConditionsText.text("partition", name + "/\(partition)".utf8, token: message.epoch)
+                message.fence = PartitionTokens.text(ofPartition: partition, in: name, epoch: message.epoch)
             }
             message.standbys = place.standbys.compactMap { partitionMember($0, of: group) }
             message.explanation = group.explanation(of: partition, by: plan) + summary.explanation(of: partition)

@@ -9,10 +9,14 @@ internal import Protobuf
 final class PartitionsService: Service {
     unowned let member: ServiceHost
     let loads: LoadTracker
+    var recent = RecentGroups()
 
     init(_ member: ServiceHost) { (self.member, loads) = (member, LoadTracker(member)) }
 
-    func everySecond() { loads.everySecond() }
+    func everySecond() {
+        loads.everySecond()
+        recent = RecentGroups()
+    }
 
     var routes: [Route] {
         [
@@ -26,7 +30,9 @@ final class PartitionsService: Service {
             },
             .encoded(.partitionsReport, report),
             Route(.partitionsLoads) { [self] request, call throws(RequestError) in try read(.loads, request, call) },
-            Route(.partitionsTable) { [self] request, call throws(RequestError) in try read(.table, request, call) },
+            Route(.partitionsTable) { [self] request, call throws(RequestError) in
+                try read(.table(member: request.member), request, call)
+            },
             Route(.partitionsPlan) { [self] request, call throws(RequestError) in try read(.plan, request, call) },
             Route(.partitionsFind) { [self] request, call throws(RequestError) in
                 try read(
@@ -62,15 +68,7 @@ final class PartitionsService: Service {
         }
         let lease = LeaseID(request.lease)
         let join: PartitionCommand.Action = request.wait ? .succeed(member, lease) : .join(member, lease)
-        let group = Array(request.group.utf8)
-        guard let command = PartitionCommand(group, join) else { throw .partitionGroup }
-        let transaction = try self.member.attachedTransaction(request.transaction)
-        try self.member.write(.registry(.partitions(command), transaction), call) {
-            [unowned self] outcome throws(RequestError) in
-            var own = PartitionsResponse()
-            own.fencePrefix = String(ConditionsText.text("partition", group + "/".utf8, token: 0).dropLast(2))
-            try self.member.respond(outcome, call, adding: own.encoded())
-        }
+        try change(request.group, join, with: request.transaction, call)
     }
 
     private func decide(_ request: DecidePartitionsRequest, _ call: Call) throws(RequestError) {

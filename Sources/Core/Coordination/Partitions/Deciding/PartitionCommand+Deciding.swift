@@ -1,7 +1,3 @@
-#if Mutations
-    internal import Mutations
-#endif
-
 internal import Bytes
 internal import MVCC
 
@@ -11,6 +7,7 @@ extension PartitionCommand {
             return .done(changes.map(MVCC.Operation.put), .partitions(.zero))
         }
         let keys = PartitionKeys(group)
+        if registry.placesLater(keys), let decision = decideWithoutPlacement(keys, registry) { return decision }
         if case .update(let update) = action {
             do throws(RegistryError) {
                 var whole = self
@@ -24,7 +21,7 @@ extension PartitionCommand {
         var first: PartitionGroup? {
             if case .configure(let settings) = action { PartitionGroup(keys, settings) } else { nil }
         }
-        guard var state = PartitionGroup(group, in: registry.store, featureLevel: registry.featureLevel) ?? first else {
+        guard var state = PartitionGroup(group, decidedIn: registry) ?? first else {
             return .rejected(RegistryError(.notFound, "there is no group of partitions of this name"))
         }
         switch action {
@@ -37,34 +34,17 @@ extension PartitionCommand {
             }
             let ranges =
                 [KeyRange.prefix(keys.prefix)]
-                + [keys.rollback, keys.proposal].filter { registry[$0] != nil }.map { KeyRange(key: $0) }
+                + [keys.rollback, keys.proposal, keys.placement.key].filter { registry[$0] != nil }.map {
+                    KeyRange(key: $0)
+                }
             return .done(ranges.map { .deleteRange(DeleteRangeOperation($0)) }, .partitions(.zero))
         case .join(let member, let lease): return join(member, lease, mayWait: false, &state, registry)
         case .succeed(let member, let lease): return join(member, lease, mayWait: true, &state, registry)
         case .release(let member, let grants):
-            guard state.seats[member] != nil else { return .rejected(Self.notMember(member)) }
+            guard let seat = state.seats[member] else { return .rejected(Self.notMember(member)) }
+            let rule = ReleaseRule(for: state.members[seat], state.settings, registry)
             for grant in grants where state.partitions.indices.contains(grant.partition) {
-                let partition = state.partitions[grant.partition]
-                #if Mutations
-                    if partition.owner == member, partition.epoch != grant.epoch,
-                        hasMutation(.releasesPartitionWithOldEpoch)
-                    {
-                        state.partitions[grant.partition].free()
-                    }
-                #endif
-                // A late retry must not release a newer grant.
-                if partition.owner == member, partition.epoch == grant.epoch, grant.epoch < registry.revision {
-                    state.partitions[grant.partition].free()
-                    // Otherwise its load would go to an arbitrary member.
-                    if state.settings.assignor == .load, partition.next == .zero {
-                        state.partitions[grant.partition].next = member
-                    }
-                    // Its move was cancelled after the worker had begun to stop.
-                    if partition.next == .zero, partition.reshaping == nil, state.keepsReleased(member) {
-                        state.partitions[grant.partition].next = member
-                        state.partitions[grant.partition].grant(at: registry.revision)
-                    }
-                }
+                state.partitions[grant.partition].release(grant, of: member, by: rule, at: registry.revision)
             }
             return settle(&state, registry)
         case .leave(let member): return leave(member, &state, registry)
@@ -73,26 +53,18 @@ extension PartitionCommand {
         }
     }
 
-    /// Gives released partitions to their next owners without reading the whole group: a plan causes up to thousands of releases.
-    /// Returns nil if more may follow from the release.
-    private func handOver(_ grants: [PartitionGrant], of member: Revision, in registry: RegistryView) -> [PutOperation]?
-    {
-        var blocks = PartitionBlocks(of: group, in: registry.store)
-        guard let settings = registry[blocks.keys.settings].flatMap({ PartitionSettings($0.value) }),
-            settings.assignor == .load, settings.standbys == 0, settings.movesMax == 0, blocks.has(member: member)
-        else { return nil }
-        for grant in grants {
-            guard var partition = blocks.partition(grant.partition), partition.owner == member,
-                partition.epoch == grant.epoch
-            else { continue }
-            guard partition.reshaping == nil, blocks.has(member: partition.next),
-                !blocks.isAway(member: partition.next), partition.epoch < registry.revision
-            else { return nil }
-            partition.free()
-            partition.grant(at: registry.revision)
-            blocks.set(grant.partition, partition)
+    /// For the commands that all members of a large group send at the same time. Nil for the others.
+    private func decideWithoutPlacement(_ keys: PartitionKeys, _ registry: RegistryView) -> RegistryDecision? {
+        switch action {
+        case .join(let member, let lease), .succeed(let member, let lease):
+            var state = PartitionGroup(keys, joinedBy: member, in: registry.store)
+            return join(member, lease, mayWait: action == .succeed(member, lease), &state, registry)
+        case .leave(let member):
+            var state = PartitionGroup(keys, leftBy: [member], in: registry.store)
+            return leave(member, &state, registry)
+        case .release(let member, let grants): return free(grants, of: member, in: registry)
+        case .configure, .update, .remove, .decide, .propose: return nil
         }
-        return blocks.changes
     }
 
     private func propose(_ plan: LoadPlan, _ state: inout PartitionGroup, _ registry: RegistryView) -> RegistryDecision
@@ -139,8 +111,11 @@ extension PartitionCommand {
         _ state: inout PartitionGroup, _ registry: RegistryView, _ changes: [MVCC.Operation] = [],
         _ result: Revision = .zero, isApproved: Bool = false
     ) -> RegistryDecision {
-        state.settle(at: registry.revision, isApproved: isApproved)
-        return .done(changes + state.changes.map(MVCC.Operation.put), .partitions(result))
+        var changes = changes + state.place(in: registry, isApproved: isApproved).map(MVCC.Operation.put)
+        if state.excerpt == nil, registry[state.keys.placement.key] != nil {
+            changes.append(state.keys.placement.deletion)
+        }
+        return .done(changes, .partitions(result))
     }
 
     static func notMember(_ number: Revision) -> RegistryError {
@@ -205,11 +180,6 @@ extension PartitionCommand {
 }
 
 extension PartitionGroup {
-    fileprivate func keepsReleased(_ number: Revision) -> Bool {
-        guard allows(.partitionSuccessors), let seat = seats[number] else { return false }
-        return !members[seat].isAway && !settings.draining.contains(members[seat].name)
-    }
-
     /// These moves have begun without approval, so they end without it.
     fileprivate mutating func cancelDrains(of names: Set<[UInt8]>) {
         let numbers = Set(members.filter { names.contains($0.name) }.map(\.number))

@@ -57,7 +57,8 @@ extension PartitionCommand {
                 return .rejected(
                     RegistryError(.notOwner, "no member has this name, so there are no partitions to keep"))
             }
-            if let error = Self.limit(members: state.members.count, lease, registry) { return .rejected(error) }
+            let count = state.members.count + (state.excerpt?.otherMembers ?? 0)
+            if let error = Self.limit(members: count, lease, registry) { return .rejected(error) }
             state.members.append(member)
         }
         changes.append(.put(PutOperation(key: state.keys.member(member.number), value: member.encoded, lease: lease)))
@@ -68,9 +69,8 @@ extension PartitionCommand {
         -> RegistryDecision
     {
         let own = state.successors.first { $0.lease == lease && $0.member.name == member.name }
-        if own == nil, let error = Self.limit(members: state.successors.count, lease, registry) {
-            return .rejected(error)
-        }
+        let count = state.successors.count + (state.excerpt?.otherSuccessors ?? 0)
+        if own == nil, let error = Self.limit(members: count, lease, registry) { return .rejected(error) }
         let number = own?.member.number ?? member.number
         return .done(
             [.put(PutOperation(key: state.keys.successor(number), value: member.encoded, lease: lease))],
@@ -114,16 +114,20 @@ extension PartitionMember {
 }
 
 extension PartitionMember {
-    private var isNamedAsConsumer: Bool { name.starts(with: "consumer-".utf8) }
+    static func isOfConsumer(_ name: ArraySlice<UInt8>) -> Bool { name.starts(with: "consumer-".utf8) }
+
+    private var isNamedAsConsumer: Bool { Self.isOfConsumer(name[...]) }
+
+    /// Consumers of 0.2.0 have no metadata.
+    var hasKnownUse: Bool { !isNamedAsConsumer || !metadata.isEmpty }
 
     /// Whether its metadata names a topic, and how the messages are divided.
-    private var statesUse: Bool {
+    var statesUse: Bool {
         isNamedAsConsumer && ["", "Swift "].contains { metadata.starts(with: "\($0)consumer group of topic ".utf8) }
     }
 
-    /// Each of the two would get partitions whose work it does not do. Consumers of 0.2.0 have no metadata.
+    /// Each of the two would get partitions whose work it does not do.
     fileprivate func hasOtherUse(than other: PartitionMember) -> Bool {
-        (statesUse || other.statesUse) && metadata != other.metadata
-            && ![self, other].contains { $0.isNamedAsConsumer && $0.metadata.isEmpty }
+        (statesUse || other.statesUse) && metadata != other.metadata && hasKnownUse && other.hasKnownUse
     }
 }

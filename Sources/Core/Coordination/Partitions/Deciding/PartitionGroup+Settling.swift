@@ -4,8 +4,17 @@
 
 internal import MVCC
 
-/// The entry that changes something also executes everything that follows from it.
+/// Executes everything that follows from a change.
 extension PartitionGroup {
+    /// The changes that place the group: now, or in a ``Sweep`` if only an excerpt was read.
+    mutating func place(in registry: RegistryView, isApproved: Bool = false) -> [PutOperation] {
+        if let excerpt { return PendingPlacement.adding(excerpt.successions, to: keys, in: registry.store) }
+        settle(at: registry.revision, isApproved: isApproved)
+        // Rendezvous hashing tries each member for each partition.
+        registry.store.countSteps(partitions.count * (5 + (settings.assignor == .rendezvous ? members.count / 64 : 0)))
+        return changes
+    }
+
     /// Gives partitions without an owner to the members that should have them, and starts the moves that are allowed, all at `revision`.
     ///
     /// - Parameter isApproved: whether an operator has approved all moves.

@@ -18,8 +18,9 @@ extension PartitionGroup {
     /// Removes members. Returns the keys of the successors that take their places.
     mutating func remove(_ numbers: Set<Revision>, at revision: Revision) -> [PutOperation] {
         var puts: [PutOperation] = []
+        let byName = Dictionary(grouping: successors, by: \.member.name)
         for old in members where numbers.contains(old.number) {
-            let waiting = successors.filter { $0.member.name == old.name && ($0.member.knowsRanges || !hasRanges) }
+            let waiting = byName[old.name]?.filter { $0.member.knowsRanges || !hasRanges } ?? []
             guard
                 var heir = waiting.first(where: { !$0.member.isAway })
                     ?? waiting.first(where: { $0.member.origin == old.number })
@@ -33,7 +34,7 @@ extension PartitionGroup {
         return puts
     }
 
-    /// The new member gets the partitions in new epochs, except those that the old one was asked to release.
+    /// The new member gets the name and the partitions of the old one.
     mutating func replace(_ old: Revision, by new: PartitionMember, at revision: Revision) {
         members.removeAll { $0.number == old }
         members.insert(new, at: members.firstIndex { $0.number > new.number } ?? members.count)
@@ -41,16 +42,23 @@ extension PartitionGroup {
         #if Mutations
             if hasMutation(.successorInheritsNothing) { return }
         #endif
+        excerpt?.successions.append(PendingPlacement.Succession(old: old, new: new.number))
+        pass(to: [old: new.number], at: revision)
+    }
+
+    /// Gives the heir of each member its partitions in new epochs, except those that it was asked to release.
+    mutating func pass(to heirs: [Revision: Revision], at revision: Revision) {
+        guard !heirs.isEmpty else { return }
         for index in partitions.indices {
             var partition = partitions[index]
-            let next = partition.next == old ? new.number : partition.next
-            if partition.owner == old, !partition.isRecalled {
+            let next = heirs[partition.next] ?? partition.next
+            if let heir = heirs[partition.owner], !partition.isRecalled {
                 partition.free()
-                partition.next = new.number
+                partition.next = heir
                 partition.grant(at: revision)
             }
             partition.next = next
-            partition.standbys = partition.standbys.map { $0 == old ? new.number : $0 }
+            partition.standbys = partition.standbys.map { heirs[$0] ?? $0 }
             partitions[index] = partition
         }
     }

@@ -3,7 +3,7 @@ internal import MVCC
 extension RegistryView {
     /// The number of group members that depend on the lease.
     func memberships(of lease: LeaseID) -> Int {
-        let members = leases.attached.keys(of: lease).compactMap { key in
+        let members = leases.attached.keys(of: lease, in: .prefix(PartitionKeys.all)).compactMap { key in
             (PartitionKeys.member(in: key) ?? PartitionKeys.successor(in: key))?.number
         }
         return Set(members).count
@@ -15,15 +15,23 @@ extension RegistryView {
         for case let (group, number)? in keys.map(PartitionKeys.member) { gone[group, default: []].insert(number) }
         let ended = Set(keys.filter { PartitionKeys.successor(in: $0) != nil })
         var puts: [PutOperation] = []
-        for (name, numbers) in gone.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
-            guard var group = PartitionGroup(name, in: store, featureLevel: featureLevel) else { continue }
+        for (count, (name, numbers)) in gone.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }).enumerated() {
+            guard var group = group(name, leftBy: numbers, after: count) else { continue }
             group.successors.removeAll { [keys = group.keys] other in
                 ended.contains(keys.successor(other.member.number))
             }
             puts += group.remove(numbers, at: revision)
-            group.settle(at: revision)
-            puts += group.changes
+            puts += group.place(in: self)
         }
         return puts
+    }
+
+    /// A group for an entry that changes several: whole if the entry places it, and otherwise an excerpt.
+    ///
+    /// - Parameter count: the groups that the entry has changed already.
+    func group(_ name: [UInt8], leftBy numbers: Set<Revision>, after count: Int) -> PartitionGroup? {
+        let keys = PartitionKeys(name)
+        return allows(.sweeps) && count >= RegistryBounds.groupsAtOnce || placesLater(keys)
+            ? PartitionGroup(keys, leftBy: numbers, in: store) : PartitionGroup(name, decidedIn: self)
     }
 }

@@ -34,9 +34,7 @@ extension PartitionGroup {
     }
 
     /// Whether all members must know ranges.
-    var hasRanges: Bool {
-        partitions.contains { !$0.hasInitialShape && ($0.shape.range != nil || $0.reshaping != nil) }
-    }
+    var hasRanges: Bool { excerpt?.hasRanges ?? partitions.contains(where: \.hasRange) }
 
     /// Cancels the splits and merges whose moves have been cancelled, and executes those whose partitions have been released.
     mutating func reshape() {

@@ -43,12 +43,10 @@ struct PartitionPlacement {
     private mutating func fix(_ cordoned: [[UInt8]]) {
         let names = Dictionary(group.members.indices.map { (group.members[$0].name, $0) }) { first, _ in first }
         let draining = Set(group.settings.draining)
-        for cordoned in cordoned where !draining.contains(cordoned) {
-            guard let member = names[cordoned] else { continue }
-            let number = group.members[member].number
-            for partition in targets.indices where group.partitions[partition].owner == number {
-                targets[partition] = member
-            }
+        var keeps = group.members.map { _ in false }
+        for case let member? in cordoned.filter({ !draining.contains($0) }).map({ names[$0] }) { keeps[member] = true }
+        for partition in targets.indices where !cordoned.isEmpty {
+            if let member = seats[group.partitions[partition].owner], keeps[member] { targets[partition] = member }
         }
         for pin in group.settings.pins {
             guard let member = names[pin.member], isReceiver[member] else { continue }
@@ -235,7 +233,7 @@ struct RendezvousHash {
             var hash = runner.hash
             hash.add(UInt64(partition))
             // For most members, this lower bound of their time already exceeds the best one.
-            if let best, Self.bound(hash.value) / runner.weight >= best.time { continue }
+            if let best, Self.bound(hash.value) >= best.time &* runner.weight { continue }
             let time = Self.logarithm(hash.value) / runner.weight
             if let best, best.time <= time { continue }
             best = (runner.member, time)

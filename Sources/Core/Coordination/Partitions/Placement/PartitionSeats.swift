@@ -8,6 +8,8 @@ struct PartitionSeats {
 
     init(_ members: [PartitionMember]) { numbers = members.map(\.number) }
 
+    init(ascending numbers: [Revision]) { self.numbers = numbers }
+
     /// The member's index in the group's members; nil if it is not among them.
     subscript(number: Revision) -> Int? {
         var (low, high) = (0, numbers.count)

@@ -13,6 +13,8 @@ struct PartitionStandbys {
     /// The number of standbys for each partition.
     private let count: Int
     private var rooms: [Int]
+    /// The members that can be standbys, those with the most room first. It is sorted when the first standby is added.
+    private var byRoom: [Int] = []
     /// Whether a standby can be replaced by a better one.
     private let mayShed: Bool
 
@@ -56,19 +58,27 @@ struct PartitionStandbys {
         var standbys = standbys
         var taken = ([partition.owner] + standbys).compactMap { seats[$0] }
         while standbys.count < count {
-            var best: (member: Int, isAlone: Bool)?
-            for member in members.indices where weights[member] > 0 && !taken.contains(member) {
-                let isAlone = isAlone(member, taken)
-                if let best, (best.isAlone ? 1 : 0, rooms[best.member]) >= (isAlone ? 1 : 0, rooms[member]) { continue }
-                best = (member, isAlone)
+            if byRoom.isEmpty { byRoom = members.indices.filter { weights[$0] > 0 }.sorted(by: hasMoreRoom) }
+            let needsZone = isZoneLeft(taken)
+            guard let place = byRoom.firstIndex(where: { needsZone ? isAlone($0, taken) : !taken.contains($0) }) else {
+                break
             }
-            guard let best else { break }
-            standbys.append(members[best.member].number)
-            taken.append(best.member)
-            rooms[best.member] -= 1
+            let member = byRoom.remove(at: place)
+            standbys.append(members[member].number)
+            taken.append(member)
+            rooms[member] -= 1
+            var (low, high) = (place, byRoom.count)
+            while low < high {
+                let middle = (low + high) / 2
+                if hasMoreRoom(byRoom[middle], than: member) { low = middle + 1 } else { high = middle }
+            }
+            byRoom.insert(member, at: low)
         }
         return standbys
     }
+
+    /// The first member wins a tie.
+    private func hasMoreRoom(_ a: Int, than b: Int) -> Bool { rooms[a] != rooms[b] ? rooms[a] > rooms[b] : a < b }
 
     private func isAlone(_ member: Int, _ taken: [Int]) -> Bool { !taken.contains { zones[$0] == zones[member] } }
 

@@ -40,6 +40,9 @@ public struct Partition: Hashable, Sendable {
     /// What happens to it when its owner has released it.
     public var reshaping: PartitionShape.Change? { hasInitialShape ? nil : shape.change }
 
+    /// Whether it has only a part of the keys of an initial partition, or is about to.
+    var hasRange: Bool { !hasInitialShape && (shape.range != nil || reshaping != nil) }
+
     /// Its keys, if it has this number.
     public func range(as number: Int) -> PartitionRange { shape.range ?? PartitionRange(base: number) }
 

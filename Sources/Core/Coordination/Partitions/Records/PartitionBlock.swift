@@ -42,6 +42,14 @@ struct PartitionBlock {
         guard RecordReader.read(value, { try read(&$0) }) != nil else { return nil }
     }
 
+    /// Whether a partition of an encoded block has another shape than its initial one. This decodes no partition.
+    static func hasShapes(_ value: [UInt8]) -> Bool {
+        RecordReader.read(value) { reader in
+            while let (number, _) = try reader.next() { if number == 8 { return true } }
+            return false
+        } ?? false
+    }
+
     private mutating func read(_ reader: inout RecordReader) throws(CommandReader.Malformed) {
         while let (number, field) = try reader.next() {
             switch number {
@@ -91,6 +99,15 @@ struct PartitionBlocks {
 
     func isAway(member: Revision) -> Bool {
         store.get(keys.member(member)).flatMap { PartitionMember($0.value) }?.isAway == true
+    }
+
+    /// Without the boundaries, which can be most of them. Nil if there is no such group.
+    var settings: PartitionSettings? {
+        var settings = PartitionSettings(partitions: 0)
+        guard let value = store.get(keys.settings)?.value,
+            RecordReader.read(value, { try settings.read(&$0, skipsBoundaries: true) }) != nil
+        else { return nil }
+        return settings
     }
 
     /// Nil if there is no such partition.

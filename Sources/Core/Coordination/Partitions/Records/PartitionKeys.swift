@@ -20,6 +20,9 @@ struct PartitionKeys {
         SystemKeyspace.prefix + Array("partition-proposal/".utf8) + prefix.dropFirst(Self.all.count)
     }
 
+    /// It has a ``PendingPlacement``.
+    var placement: Sweep { Sweep(.placement, Array(prefix.dropFirst(Self.all.count).dropLast())) }
+
     /// A ``PartitionSettings``.
     var settings: [UInt8] { prefix + Array("settings".utf8) }
     /// The last ``PartitionDecision``.
@@ -61,6 +64,11 @@ struct PartitionKeys {
     static func member(in key: [UInt8]) -> (group: [UInt8], number: Revision)? { number(in: key) { $0.members } }
 
     static func successor(in key: [UInt8]) -> (group: [UInt8], number: Revision)? { number(in: key) { $0.successors } }
+
+    /// The number in the key of a member or a successor.
+    static func number(in key: UnsafeRawBufferPointer) -> Revision {
+        Revision(key.suffix(8).reduce(0) { $0 << 8 | Int64($1) })
+    }
 
     private static func number(in key: [UInt8], below folder: (Self) -> [UInt8]) -> (group: [UInt8], number: Revision)?
     {

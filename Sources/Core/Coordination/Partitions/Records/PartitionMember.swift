@@ -35,6 +35,18 @@ public struct PartitionMember: Hashable, Sendable {
         weight = max(weight, 1)
     }
 
+    /// The name in an encoded member, whose first field it is. This copies nothing.
+    static func name(in encoded: [UInt8]) -> ArraySlice<UInt8> {
+        let range: Range<Int> = encoded.withUnsafeBytes { bytes in
+            var cursor = ByteCursor(bytes)
+            guard cursor.readVarint() != nil, let length = cursor.readVarint(), length <= UInt64(cursor.count) else {
+                return 0..<0
+            }
+            return (bytes.count - cursor.count)..<(bytes.count - cursor.count + Int(length))
+        }
+        return encoded[range]
+    }
+
     private mutating func read(_ reader: inout RecordReader) throws(CommandReader.Malformed) {
         while let (number, field) = try reader.next() {
             switch number {

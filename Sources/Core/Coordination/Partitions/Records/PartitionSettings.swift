@@ -79,10 +79,11 @@ public struct PartitionSettings: Hashable, Sendable {
     }
 
     /// Checks each setting, but not whether they fit together.
-    mutating func read(_ reader: inout RecordReader) throws(CommandReader.Malformed) {
+    mutating func read(_ reader: inout RecordReader, skipsBoundaries: Bool = false) throws(CommandReader.Malformed) {
         while let (number, field) = try reader.next() {
             switch number {
             case 1: partitions = Int(try field.integer(atMost: UInt64(PartitionLimits.partitionsMax)))
+            case 2 where skipsBoundaries: continue
             case 2: boundaries.append(try field.bytes(atMost: PartitionLimits.boundaryBytesMax))
             case 3: assignor = try Self.known(Assignor(rawValue: UInt8(try field.integer(atMost: 255))))
             case 4: approval = try Self.known(Approval(rawValue: UInt8(try field.integer(atMost: 255))))
