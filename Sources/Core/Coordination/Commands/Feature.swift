@@ -20,14 +20,23 @@ public enum Feature: CaseIterable, Sendable {
     case takeoverAncestors
     /// A mirror that copies everything again keeps its complete copy until the new one is complete.
     case newCopyBesideOld
+    /// Registries leave large deletions, and the placement of large groups, to a `Sweep`.
+    case sweeps
+    /// Members without a configured retention delete old revisions. It waits, so that going back to the previous release loses none.
+    case defaultRetention
+    /// No command exceeds the `EntryBudget`: a costly transaction is rejected, a lease has a limit of locks, and an expiry ends only
+    /// the leases that fit.
+    case entryBudget
+    /// The quota of a prefix also counts the topics, names, groups and locks whose names have that prefix.
+    case tenants
 
     /// The feature level that introduced it. It never changes after a release.
     @inlinable
     public var level: UInt32 {
         switch self {
         case .updates, .nestedAuditRanges, .lastingCorruptAlarms, .oneLock, .deadlines, .fencedAdministration,
-            .takeoverAncestors,
-            .newCopyBesideOld:
+            .takeoverAncestors, .sweeps, .entryBudget, .tenants,
+            .newCopyBesideOld, .defaultRetention:
             7
         }
     }

@@ -69,7 +69,9 @@ extension CoordinationState {
     mutating func breakLease(
         _ id: LeaseID, at place: Place, about payload: ArraySlice<UInt8>, _ budget: inout Int
     ) -> ApplyProgress {
-        let holds = leases.attached.keys(of: id).contains { Self.delayOfHold($0, of: id, in: view) != nil }
+        let holds = ([SystemKeyspace.range] + SystemKeyspace.outside).contains { [view] range in
+            leases.attached.keys(of: id, in: range).contains { Self.delayOfHold($0, of: id, in: view) != nil }
+        }
         #if Mutations
             if holds, hasMutation(.breakEndsLeaseAtOnce) { return revoke(id, at: place, about: payload, &budget) }
         #endif
@@ -79,8 +81,9 @@ extension CoordinationState {
     }
 
     mutating func markBroken(_ id: LeaseID) {
+        guard leases[id]?.isBroken == false else { return }
         leases.markBroken(id)
-        lockTable.noteBreak(of: leases.attached.keys(of: id), id, in: store.view)
+        lockTable.noteBreak(of: id, leases.attached, in: store.view)
     }
 }
 

@@ -61,6 +61,7 @@ extension LockTake {
             if let token = try earlierToken(in: registry) {
                 return .done([], output(token, names.map { registry.locks.standing(of: token, in: $0) }))
             }
+            try checkLimitOfLease(in: registry)
             var entry = FencedLockEntry(
                 token: registry.revision.number, mode: mode, delayMilliseconds: delayMilliseconds, label: label)
             // A request for several locks keeps each of them while it waits for the others.
@@ -74,6 +75,16 @@ extension LockTake {
         } catch {
             return .rejected(error)
         }
+    }
+
+    private func checkLimitOfLease(in registry: RegistryView) throws(RegistryError) {
+        let (attached, most) = (registry.leases.attached, FencedLockLimits.entriesPerLeaseMax)
+        guard attached.count(of: lease) + names.count > most, registry.allows(Feature.entryBudget) else { return }
+        let entries = [FencedLockQueue.places, LockName.candidates].map { attached.count(of: lease, in: .prefix($0)) }
+        guard entries.reduce(names.count, +) > most else { return }
+        throw RegistryError(
+            .limit, "a lease holds or waits for at most \(most) locks; release some, or use another session",
+            current: Int64(most))
     }
 
     /// The token of the same request, if the lease has its entries already.

@@ -6,6 +6,8 @@ public enum FencedLockLimits {
     public static let namesMax = Conditions.fencesMax
     /// Entries in the queue of one lock, including holders.
     public static let placesMax = 10_000
+    /// Entries of one lease in all locks and elections. One log entry ends them all, and begins their delays.
+    public static let entriesPerLeaseMax = 4_096
     /// Ten minutes.
     public static let delayMillisecondsMax: UInt64 = 600_000
     /// 31 days.

@@ -64,8 +64,10 @@ public struct LockTable: Sendable {
     }
 
     /// The entries of a lease that is broken no longer hold or wait.
-    mutating func noteBreak(of keys: [[UInt8]], _ lease: LeaseID, in store: StoreView) {
-        for key in keys {
+    mutating func noteBreak(of lease: LeaseID, _ attached: LeasedKeys, in store: StoreView) {
+        // So many changes are not kept.
+        guard attached.count(of: lease) <= LockChanges.keptMax else { return changes = LockChanges() }
+        for key in attached.keys(of: lease) {
             if let (name, token) = LockName.entry(ofKey: key) { changes.add(name.bytes, token) }
             if let queue = EtcdLockQueue(key: key, of: lease), let created = store.get(key)?.created {
                 changes.add(queue.name, created.number)
@@ -142,7 +144,7 @@ public struct LockChanges: Sendable {
 
     fileprivate final class Origin: Sendable {}
 
-    private static let keptMax = 8_192
+    fileprivate static let keptMax = 8_192
 
     private let origin = Origin()
     private var kept: [(name: [UInt8], token: Int64)] = []

@@ -28,6 +28,12 @@ public struct StandIn: Hashable, Sendable {
 
     var recordKey: [UInt8] { Self.records + key }
 
+    /// The records of the stand-ins in a range of keys.
+    static func records(of range: KeyRange) -> KeyRange {
+        let end = range.isSingleKey ? [] : range.isOpenEnded ? KeyRange.prefix(records).end : records + range.end
+        return KeyRange(key: records + range.key, end: end)
+    }
+
     /// The end of a lease would remove it.
     static let takesNoLease = RegistryError(
         .exists, "this key stands for the holders of a lock, and cannot have a lease")
@@ -93,7 +99,7 @@ extension LockView {
     /// The leases of the entries between a stand-in and the one before it.
     fileprivate func leases(representedBy standIn: StandIn) -> [LeaseID] {
         guard let record = table.records[standIn.name] else { return [] }
-        let before = record.standIns.tickets().prefix { $0.token < standIn.token }.map(\.token).max() ?? 0
+        let before = record.standIns.last(before: standIn.token)?.token ?? 0
         let lines = [record.delayedCandidates] + record.entries.map(\.line)
         return lines.flatMap { $0.tickets(from: before).prefix { $0.token < standIn.token }.map(\.lease) }
     }
@@ -150,7 +156,6 @@ extension CoordinationState {
 
     /// The leases that a command may break by deleting stand-ins.
     func leasesBroken(byDeletionsOf command: Command) -> [LeaseID] {
-        guard lockTable.standInCount > 0 else { return [] }
         let found: [StandIn] =
             switch command {
             case .deleteRange(let delete): standIns(deletedBy: .deleteRange(delete))
@@ -165,15 +170,22 @@ extension CoordinationState {
     private func standIns(deletedBy operation: MVCC.Operation) -> [StandIn] {
         switch operation {
         case .deleteRange(let delete):
-            var records = KeyRange(key: StandIn.records + delete.range.key)
-            if !delete.range.isSingleKey {
-                records.end =
-                    delete.range.isOpenEnded ? KeyRange.prefix(StandIn.records).end : StandIn.records + delete.range.end
-            }
-            let found = (try? view.range(RangeQuery(records, keysOnly: true)))?.keyValues ?? []
+            let query = RangeQuery(StandIn.records(of: delete.range), keysOnly: true)
+            let found = (try? view.range(query))?.keyValues ?? []
             return found.compactMap { StandIn(recordKey: $0.key) }
         case .transaction(let nested): return (nested.success + nested.failure).flatMap(standIns(deletedBy:))
         case .put, .range: return []
+        }
+    }
+
+    /// A stand-in counts once for each deletion that reaches it.
+    func standInCount(deletedBy transaction: Transaction) -> Int {
+        [transaction.success, transaction.failure].joined().reduce(0) { count, operation in
+            switch operation {
+            case .deleteRange(let delete): count + view.count(StandIn.records(of: delete.range))
+            case .transaction(let nested): count + standInCount(deletedBy: nested)
+            case .put, .range: count
+            }
         }
     }
 

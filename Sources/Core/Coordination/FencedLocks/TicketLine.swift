@@ -30,6 +30,11 @@ struct TicketLine: Sendable {
         slots[rank(of: Ticket(token: token, lease: LeaseID(.min)))...].lazy.filter(\.isPresent).map(\.ticket)
     }
 
+    /// The last one with a lower token.
+    func last(before token: Int64) -> Ticket? {
+        slots[head..<rank(of: Ticket(token: token, lease: LeaseID(.min)))].last(where: \.isPresent)?.ticket
+    }
+
     subscript(token: Int64) -> Ticket? {
         slots[rank(of: Ticket(token: token, lease: LeaseID(.min)))...].prefix { $0.ticket.token == token }
             .first(where: \.isPresent)?.ticket

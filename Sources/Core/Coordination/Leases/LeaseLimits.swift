@@ -4,4 +4,6 @@ public enum LeaseLimits {
     public static let renewalsMax = 4_096
     /// A leader that finds more due leases creates several entries, one after the other.
     public static let expiriesMax = 1_000
+    /// The keys of the leases that one entry ends together. A lease with more ends alone.
+    public static let expiredKeysMax = 4_096
 }

@@ -144,6 +144,8 @@ public struct LeaseTable: Sendable {
     /// Updates the keys of leases after a write.
     mutating func note(_ change: ChangeSummary, of key: [UInt8]) { attached.note(change, of: key) }
 
+    mutating func noteIfAdjacentDeletions(_ changes: [Change]) -> Bool { attached.noteIfAdjacentDeletions(changes) }
+
     mutating func attach(_ keys: LeasedKeys) { attached = keys }
 
     #if Mutations

@@ -30,6 +30,7 @@ extension CoordinationState {
         _ ids: [LeaseID], at place: Place, about payload: ArraySlice<UInt8>, _ budget: inout Int
     ) -> ApplyProgress {
         budget -= ids.count
+        view.countSteps(ids.count * EntryBudget.lookup)
         let stamp = time(at: place)
         var results: [TimeToLive?] = []
         results.reserveCapacity(ids.count)
@@ -47,10 +48,14 @@ extension CoordinationState {
     ) -> ApplyProgress {
         budget -= expiry.grants.count
         let stamp = time(at: place)
-        var ended: [LeaseID] = []
+        view.countSteps(expiry.grants.count * EntryBudget.lookup)
+        var (ended, keyCount) = ([LeaseID](), 0)
         if isOf(expiry.term, place) {
             for grant in expiry.grants {
                 guard let lease = leases[grant.lease], isDue(lease, by: stamp, as: grant) else { continue }
+                keyCount += leases.attached.count(of: grant.lease)
+                // The others stay due, and the leader names them again.
+                if keyCount > LeaseLimits.expiredKeysMax, !ended.isEmpty, allows(.entryBudget) { break }
                 ended.append(grant.lease)
             }
         }

@@ -13,10 +13,11 @@ extension CoordinationState {
         if case .ending(_, let result) = place.purpose { deletion = result == .revokeLease ? .revoke : .expire }
         let isRecorded = audit.isRecording && isAudited(place)
         guard leases.count > 0 || isRecorded || !quotas.isEmpty || place.purpose != nil else { return }
+        let areDetached = changes.count > 16 && deletion == .delete && leases.noteIfAdjacentDeletions(changes)
         for change in changes {
             let (key, summary) = (change.current.key, change.summary)
             // A lease that ends is removed with its keys. A put beside that makes a successor in a partition group a member.
-            if deletion == .delete || change.current.lease != .none { leases.note(summary, of: key) }
+            if !areDetached, deletion == .delete || change.current.lease != .none { leases.note(summary, of: key) }
             if SystemKeyspace.contains(key) {
                 noteInRegistry(change)
             } else if lockTable.concerns(summary, of: key) {
@@ -36,6 +37,7 @@ extension CoordinationState {
         if letter != UInt8(ascii: "t"), letter != UInt8(ascii: "u"), letter != UInt8(ascii: "p") {
             lockTable.note(change, in: store.view)
         }
+        if letter == UInt8(ascii: "s") { quotas.followCount(change.current.key, in: store.view) }
         if change.kind == .put { deadlines.note(change.current) }
     }
 

@@ -43,6 +43,7 @@ public struct CoordinationState: Sendable {
     public internal(set) var history = ClusterHistory()
     public internal(set) var lockTable = LockTable()
     var deadlines = DeadlineIndex()
+    public var registryBounds = RegistryBounds()
     public internal(set) var audit = AuditLog()
     public internal(set) var quotas = QuotaTable()
     /// How often an operator has removed tokens since this value was created. It is not part of the state.
@@ -173,6 +174,9 @@ public struct CoordinationState: Sendable {
         if !envelope.conditions.isEmpty, let outcome = settle(envelope.conditions, by: user, at: time(at: place)) {
             return conclude(outcome, at: place, about: payload)
         }
+        if envelope.command.hasCostlyTransaction, exceedsBudget(envelope.command) {
+            return forget(finish(.failure(.overBudget), at: place, about: payload))
+        }
         if audit.isRecording { audit.attribute(to: envelope) }
         if !alarms.raised.isEmpty || !quotas.isEmpty, let rejection = rejectionByLimits(of: envelope.command) {
             return forget(finish(rejection, at: place, about: payload))
@@ -197,8 +201,10 @@ public struct CoordinationState: Sendable {
             return .failure(rejection)
         }
         guard !quotas.isEmpty else { return nil }
-        return quotas.rejection(of: command, in: view, letsQueuesDrain: letsQueuesDrain, isExact: allows(.exactQuotas))
-            .map { .success(.rejected($0)) }
+        return quotas.rejection(
+            of: command, in: view, letsQueuesDrain: letsQueuesDrain, isExact: allows(.exactQuotas),
+            countsRegistries: allows(.tenants)
+        ).map { .success(.rejected($0)) }
     }
 
     private mutating func execute(
@@ -288,7 +294,7 @@ public struct CoordinationState: Sendable {
     }
 
     /// Stores no result, so that the request can be sent again with the same ID.
-    private mutating func forget(_ progress: ApplyProgress) -> ApplyProgress {
+    mutating func forget(_ progress: ApplyProgress) -> ApplyProgress {
         guard case .done = progress, underWay.take() != nil else { return progress }
         return provisional(progress)
     }

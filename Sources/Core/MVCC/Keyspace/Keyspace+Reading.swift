@@ -24,7 +24,7 @@ extension Keyspace {
 }
 
 extension OrderedTree {
-    fileprivate func count(_ range: KeyRange) -> Int {
+    func count(_ range: KeyRange) -> Int {
         range.key.withUnsafeBytes { key in
             if range.isSingleKey { return find(key) == nil ? 0 : 1 }
             return max((range.isOpenEnded ? count : range.end.withUnsafeBytes { rank($0) }) - rank(key), 0)

@@ -19,6 +19,8 @@ struct Keyspace: Sendable {
     var changes = ChangeLog()
     /// All changes from this revision on are complete. It is below the floor until the sweep has started.
     var intactFrom = Revision.nothingCompacted
+    /// That of the registries' keyspace counts for both. Here it adds nothing to the cost of copying a view.
+    var meter: StepMeter?
 
     init() {}
 

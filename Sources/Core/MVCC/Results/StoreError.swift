@@ -19,6 +19,8 @@ public enum StoreError: UInt8, Error, Hashable, Sendable, CaseIterable {
     case noSpace = 14
     /// A member's state differs from the others', and it is unknown which one is correct.
     case corrupt = 15
+    /// A transaction would exceed the ``EntryBudget``.
+    case overBudget = 16
 
     /// The error message that etcd's clients compare.
     public var message: String {
@@ -38,6 +40,8 @@ public enum StoreError: UInt8, Error, Hashable, Sendable, CaseIterable {
         case .noSpace: "etcdserver: mvcc: database space exceeded"
         case .corrupt: "etcdserver: corrupt cluster"
         case .reservedKey: "holdfast: keys that begin with \\0holdfast/ are read-only"
+        case .overBudget:
+            "holdfast: the transaction compares, reads or puts so many keys that it would delay all other writes; use fewer or smaller ranges, read them before the transaction, or split it"
         }
     }
 }

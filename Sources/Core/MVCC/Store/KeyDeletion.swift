@@ -19,12 +19,33 @@ struct KeyDeletion: Sendable {
     /// Deletes as many keys as the budget allows. Returns whether the deletion is complete.
     mutating func advance(in view: inout StoreView, _ budget: inout Int) -> Bool {
         while position < keys.count, budget > 0 {
-            budget -= 1
-            writing.delete(keys[position], in: &view)
-            position += 1
+            let isTried = position.isMultiple(of: Self.runMin) && keys.count - position >= Self.runMin
+            let run = isTried ? adjacentKeys(in: view, atMost: budget) : 0
+            if run > 1 {
+                _ = writing.delete(.from(keys[position]), atMost: run, in: &view)
+            } else {
+                writing.delete(keys[position], in: &view)
+            }
+            budget -= max(run, 1)
+            position += max(run, 1)
         }
         guard position == keys.count else { return false }
         for put in puts { _ = writing.put(put, in: &view) }
         return true
+    }
+
+    /// Only every so many keys can begin a run, so that scattered keys cost few further searches.
+    private static let runMin = 16
+
+    /// How many of the next keys follow each other in the store. Deleting them as a range takes half the time.
+    private func adjacentKeys(in view: StoreView, atMost countMax: Int) -> Int {
+        var (cursor, count) = (TreeCursor(view[keyspaceOf: keys[position]].live, at: keys[position]), 0)
+        for key in keys[position...].prefix(countMax) {
+            guard !cursor.isAtEnd, cursor.withKey({ own in key.withUnsafeBytes { compareBytes(own, $0) == 0 } })
+            else { break }
+            cursor.advance()
+            count += 1
+        }
+        return count
     }
 }

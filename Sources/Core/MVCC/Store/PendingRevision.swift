@@ -27,6 +27,7 @@ struct PendingRevision: Sendable {
     mutating func put(_ operation: PutOperation, in view: inout StoreView) -> PutResult {
         let (modified, order) = (revision.number, order)
         let value = view.value(after: operation)
+        view.countSteps(EntryBudget.write + EntryBudget.steps(forBytes: operation.key.count + value.count))
         let (header, previous) = view.withKeyspace(of: operation.key) { keyspace in
             let (header, last) = keyspace.put(operation, value: value, modified: modified, order: order)
             guard let last else { return (header, KeyValue?.none) }
@@ -44,7 +45,7 @@ struct PendingRevision: Sendable {
             let deleted = view.withKeyspace(of: range.key) { keyspace in
                 keyspace.delete(range, atMost: wanted, modified: revision.number, order: order)
             }
-            for previous in deleted { note(previous.key, previous) }
+            for previous in deleted { note(previous.key, previous, in: view) }
             if deleted.count < wanted { break }
         }
         return count - before
@@ -60,10 +61,13 @@ struct PendingRevision: Sendable {
             let last = keyspace.delete(key, modified: revision.number, order: order)
             return last.map { $0.header.keyValue(key, keyspace.versions.value(of: $0.id)) }
         }
-        if let previous { note(key, previous) }
+        if let previous { note(key, previous, in: view) }
     }
 
-    private mutating func note(_ deleted: [UInt8], _ previous: KeyValue) {
+    private mutating func note(_ deleted: [UInt8], _ previous: KeyValue, in view: StoreView) {
+        if SystemKeyspace.contains(deleted) {
+            view.countSteps(EntryBudget.write + EntryBudget.steps(forBytes: deleted.count + previous.value.count))
+        }
         add(Change(kind: .delete, current: KeyValue(key: deleted, modified: revision), previous: previous))
     }
 

@@ -78,12 +78,14 @@ public struct RangeCursor: Sendable {
         return advance(&budget, bytesMax: bytesMax)
     }
 
-    /// Reduces the budget by one for each key that it visits.
+    /// Copying so many bytes takes as long as visiting a key.
+    private static let keyBytesPerVisit = 2_048
+
+    /// Reduces the budget by one for each key that it visits, and by more for long keys that it sorts.
     mutating func advance(_ left: inout Int, bytesMax: Int = .max) -> RangeResult? {
         while !isWalkOver {
             guard left > 0, foundBytes < bytesMax else { return nil }
-            left -= 1
-            lookAtNext()
+            left -= 1 + lookAtNext() / Self.keyBytesPerVisit
         }
         while var sorted = sorting {
             guard left > 0, foundBytes < bytesMax else { return nil }
@@ -131,16 +133,22 @@ public struct RangeCursor: Sendable {
         return query.countOnly || hasEnoughToCut
     }
 
-    private mutating func lookAtNext() {
+    /// Returns the bytes of a key that it has copied for sorting.
+    private mutating func lookAtNext() -> Int {
         let wantsKey = !query.countOnly && !isDeferred && (query.isInKeyOrder ? !hasAll : !hasEnoughToCut)
-        guard let record = walk.next() else { return }
+        guard let record = walk.next() else { return 0 }
         walked += 1
-        guard !hasFilters || query.admits(record) else { return }
+        guard !hasFilters || query.admits(record) else { return 0 }
         matched += 1
-        guard wantsKey else { return }
+        guard wantsKey else { return 0 }
+        if query.isInKeyOrder, record.layout.keyCount > keyBytesLeft {
+            // The key is not copied, because the result is deferred anyway.
+            (found, foundBytes, keyBytesLeft) = ([], 0, -1)
+            return 0
+        }
         if query.limit == 1, let rank = query.rank(of: record) {
             // Of equal ones, the result has the lowest key, which came first.
-            guard rank < lowestRank else { return }
+            guard rank < lowestRank else { return 0 }
             lowestRank = rank
         }
         let keyValue = record.header.keyValue(record.key, query.keysOnly && query.target != .value ? [] : record.value)
@@ -154,6 +162,7 @@ public struct RangeCursor: Sendable {
             // So many keys are too much, whichever they are.
             (first, keyBytesLeft) = (nil, -1)
         }
+        return query.isInKeyOrder ? 0 : record.layout.keyCount
     }
 
     private mutating func keep(_ keyValue: KeyValue) {

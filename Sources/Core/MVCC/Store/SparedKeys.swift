@@ -8,7 +8,12 @@ public struct SparedKeys: Sendable {
 
     /// The range without these keys, and how many of them it reaches for the first time.
     mutating func split(_ range: KeyRange) -> (parts: [KeyRange], spared: Int) {
-        let (inside, before) = (keys.filter(range.contains), reached.count)
+        var (low, high) = (0, keys.count)
+        while low < high {
+            let middle = (low + high) / 2
+            if KeyRange.precedes(keys[middle], range.key) { low = middle + 1 } else { high = middle }
+        }
+        let (inside, before) = (Array(keys[low...].prefix(while: range.contains)), reached.count)
         guard !inside.isEmpty else { return ([range], 0) }
         reached.formUnion(inside)
         let starts = [range.key] + inside.map { $0 + [0] }

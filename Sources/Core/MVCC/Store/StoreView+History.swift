@@ -15,6 +15,7 @@ extension StoreView {
             found.append(layout.header.keyValue(key, keyspace.versions.value(of: layout.id)))
             (next, later) = (keyspace.versions.layout(of: layout.header.link.previous), layout)
         }
+        countSteps(EntryBudget.lookup + found.count * EntryBudget.copy)
         return found
     }
 

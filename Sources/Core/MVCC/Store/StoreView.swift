@@ -46,9 +46,11 @@ public struct StoreView: Sendable {
     /// Reads the whole result in one step. ``RangeCursor`` reads it in several.
     public func range(_ query: RangeQuery) throws(StoreError) -> RangeResult {
         var cursor = try RangeCursor(query, on: self)
-        while true {
-            if let result = cursor.advance(keysMax: .max) { return result }
-        }
+        var left = Int.max
+        guard let result = cursor.advance(&left) else { unreachable("a read without a limit comes to its end") }
+        countSteps(EntryBudget.lookup + (.max - left) * EntryBudget.copy)
+        countSteps(EntryBudget.steps(forBytes: result.keyValues.reduce(0) { $0 + $1.key.count + $1.value.count }))
+        return result
     }
 
     /// The result of a valid query for which ``RangeQuery/isLookup`` is true, at a fifth of the cost of a ``RangeCursor``.
@@ -60,15 +62,19 @@ public struct StoreView: Sendable {
 
     /// Evaluates a transaction without changing the store. Intended for read-only transactions, which need no log entry.
     public func read(_ transaction: Transaction) throws(StoreError) -> TransactionResult {
-        var copy = VersionedStore(self)
-        guard case .done(let outcome) = copy.apply(.transaction(transaction), leaseExists: { _ in false }),
-            case .transaction(let result) = try outcome.result.get()
-        else { unreachable("a transaction without a bound is done and has the result of a transaction") }
+        var read = TransactionRead(transaction, on: self)
+        guard let result = try read.advance(keysMax: .max) else {
+            unreachable("a read without a limit comes to its end")
+        }
         return result
     }
 
     /// The current version of `key`.
-    public func get(_ key: [UInt8]) -> KeyValue? { record(of: key)?.keyValue(key) }
+    public func get(_ key: [UInt8]) -> KeyValue? {
+        let found = record(of: key)?.keyValue(key)
+        countSteps(EntryBudget.lookup + EntryBudget.steps(forBytes: found?.value.count ?? 0))
+        return found
+    }
 
     /// Accesses the fields directly, to avoid a copy of the keyspace.
     func record(of key: [UInt8]) -> VersionRecord? {
@@ -91,13 +97,17 @@ public struct StoreView: Sendable {
     }
 
     /// The current number of keys in a range, in logarithmic time.
-    public func count(_ range: KeyRange) -> Int { self[keyspaceOf: range.key].count(range) }
+    public func count(_ range: KeyRange) -> Int {
+        countSteps(EntryBudget.lookup)
+        return self[keyspaceOf: range.key].count(range)
+    }
 
     /// Calls `goesOn` with each key of a range and its value, in order, until it returns false. Copies no keys.
     public func scan(_ range: KeyRange, _ goesOn: (_ key: UnsafeRawBufferPointer, _ value: [UInt8]) -> Bool) {
         let versions = self[keyspaceOf: range.key].versions
         var cursor = TreeCursor(self[keyspaceOf: range.key].live, at: range.key)
-        while !cursor.isBehind(range), cursor.withKey({ goesOn($0, versions.newest(cursor.id).value) }) {
+        countSteps(EntryBudget.lookup)
+        while !cursor.isBehind(range), cursor.withKey({ goesOn($0, scanned(versions.newest(cursor.id).value)) }) {
             cursor.advance()
         }
     }
@@ -107,11 +117,17 @@ public struct StoreView: Sendable {
         from key: [UInt8], _ goesOn: (_ key: UnsafeRawBufferPointer, _ value: [UInt8]) -> Bool
     ) {
         let versions = self[keyspaceOf: key].versions
+        countSteps(EntryBudget.lookup)
         key.withUnsafeBytes { bytes in
             self[keyspaceOf: key].live.scanBackwards(from: bytes, inclusive: true) {
-                goesOn($0, versions.newest($1).value)
+                goesOn($0, scanned(versions.newest($1).value))
             }
         }
+    }
+
+    private func scanned(_ value: [UInt8]) -> [UInt8] {
+        countSteps(EntryBudget.visit + EntryBudget.steps(forBytes: value.count))
+        return value
     }
 
     /// The keyspace that contains `key`. It is yielded and not copied, because a copy would cost as much as a search.

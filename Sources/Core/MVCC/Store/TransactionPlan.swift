@@ -40,7 +40,7 @@ struct TransactionPlan: Sendable {
             }
             budget -= 1
             if frame.branch == nil {
-                compare(&frame, on: view)
+                compare(&frame, on: view, &budget)
                 frames.append(frame)
             } else {
                 takeOperation(frame)
@@ -66,37 +66,35 @@ struct TransactionPlan: Sendable {
         }
     }
 
-    /// Evaluates one comparison for one key.
-    private mutating func compare(_ frame: inout Frame, on view: StoreView) {
+    /// Evaluates one comparison, for as many keys as the budget allows.
+    private mutating func compare(_ frame: inout Frame, on view: StoreView, _ budget: inout Int) {
         guard frame.comparison < frame.transaction.comparisons.count else {
             decide(&frame, succeeded: true)
             return
         }
         let comparison = frame.transaction.comparisons[frame.comparison]
+        if frame.cursor == nil { view.countSteps(EntryBudget.lookup) }
         if comparison.range.isSingleKey {
             let holds = comparison.holds(forKeyIn: view)
             if holds { frame.comparison += 1 } else { decide(&frame, succeeded: false) }
             return
         }
-        let keyspace = view[keyspaceOf: comparison.range.key]
-        var cursor = frame.cursor ?? VersionCursor(comparison.range, at: nil, in: keyspace.contents)
-        frame.cursor = nil
-        if cursor.isAtEnd {
-            guard frame.sawKey || comparison.holds(for: nil) else {
-                decide(&frame, succeeded: false)
-                return
+        var cursor =
+            frame.cursor.take()
+            ?? VersionCursor(comparison.range, at: nil, in: view[keyspaceOf: comparison.range.key].contents)
+        let (before, stepsPerKey) = (budget, comparison.stepsPerKey)
+        defer { view.countSteps(before - budget) }
+        while !cursor.isAtEnd {
+            guard cursor.next().map({ comparison.holds(for: $0) }) ?? true else {
+                return decide(&frame, succeeded: false)
             }
-            frame.comparison += 1
-            frame.sawKey = false
-            return
+            frame.sawKey = true
+            budget -= stepsPerKey
+            guard budget > 0 else { return frame.cursor = cursor }
         }
-        let holds = cursor.next().map { comparison.holds(for: $0) } ?? true
-        guard holds else {
-            decide(&frame, succeeded: false)
-            return
-        }
-        frame.sawKey = true
-        frame.cursor = cursor
+        guard frame.sawKey || comparison.holds(for: nil) else { return decide(&frame, succeeded: false) }
+        frame.comparison += 1
+        frame.sawKey = false
     }
 
     private mutating func decide(_ frame: inout Frame, succeeded: Bool) {

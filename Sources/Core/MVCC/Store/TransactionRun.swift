@@ -150,7 +150,10 @@ struct TransactionRun: Sendable {
             cursor = RangeCursor(checked: query, on: view, hasUnpublishedChanges: changed, keyBytesKept: keyBytesLeft)
         }
         reading = nil
-        guard var result = cursor.advance(&budget) else {
+        let before = budget
+        let found = cursor.advance(&budget)
+        view.countSteps(EntryBudget.lookup + (before - budget) * EntryBudget.copy)
+        guard var result = found else {
             reading = cursor
             return nil
         }

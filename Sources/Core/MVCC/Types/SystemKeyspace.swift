@@ -5,6 +5,10 @@
 public enum SystemKeyspace {
     /// `\0holdfast/`
     public static let prefix: [UInt8] = [0] + Array("holdfast/".utf8)
+    /// All its keys.
+    public static let range = KeyRange.prefix(prefix)
+    /// All other keys: those before its own, and those after them.
+    public static let outside = [KeyRange(key: [0], end: prefix), KeyRange.from(range.end)]
 
     @inlinable
     public static func contains(_ key: [UInt8]) -> Bool {

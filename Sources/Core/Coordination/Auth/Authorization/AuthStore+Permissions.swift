@@ -6,16 +6,18 @@ public import MVCC
 
 /// The permissions of principals. What no rule here allows is denied. While authentication is off, everything is allowed.
 extension AuthStore {
-    /// The error if a command is not permitted; nil otherwise. `attachedKeys` returns the keys that are attached to a lease.
+    /// The error if a command is not permitted; nil otherwise. `mayUse` returns whether a user may attach keys to a lease, and end it.
     func rejection(
-        of command: Command, by principal: Principal?, attachedKeys: (LeaseID) -> [[UInt8]]
+        of command: Command, by principal: Principal?, mayUse: (LeaseID, RolesOfUser) -> Bool
     ) -> AuthError? {
         guard isEnabled else { return nil }
         switch command.requirement {
         case .membership: return nil
         case .administration: return adminError(principal)
         case .effects:
-            return evaluate(principal) { user in command.allEffects { user.permits($0, attachedKeys) } }
+            return evaluate(principal) { user in
+                command.allEffects { effect in user.permits(effect) { mayUse($0, user) } }
+            }
         }
     }
 
@@ -62,7 +64,12 @@ extension AuthStore {
         evaluate(principal) { user in keys.allSatisfy { user.permits(.writes(KeyRange(key: $0))) } }
     }
 
-    /// The error if the principal may not see the names of a lease's keys: all of them must be readable.
+    /// The error if the principal may not see the names of a lease's keys: all of them outside the registries must be readable.
+    public func readError(keysOf lease: LeaseID, _ attached: LeasedKeys, _ principal: Principal?) -> AuthError? {
+        evaluate(principal) { $0.coversOwnKeys(of: lease, attached, writing: false) }
+    }
+
+    /// The error if the principal may not see the names of these keys.
     public func readError(attachedKeys: [[UInt8]], _ principal: Principal?) -> AuthError? {
         evaluate(principal) { user in
             attachedKeys.allSatisfy { user.permits(.reads(KeyRange(key: $0))) }
@@ -75,38 +82,30 @@ extension AuthStore {
     public func renewalError(_ lease: LeaseID, _ attached: LeasedKeys, _ principal: Principal?) -> AuthError? {
         guard adminError(principal) != nil else { return nil }
         if let rejection = anyUserError(principal) { return rejection }
-        let keys = attached.keys(of: lease).filter { !ClaimName.isFollower($0) && !LockName.isCandidate($0) }
-        guard !keys.isEmpty else { return nil }
+        guard attached.count(of: lease) > 0 else { return nil }
         // The holders of locks need no new login after each change of a user.
-        let current =
-            keys.allSatisfy(SystemKeyspace.contains) ? principal.map { Principal($0.user, at: revision) } : principal
+        let current = attached.hasOwnKeys(lease) ? principal : principal.map { Principal($0.user, at: revision) }
         return evaluate(current) { user in
-            keys.allSatisfy { user.permits(.writes(KeyRange(key: $0))) || mayUseRegistry(of: $0, user) }
+            user.coversOwnKeys(of: lease, attached, writing: true)
+                && user.coversRegistryKeys(of: lease, attached) { usableRegistry(of: $0, user) }
         }
     }
 
-    /// A permission for the first key of a lock or group is enough to get an entry there.
-    private func mayUseRegistry(of key: [UInt8], _ user: RolesOfUser) -> Bool {
-        SystemKeyspace.contains(key)
-            && key.indices.dropFirst(SystemKeyspace.prefix.count).contains { end in
-                [0, UInt8(ascii: "/")].contains(key[end]) && user.permits(.writes(KeyRange(key: Array(key[...end]))))
-            }
+    /// A permission for the first key of a lock or group is enough to get an entry there. Returns all its keys.
+    private func usableRegistry(of key: [UInt8], _ user: RolesOfUser) -> KeyRange? {
+        key.indices.dropFirst(SystemKeyspace.prefix.count).first { end in
+            [0, UInt8(ascii: "/")].contains(key[end]) && user.permits(.writes(KeyRange(key: Array(key[...end]))))
+        }.map { .prefix(Array(key[...$0])) }
     }
 
     /// The error if the principal may not list all leases: the keys of each of them must be readable.
     public func leaseListError(_ attached: LeasedKeys, _ principal: Principal?) -> AuthError? {
         guard adminError(principal) != nil else { return nil }
         if let rejection = anyUserError(principal) { return rejection }
-        for lease in attached.leases {
-            let keys = Self.ownKeys(of: lease, attached)
-            if !keys.isEmpty, let rejection = readError(attachedKeys: keys, principal) { return rejection }
+        guard attached.leases.contains(where: attached.hasOwnKeys) else { return nil }
+        return evaluate(principal) { user in
+            attached.leases.allSatisfy { user.coversOwnKeys(of: $0, attached, writing: false) }
         }
-        return nil
-    }
-
-    /// The keys that clients attached to a lease, without those of registries.
-    private static func ownKeys(of lease: LeaseID, _ attached: LeasedKeys) -> [[UInt8]] {
-        attached.keys(of: lease).filter { !SystemKeyspace.contains($0) }
     }
 
     /// The error if the principal is not root. As in etcd, the principal's revision does not matter: the user must be root now.
@@ -156,5 +155,12 @@ extension AuthStore {
             if !isCurrent, hasMutation(.checksPermissionsByOldRevision) { return true }
         #endif
         return isCurrent
+    }
+}
+
+extension LeasedKeys {
+    /// Whether a client has attached keys to the lease, beside those of registries.
+    fileprivate func hasOwnKeys(_ lease: LeaseID) -> Bool {
+        count(of: lease) > count(of: lease, in: SystemKeyspace.range)
     }
 }

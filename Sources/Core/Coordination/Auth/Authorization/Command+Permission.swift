@@ -76,7 +76,7 @@ extension AuthStore {
     public func readError(_ fences: [Fence], _ principal: Principal?) -> AuthError? {
         // Every user may grant a lease, so only the fences count.
         let command = Command.conditional(Conditions(fences: fences), .grantLease(.none, TimeToLive(seconds: 1)))
-        return rejection(of: command, by: principal) { _ in [] }
+        return rejection(of: command, by: principal) { _, _ in true }
     }
 }
 

@@ -44,25 +44,35 @@ extension CoordinationState {
     private mutating func checkPermissions(_ envelope: inout CommandEnvelope) -> AuthError? {
         let command = envelope.conditions.fences.isEmpty ? envelope.command : envelope.nested
         let user = envelope.principal?.user
-        func attachedKeys(_ lease: LeaseID) -> [[UInt8]] {
-            let keys = leases.attached.keys(of: lease).filter { !ClaimName.isFollower($0) && !LockName.isCandidate($0) }
-            return allows(.leasesOfOwners) ? keys + keys.compactMap { rulesKey(protecting: $0, from: user) } : keys
+        var checked: Set<LeaseID> = []
+        // The first lease that fails ends the check.
+        func mayUse(_ lease: LeaseID, _ roles: RolesOfUser) -> Bool {
+            leases.attached.count(of: lease) == 0 || !checked.insert(lease).inserted
+                || (roles.coversOwnKeys(of: lease, leases.attached, writing: true)
+                    && roles.coversRegistryKeys(of: lease, leases.attached) && mayEndClaims(of: lease, user, roles))
         }
-        if let rejection = auth.rejection(of: command, by: envelope.principal, attachedKeys: attachedKeys) {
-            return rejection
-        }
+        if let rejection = auth.rejection(of: command, by: envelope.principal, mayUse: mayUse) { return rejection }
+        // A command that exceeds the budget is not executed. Finding its stand-ins is a part of the work that it must not cause.
+        guard lockTable.standInCount > 0, !(envelope.command.hasCostlyTransaction && exceedsBudget(envelope.command))
+        else { return nil }
         for lease in leasesBroken(byDeletionsOf: envelope.command) {
-            let rejection = auth.rejection(of: .breakLease(lease), by: envelope.principal, attachedKeys: attachedKeys)
+            let rejection = auth.rejection(of: .breakLease(lease), by: envelope.principal, mayUse: mayUse)
             if rejection != nil { return rejection }
         }
         return nil
     }
 
     /// Only those who may change a namespace's rules may end the claim of another user by its lease.
-    private func rulesKey(protecting key: [UInt8], from user: UserName?) -> [UInt8]? {
-        guard let name = ClaimName(claimKey: key), let rules = view.get(ClaimName.namespaceKey(name.namespace)),
-            UniqueNamespace(rules.value).ownersAreUsers, view.get(key).flatMap(Claim.init)?.record.owner != user?.utf8
-        else { return nil }
-        return rules.key
+    private func mayEndClaims(of lease: LeaseID, _ user: UserName?, _ roles: RolesOfUser) -> Bool {
+        guard allows(.leasesOfOwners) else { return true }
+        return leases.attached.allKeys(of: lease, in: Self.claims) { key in
+            guard let name = ClaimName(claimKey: key) else { return KeyRange(key: key) }
+            guard let rules = view.get(ClaimName.namespaceKey(name.namespace)),
+                UniqueNamespace(rules.value).ownersAreUsers, !roles.permits(.writes(KeyRange(key: rules.key)))
+            else { return .prefix(Array(key.dropLast(name.value.count))) }
+            return view.get(key).flatMap(Claim.init)?.record.owner == user?.utf8 ? KeyRange(key: key) : nil
+        }
     }
+
+    private static let claims = KeyRange.prefix(ClaimName.root + Array("c/".utf8))
 }

@@ -10,14 +10,41 @@ struct RolesOfUser {
     /// ``AuthStore/roles``.
     let all: [AuthRole]
 
-    /// - Parameter attachedKeys: returns the keys that are attached to a lease.
+    /// - Parameter mayUse: whether the user may attach keys to a lease, and end it.
     @inline(__always)
-    func permits(_ effect: KeyAccess, _ attachedKeys: (LeaseID) -> [[UInt8]] = { _ in [] }) -> Bool {
+    func permits(_ effect: KeyAccess, _ mayUse: (LeaseID) -> Bool = { _ in true }) -> Bool {
         switch effect {
         case .reads(let range): cover(range, writing: false)
         case .writes(let range): cover(range, writing: true)
-        case .attaches(let lease): attachedKeys(lease).allSatisfy { cover(KeyRange(key: $0), writing: true) }
+        case .attaches(let lease): mayUse(lease)
         }
+    }
+
+    /// Whether the user has a permission for all keys of a lease outside the registries. It checks one key for each permission that covers some.
+    func coversOwnKeys(of lease: LeaseID, _ attached: LeasedKeys, writing: Bool) -> Bool {
+        SystemKeyspace.outside.allSatisfy { keys in
+            attached.allKeys(of: lease, in: keys) { range(around: $0, writing: writing) }
+        }
+    }
+
+    /// The same for writing the lease's keys in the registries. `otherwise` may return a range for a key that no permission covers.
+    func coversRegistryKeys(
+        of lease: LeaseID, _ attached: LeasedKeys, otherwise: ([UInt8]) -> KeyRange? = { _ in nil }
+    ) -> Bool {
+        attached.allKeys(of: lease, in: SystemKeyspace.range) { key in
+            // These follow other keys, and need no permission of their own.
+            if ClaimName.isFollower(key) { return .prefix(Array(key[...ClaimName.root.count])) }
+            if LockName.isCandidate(key) { return .prefix(LockName.candidates) }
+            return range(around: key, writing: true) ?? otherwise(key)
+        }
+    }
+
+    /// A permitted range that contains the key. It counts only in the key's own keyspace.
+    private func range(around key: [UInt8], writing: Bool) -> KeyRange? {
+        for name in names {
+            if let range = coverage(of: name, at: key, writing)?.range(containing: key) { return range }
+        }
+        return nil
     }
 
     private func cover(_ range: KeyRange, writing: Bool) -> Bool {

@@ -1,0 +1,56 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+public import MVCC
+
+/// Keeps the transactions of clients within the ``EntryBudget``. The limits of all other commands keep them within it in any state.
+extension CoordinationState {
+    /// The most steps that the transaction of a command takes in this state; nil if that is more than it may take.
+    public func steps(of command: Command) -> Int? {
+        switch command {
+        case .transaction(let transaction): steps(of: transaction, upTo: EntryBudget.steps)
+        case .registry(_, let transaction?): steps(of: transaction, upTo: EntryBudget.steps / 2)
+        default: 0
+        }
+    }
+
+    /// The state may have grown since a member admitted the command, so its entry is checked again.
+    ///
+    /// A mutating function that changes nothing, so that it gets no copy of the state.
+    @inline(never)
+    mutating func exceedsBudget(_ command: Command) -> Bool {
+        #if Mutations
+            if hasMutation(.budgetIsCheckedOnlyAtAdmission) { return false }
+        #endif
+        return allows(.entryBudget) && steps(of: command) == nil
+    }
+
+    /// It counts the steps of the commands from now on, until the store is replaced.
+    public var meter: StepMeter? {
+        get { store.meter }
+        set { store.meter = newValue }
+    }
+
+    private func steps(of transaction: Transaction, upTo limit: Int) -> Int? {
+        var steps = view.steps(of: transaction, upTo: limit)
+        if steps <= limit, lockTable.standInCount > 0 {
+            steps += Self.stepsPerStandIn * standInCount(deletedBy: transaction)
+        }
+        return steps <= limit ? steps : nil
+    }
+
+    /// A stand-in is found twice, and each of its leases is checked and broken.
+    private static let stepsPerStandIn = 100
+}
+
+extension Command {
+    /// False if its work does not depend on the number of keys in the store. It takes a few instructions for a put.
+    @inline(__always)
+    public var hasCostlyTransaction: Bool {
+        switch self {
+        case .transaction(let transaction), .registry(_, let transaction?): !transaction.isSimple
+        default: false
+        }
+    }
+}
