@@ -45,6 +45,7 @@ public final class ServiceTable {
     private let byMethod: [any Service]
 
     // Services that others need.
+    let kv: KVService
     let auth: AuthService
     let watch: WatchService
     let lease: LeaseService
@@ -67,6 +68,7 @@ public final class ServiceTable {
             return found
         }
         (handlers, byMethod) = (ordered.map(\.route.handler), ordered.map(\.service))
+        kv = Self.find(in: all)
         auth = Self.find(in: all)
         watch = Self.find(in: all)
         lease = Self.find(in: all)

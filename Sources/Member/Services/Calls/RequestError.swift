@@ -88,6 +88,7 @@ public struct RequestError: Error, Hashable {
         case .noSpace: self.init(EtcdError.noSpace)
         case .corrupt: self.init(EtcdError.corrupt)
         case .reservedKey: self.init(.invalidArgument, error.message)
+        case .overBudget: self.init(.invalidArgument, error.message, .split)
         }
     }
 

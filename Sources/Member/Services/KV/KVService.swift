@@ -16,24 +16,25 @@ internal import ServerConfiguration
 /// etcdserverpb.KV.
 final class KVService: Service {
     private unowned let member: ServiceHost
-    private var longRanges: [LongRange] = []
+    let costlyWrites: CostlyWrites
+    private var longReads: [LongRead] = []
     /// The next write is decoded into these, and needs no allocation.
     private var arrays = ReusedArrays(bytesMax: Request.sharedCommandBytesMax)
     private var lists = (request: TxnRequest(), transaction: Transaction())
 
-    /// A range that is too long for one turn and continues in the next ones.
-    private struct LongRange {
+    /// A range or a transaction that is too long for one turn and continues in the next ones.
+    private struct LongRead {
         var call: Call
-        var cursor: RangeCursor
-        var revision: Revision
+        /// Visits up to so many more keys. Returns true once it has responded.
+        var advance: (_ keysMax: Int) throws(RequestError) -> Bool
     }
 
-    /// How many keys a range reads in one turn before other requests are served.
-    private static let rangeSliceKeys = 4_096
-    /// How many long ranges continue in one turn.
-    private static let rangesPerTurnMax = 4
+    /// How many keys a read visits in one turn before other requests are served.
+    private static let sliceKeys = 4_096
+    /// How many long reads continue in one turn.
+    private static let readsPerTurnMax = 4
 
-    init(_ member: ServiceHost) { self.member = member }
+    init(_ member: ServiceHost) { (self.member, costlyWrites) = (member, CostlyWrites(member)) }
 
     var routes: [Route] {
         [
@@ -45,7 +46,7 @@ final class KVService: Service {
         ]
     }
 
-    func cancelled(_ call: Call) { longRanges.removeAll { $0.call == call } }
+    func cancelled(_ call: Call) { longReads.removeAll { $0.call == call } }
 
     // MARK: Writes
 
@@ -55,7 +56,6 @@ final class KVService: Service {
         try ServiceHost.decode(message, into: &request, reusing: &arrays)
         let operation = PutOperation(request)
         try member.checked { () throws(StoreError) in try operation.validate(member.storeLimits, by: .client) }
-        try member.checkRoom(for: StoreQuota.cost(of: operation), of: call)
         try member.write(.put(operation), call)
     }
 
@@ -100,7 +100,7 @@ final class KVService: Service {
 
     private func execute(_ transaction: Transaction, _ call: Call) throws(RequestError) {
         guard transaction.isReadOnly else { return try member.write(.transaction(transaction), call) }
-        try member.holdMemory(for: transaction)
+        try member.holdMemory(for: transaction, of: call)
         #if Mutations
             if hasMutation(.readOnlyTransactionSkipsReadIndex) { return try respond(transaction, call) }
         #endif
@@ -123,9 +123,30 @@ final class KVService: Service {
         member.metrics.readTransactions &+= 1
         try member.requireReadable(transaction, call)
         let view = member.node.state.view
-        let result: TransactionResult
-        do throws(StoreError) { result = try view.read(transaction) } catch { throw RequestError(error) }
-        let (whole, header) = (CommandResult.transaction(result), member.header(view.revision))
+        var read = TransactionRead(transaction, on: view)
+        guard try !advance(&read, keysMax: member.slice(Self.sliceKeys), at: view.revision, call) else { return }
+        continueLater(read, at: view.revision, call)
+    }
+
+    private func continueLater(_ read: TransactionRead, at revision: Revision, _ call: Call) {
+        var read = read
+        continueLater(call) { [unowned self] keysMax throws(RequestError) in
+            try advance(&read, keysMax: keysMax, at: revision, call)
+        }
+    }
+
+    /// Returns true once it has responded.
+    private func advance(
+        _ read: inout TransactionRead, keysMax: Int, at revision: Revision, _ call: Call
+    ) throws(RequestError) -> Bool {
+        let result: TransactionResult?
+        do throws(StoreError) { result = try read.advance(keysMax: keysMax) } catch { throw RequestError(error) }
+        if let result { respond(result, revision, call) }
+        return result != nil
+    }
+
+    private func respond(_ result: TransactionResult, _ revision: Revision, _ call: Call) {
+        let (whole, header) = (CommandResult.transaction(result), member.header(revision))
         if !member.isSmall(whole.readSize, for: call), let parts = ResponseParts(whole, header) {
             return member.largeResponses.add(parts, for: call)
         }
@@ -161,13 +182,26 @@ final class KVService: Service {
         } catch {
             throw RequestError(error)
         }
-        if let result = cursor.advance(keysMax: member.slice(Self.rangeSliceKeys)) {
+        if let result = cursor.advance(keysMax: member.slice(Self.sliceKeys)) {
             respond(result, view.revision, call)
         } else {
-            longRanges.append(LongRange(call: call, cursor: cursor, revision: view.revision))
-            member.memory.add(16 * FoundKeys.keyBytesKept)
-            member.loop.requestTurn()
+            continueLater(cursor, at: view.revision, call)
         }
+    }
+
+    private func continueLater(_ cursor: RangeCursor, at revision: Revision, _ call: Call) {
+        var cursor = cursor
+        continueLater(call) { [unowned self] keysMax throws(RequestError) in
+            guard let result = cursor.advance(keysMax: keysMax) else { return false }
+            respond(result, revision, call)
+            return true
+        }
+    }
+
+    private func continueLater(_ call: Call, _ advance: @escaping (Int) throws(RequestError) -> Bool) {
+        longReads.append(LongRead(call: call, advance: advance))
+        call.reservation(for: .requests).bytes += FoundKeys.keyBytesKept
+        member.loop.requestTurn()
     }
 
     /// `revision` is nil for the current one.
@@ -185,20 +219,20 @@ final class KVService: Service {
         member.buffers.response = bytes.keptForReuse
     }
 
-    /// Reads another slice of the first long ranges, and moves them to the end of the queue.
+    /// Reads another slice of the first long reads, and moves them to the end of the queue.
     func endTurn() {
-        guard !longRanges.isEmpty else { return }
-        let count = min(Self.rangesPerTurnMax, longRanges.count)
-        let turn = Array(longRanges[..<count])
-        longRanges.removeFirst(count)
-        for var long in turn {
-            if let result = long.cursor.advance(keysMax: member.slice(Self.rangeSliceKeys)) {
-                respond(result, long.revision, long.call)
-            } else {
-                longRanges.append(long)
+        costlyWrites.endTurn()
+        guard !longReads.isEmpty else { return }
+        let turn = Array(longReads.prefix(Self.readsPerTurnMax))
+        longReads.removeFirst(turn.count)
+        for read in turn {
+            do throws(RequestError) {
+                if try !read.advance(member.slice(Self.sliceKeys)) { longReads.append(read) }
+            } catch {
+                read.call.fail(error)
             }
         }
-        if !longRanges.isEmpty { member.loop.requestTurn() }
+        if !longReads.isEmpty { member.loop.requestTurn() }
     }
 
     private func rangeStream(_ request: RangeRequest, _ call: Call) throws(RequestError) {

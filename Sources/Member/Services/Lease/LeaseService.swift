@@ -50,10 +50,6 @@ final class LeaseService: Service {
         }
         let lease = request.id == 0 ? unusedID() : LeaseID(request.id)
         let grant = Command.grantLease(lease, max(requested ?? TimeToLive(seconds: seconds), timeToLiveMin))
-        try member.checkRoom(
-            for: StoreQuota.leaseBytes, of: call,
-            usesReserve: member.freesSpace(grant, hasID: call.requestIDField != .absent)
-        )
         try noteGrant(of: lease, call)
         try member.write(grant, requested: request, call) { [unowned member] outcome throws(RequestError) in
             guard case .grantLease(let id, let timeToLive) = try outcome.success() else {
@@ -162,8 +158,9 @@ final class LeaseService: Service {
             response.ttl = Int64(clamping: (found.deadline - min(found.deadline, time)) / 1_000_000_000)
             response.grantedTTL = found.timeToLive.secondsUp
             if withKeys {
-                response.keys = node.state.leases.attached.keys(of: lease).filter { !SystemKeyspace.contains($0) }
-                try member.requirePermission(call) { $0.readError(attachedKeys: response.keys, $1) }
+                let attached = node.state.leases.attached
+                try member.requirePermission(call) { $0.readError(keysOf: lease, attached, $1) }
+                response.keys = SystemKeyspace.outside.flatMap { attached.keys(of: lease, in: $0) }
             }
         }
         call.respond(response.encoded())
