@@ -32,6 +32,7 @@ package struct WorkloadKind: Sendable {
         WorkloadKind("listing", ListingWorkload.self, percent: 11, isSimulatedOnly: true),
         WorkloadKind("fenced-change", FencedChangeWorkload.self, percent: 8, isSimulatedOnly: true),
         WorkloadKind("tenant", TenantWorkload.self, percent: 8, isSimulatedOnly: true),
+        WorkloadKind("costly", CostlyWorkload.self, percent: 4, isSimulatedOnly: true),
         WorkloadKind("session", SessionWorkload.self, percent: 2, isSimulatedOnly: true),
         .lease, .journal, .sequence, .availability, .unequalLimits,
     ]

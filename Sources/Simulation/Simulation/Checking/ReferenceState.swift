@@ -40,11 +40,15 @@ struct ReferenceState {
             var commands = EntryCommands(entry.payload.dropFirst(Self.headerBytes))
             if commands.count > 1 { batches += 1 }
             while let command = commands.next() {
+                let meter = StepMeter()
+                state.meter = meter
                 let progress = state.apply(
                     index: index, term: entry.term, stamp: entry.stamp, payload: command, isLast: commands.isAtEnd)
                 guard case .done(let outcome) = progress else { throw .notUnderstood }
+                let steps = meter.take()
+                state.meter = nil
                 record(outcome)
-                applied(CommittedEntry(index: index, entry, command, outcome), self)
+                applied(CommittedEntry(index: index, entry, command, outcome, steps: steps), self)
             }
             return
         default:
@@ -88,9 +92,14 @@ struct CommittedEntry {
     let stamp: UInt64
     /// The result of its command; nil if it has none.
     let outcome: Outcome?
+    /// What the command has taken of its `EntryBudget`.
+    let steps: Int
     private let command: ArraySlice<UInt8>
 
-    init(index: UInt64, _ entry: EntryOracle.Entry, _ command: ArraySlice<UInt8>, _ outcome: Outcome?) {
+    init(
+        index: UInt64, _ entry: EntryOracle.Entry, _ command: ArraySlice<UInt8>, _ outcome: Outcome?, steps: Int = 0
+    ) {
+        self.steps = steps
         self.index = index
         term = entry.term
         stamp = entry.stamp

@@ -46,6 +46,7 @@ package final class CommittedHistory {
     /// Each with the moment from which it holds.
     private(set) var permissions: [(moment: Int, model: PermissionModel)] = []
     private var leases: LeaseModel
+    private var sweeps = SweepChecker()
     /// For a lease that was due at an entry: its term, its time, and the number of entries since.
     private var overdue: [LeaseID: (term: UInt64, since: UInt64, entries: Int)] = [:]
     private var lateDeadline: (term: UInt64, end: UInt64, since: UInt64, entries: Int)?
@@ -122,6 +123,9 @@ package final class CommittedHistory {
         if state.featureLevel < CommandSet.floor, parts.command.needsRoom {
             report(.e3, "is a client's write at feature level \(state.featureLevel)")
         }
+        if entry.steps > EntryBudget.steps, state.allows(.entryBudget) {
+            report(.r5, "takes \(entry.steps) steps, and may take \(EntryBudget.steps)")
+        }
         if replacesKeys(parts.command, state) { return load(state) }
         guard !state.isMigrating else { return addMoment(state, after: parts, outcome) }
         let before = now
@@ -135,12 +139,13 @@ package final class CommittedHistory {
             report(.k9, "has no space without an alarm")
         }
         if outcome.isFinal, !outcome.isDecidedByID {
-            report(.r4, quotas.record(parts.command, outcome, keys))
+            report(.r4, quotas.record(parts.command, outcome, keys, level: state.featureLevel))
             if outcome.rejection == nil { followLeases(parts.command, entry, outcome) }
         }
         report(.k7, checkCompaction(parts.command, outcome, state))
         report(.l2, checkOverdue(at: state.time, in: entry.term))
         report(.l9, checkDeadlines(state, in: entry.term))
+        report(.v6, sweeps.check(parts.command, outcome, in: entry.term, keys, state))
         addMoment(state, after: parts, outcome)
         moments[now].revision = keys.last
         recordStandIns(through: state.revision.number, entry, state)
