@@ -73,6 +73,16 @@ import Testing
         #expect(try take(2, in: &log) == .limit)
     }
 
+    @Test("with authentication, each claim of a lease counts once for a transaction that uses the lease")
+    func claimsOfLease() throws {
+        var log = try log(leased: 100, below: CoordinationState.claims.key)
+        let puts = (UInt8(1)...3).map { MVCC.Operation.put(PutOperation(key: [$0], value: [], lease: LeaseID(1))) }
+        let command = Command.transaction(Transaction(success: puts))
+        let before = try #require(log.state.steps(of: command))
+        log.state.auth = AuthStory.with("u", []).state.auth
+        #expect(log.state.steps(of: command) == before + 100 * 3 * EntryBudget.lookup)
+    }
+
     @Test("a lease with many keys expires in an entry of its own")
     func expiry() throws {
         var log = try log(leased: LeaseLimits.expiredKeysMax, below: [7])

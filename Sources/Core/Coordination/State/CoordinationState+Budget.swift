@@ -37,11 +37,22 @@ extension CoordinationState {
         if steps <= limit, lockTable.standInCount > 0 {
             steps += Self.stepsPerStandIn * standInCount(deletedBy: transaction)
         }
+        if steps <= limit, auth.isEnabled, leases.count > 0 {
+            var used: Set<LeaseID> = []
+            _ = transaction.allEffects { access in
+                if case .attaches(let lease) = access, used.insert(lease).inserted {
+                    steps += Self.stepsPerClaim * leases.attached.count(of: lease, in: Self.claims)
+                }
+                return true
+            }
+        }
         return steps <= limit ? steps : nil
     }
 
     /// A stand-in is found twice, and each of its leases is checked and broken.
     private static let stepsPerStandIn = 100
+    /// The permission for a lease may depend on the namespace and the owner of each of its claims.
+    private static let stepsPerClaim = 3 * EntryBudget.lookup
 }
 
 extension Command {

@@ -44,17 +44,17 @@ extension CoordinationState {
     private mutating func checkPermissions(_ envelope: inout CommandEnvelope) -> AuthError? {
         let command = envelope.conditions.fences.isEmpty ? envelope.command : envelope.nested
         let user = envelope.principal?.user
+        // Such a command is not executed. Checking its leases and stand-ins is a part of the work that it must not cause.
+        let isOverBudget = envelope.command.hasCostlyTransaction && exceedsBudget(envelope.command)
         var checked: Set<LeaseID> = []
         // The first lease that fails ends the check.
         func mayUse(_ lease: LeaseID, _ roles: RolesOfUser) -> Bool {
-            leases.attached.count(of: lease) == 0 || !checked.insert(lease).inserted
+            isOverBudget || leases.attached.count(of: lease) == 0 || !checked.insert(lease).inserted
                 || (roles.coversOwnKeys(of: lease, leases.attached, writing: true)
                     && roles.coversRegistryKeys(of: lease, leases.attached) && mayEndClaims(of: lease, user, roles))
         }
         if let rejection = auth.rejection(of: command, by: envelope.principal, mayUse: mayUse) { return rejection }
-        // A command that exceeds the budget is not executed. Finding its stand-ins is a part of the work that it must not cause.
-        guard lockTable.standInCount > 0, !(envelope.command.hasCostlyTransaction && exceedsBudget(envelope.command))
-        else { return nil }
+        guard lockTable.standInCount > 0, !isOverBudget else { return nil }
         for lease in leasesBroken(byDeletionsOf: envelope.command) {
             let rejection = auth.rejection(of: .breakLease(lease), by: envelope.principal, mayUse: mayUse)
             if rejection != nil { return rejection }
@@ -74,5 +74,5 @@ extension CoordinationState {
         }
     }
 
-    private static let claims = KeyRange.prefix(ClaimName.root + Array("c/".utf8))
+    static let claims = KeyRange.prefix(ClaimName.root + Array("c/".utf8))
 }
