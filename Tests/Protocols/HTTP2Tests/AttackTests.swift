@@ -13,32 +13,36 @@ struct AttackTests {
         return nil
     }
 
-    @Test("Rapid reset (CVE-2023-44487): more than a hundred in ten seconds end the connection") func rapidReset()
-        throws
-    {
-        var limits = Limits()
-        limits.resetShareStreamsMin = 10_000
-        let machine = Machine.server(limits: limits)
-        let end = floods(machine, 1_000) {
-            Frames.headers(UInt32($0 * 2 + 1), flags: 4) + Frames.reset(UInt32($0 * 2 + 1))
-        }
-        #expect(end == 100)
-        #expect(machine.events.last == "closed ENHANCE_YOUR_CALM")
+    private func cancelled(_ number: Int) -> [UInt8] {
+        Frames.headers(UInt32(number * 2 + 1), flags: 4) + Frames.reset(UInt32(number * 2 + 1))
     }
 
-    @Test("Rapid reset: more than half of the streams end the connection, less do not") func resetShare() {
+    @Test("Rapid reset (CVE-2023-44487): beyond its rate the connection is not read, for at most a second")
+    func rapidReset() {
         let machine = Machine.server()
-        #expect(
-            floods(machine, 1_000) { Frames.headers(UInt32($0 * 2 + 1), flags: 4) + Frames.reset(UInt32($0 * 2 + 1)) }
-                == 63)
-        let other = Machine.server()
-        other.results = true
-        let calm = floods(other, 3_000) { number in
-            if number % 50 == 0 { other.tick(1) }
-            let stream = UInt32(number * 2 + 1)
-            return number % 6 == 0 ? Frames.headers(stream, flags: 4) + Frames.reset(stream) : Frames.headers(stream)
+        for number in 0..<1_000 { machine.receive(cancelled(number)) }
+        #expect(machine.wantsInput)
+        machine.receive(cancelled(1_000))
+        #expect(!machine.wantsInput)
+        // What was read already.
+        for number in 1_001..<2_500 { machine.receive(cancelled(number)) }
+        #expect(!machine.isOver && machine.streamCount == 0)
+        #expect(machine.connection.nextDeadline == machine.now + 1_000_000_000)
+        machine.tick(1)
+        #expect(machine.wantsInput)
+        machine.receive(cancelled(2_500))
+        #expect(!machine.wantsInput)
+    }
+
+    @Test("A client may cancel all its calls, at the rate, for any time") func steadyResets() {
+        var limits = Limits()
+        limits.resetsPerSecond = 100
+        let machine = Machine.server(limits: limits)
+        for number in 0..<1_500 {
+            if number % 100 == 0 { machine.tick(1) }
+            machine.receive(cancelled(number))
+            #expect(machine.wantsInput)
         }
-        #expect(calm == nil)
     }
 
     @Test("Cancelling any number of streams after their responses is no attack") func servedResets() {
@@ -58,14 +62,14 @@ struct AttackTests {
 
     @Test("A reset counts if the response has not been sent yet") func respondedTooLate() {
         let machine = Machine.server()
-        let end = floods(machine, 1_000) { number in
+        let end = floods(machine, 100) { number in
             let stream = UInt32(number * 2 + 1)
             machine.receive(Frames.headers(stream, flags: 4))
             machine.connection.sendHeaders(
                 StreamID(number: stream), HeaderList([":status": "200"]), endStream: false)
             return Frames.reset(stream)
         }
-        #expect(end == 63 && machine.events.last == "closed ENHANCE_YOUR_CALM")
+        #expect(end == nil && machine.connection.tolerancePercentUsed(now: machine.now) == 10)
     }
 
     @Test("Frames in transit to thousands of locally ended streams do not count as abuse") func lateFrames() {
@@ -85,7 +89,7 @@ struct AttackTests {
         for number in 0..<200 { machine.receive(Frames.headers(UInt32(number * 2 + 1), flags: 4)) }
         machine.tick(1)
         for number in 0..<200 { machine.receive(Frames.reset(UInt32(number * 2 + 1))) }
-        #expect(!machine.isOver)
+        #expect(machine.connection.tolerancePercentUsed(now: machine.now) == 0)
         #expect(machine.streamCount == 0)
     }
 
@@ -355,10 +359,7 @@ struct AttackTests {
 
     @Test("The used share of the abuse budget is reported and decays over time") func tolerance() {
         let resetting = Machine.server()
-        for number in 0..<50 {
-            resetting.receive(
-                Frames.headers(UInt32(number * 2 + 1), flags: 4) + Frames.reset(UInt32(number * 2 + 1)))
-        }
+        for number in 0..<500 { resetting.receive(cancelled(number)) }
         #expect(resetting.connection.tolerancePercentUsed(now: resetting.now) == 50)
         #expect(resetting.connection.tolerancePercentUsed(now: resetting.now + 10_000_000_000) == 0)
         let pinging = Machine.server()

@@ -1,53 +1,43 @@
-/// Counts opened and reset streams per time window, against rapid reset (CVE-2023-44487) and against clients that make the
-/// server send resets (CVE-2025-8671, CVE-2019-9514).
+/// Limits the streams that are reset, against rapid reset (CVE-2023-44487) and against clients that make the server send resets
+/// (CVE-2025-8671, CVE-2019-9514).
+///
+/// Correct clients cancel calls too, so their resets are only slowed down: each takes a share of a second, and the connection is not read
+/// while more than a second is taken in advance. Stream errors are counted per time window, and end the connection.
 struct ResetAccount {
+    private static let second: UInt64 = 1_000_000_000
+
+    /// The moment at which the peer's resets have used up their rate.
+    private var busyUntil: UInt64 = 0
     private var windowStart: UInt64
-    private var opened = 0
-    private var resets = 0
     private var errors = 0
 
     init(now: UInt64) { windowStart = now }
 
+    /// Counts a reset by the peer. A pause lasts a second at most, so that no timeout of the connection expires in it.
+    mutating func countReset(now: UInt64, _ limits: Limits) {
+        let cost = Self.second / UInt64(max(1, limits.resetsPerSecond))
+        busyUntil = min(max(busyUntil, now) &+ cost, now &+ 2 &* Self.second)
+    }
+
+    /// Whether the connection must not be read.
     @inline(__always)
-    mutating func countOpened(now: UInt64, _ limits: Limits) {
-        roll(now, limits)
-        opened &+= 1
-    }
+    func isOverdrawn(now: UInt64) -> Bool { busyUntil > now &+ Self.second }
 
-    /// Counts a reset by the peer; returns true if it exceeds a limit.
-    mutating func countReset(now: UInt64, _ limits: Limits) -> Bool {
-        roll(now, limits)
-        resets &+= 1
-        return isExceeded(limits)
-    }
-
-    /// Counts a stream error, after which this side resets the stream; returns true if it exceeds a limit.
+    /// Counts a stream error, after which this side resets the stream; returns true if it exceeds the limit.
     mutating func countStreamError(now: UInt64, _ limits: Limits) -> Bool {
-        roll(now, limits)
-        resets &+= 1
+        if hasWindowEnded(now, limits) { (windowStart, errors) = (now, 0) }
         errors &+= 1
-        return errors > limits.streamErrorsMax || isExceeded(limits)
+        return errors > limits.streamErrorsMax
     }
 
-    /// The used part of the limits in this window, in percent; of two limits, the one closer to its maximum.
+    /// The used part of the limits, in percent; of the two, the one closer to its maximum.
     func percentUsed(now: UInt64, _ limits: Limits) -> Int {
-        var settled = self
-        settled.roll(now, limits)
-        let (resets, errors) = (settled.resets, settled.errors)
-        return min(100, max(resets &* 100 / max(1, limits.resetsMax), errors &* 100 / max(1, limits.streamErrorsMax)))
+        let ofResets = Int((max(busyUntil, now) &- now) &* 100 / Self.second)
+        let ofErrors = hasWindowEnded(now, limits) ? 0 : errors &* 100 / max(1, limits.streamErrorsMax)
+        return min(100, max(ofResets, ofErrors))
     }
 
-    private func isExceeded(_ limits: Limits) -> Bool {
-        if resets > limits.resetsMax { return true }
-        return opened >= limits.resetShareStreamsMin && resets &* 100 > opened &* limits.resetPercentMax
-    }
-
-    @inline(__always)
-    private mutating func roll(_ now: UInt64, _ limits: Limits) {
-        guard now &- windowStart >= limits.abuseWindowNanoseconds, now > windowStart else { return }
-        windowStart = now
-        opened = 0
-        resets = 0
-        errors = 0
+    private func hasWindowEnded(_ now: UInt64, _ limits: Limits) -> Bool {
+        now > windowStart && now &- windowStart >= limits.abuseWindowNanoseconds
     }
 }

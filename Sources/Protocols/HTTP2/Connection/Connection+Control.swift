@@ -32,10 +32,7 @@ extension Connection {
         // If the client may have seen a response, this is normal use, not rapid reset: each request costs the client a round trip.
         let gotResponse = streams[slot].respondedIn != 0 && streams[slot].respondedIn != outputRound
         let isRapid = !gotResponse && now &- streams[slot].openedAt < limits.rapidResetNanoseconds
-        if role == .server, isRapid, resets.countReset(now: now, limits) {
-            fail(.enhanceYourCalm, "too many streams were reset")
-            return nil
-        }
+        if role == .server, isRapid { resets.countReset(now: now, limits) }
         markReset(slot, .resetByPeer)
         return .reset(StreamID(number: header.stream), code)
     }

@@ -19,7 +19,7 @@ extension Connection {
         if pendingOutputBytes > 0 {
             consider(outputWaitsSince == 0 ? now : outputWaitsSince, limits.writeStallNanoseconds)
         }
-        if !queues.isEmpty { consider(now, 1_000_000_000) }
+        if !queues.isEmpty || resets.isOverdrawn(now: now) { consider(now, 1_000_000_000) }
         if table.count == 0 { consider(idleSince == 0 ? now : idleSince, limits.idleNanoseconds) }
         if case .open = closing { consider(startedAt, limits.ageNanosecondsMax) }
         if case .announced(let at) = closing { consider(at, limits.drainNanoseconds) }

@@ -115,7 +115,6 @@ extension Connection {
             return nil
         }
         lastStream = number
-        resets.countOpened(now: now, limits)
         if number >= StreamID.numberMax - 0x1_0000, case .open = closing { shutDown() }
         guard table.count < limits.streamsMax, hasQueueRoomForStream() else {
             // Before the client has acknowledged the SETTINGS it cannot know the limit.

@@ -100,7 +100,7 @@ extension Connection {
         if let event = streamError(slot, code) { events.append(event) }
     }
 
-    /// CVE-2025-8671: resets that the peer's errors force this side to send count as resets by the peer.
+    /// CVE-2025-8671: the peer's errors must not force this side to reset any number of streams.
     mutating func countStreamError() {
         if resets.countStreamError(now: now, limits) { fail(.enhanceYourCalm, "too many errors on streams") }
     }

@@ -122,8 +122,11 @@ public struct Connection: ~Copyable {
         greet()
     }
 
-    /// Whether the socket should be read. False while too much output is pending, because more input would add to it.
-    public var wantsInput: Bool { pendingOutputBytes < limits.outputBytesMax && !isOver }
+    /// Whether the socket should be read. False while too much output is pending, because more input would add to it, and while the
+    /// peer resets too many streams. That pause ends in ``checkDeadlines(now:)``.
+    public var wantsInput: Bool {
+        pendingOutputBytes < limits.outputBytesMax && !isOver && !resets.isOverdrawn(now: now)
+    }
 
     /// Whether the connection has ended and all output is written.
     public var isFinished: Bool { isOver && pendingOutputBytes == 0 }

@@ -46,14 +46,11 @@ public struct Limits: Sendable {
 
     // MARK: Abuse limits
 
-    /// The length of the time window in which resets are counted, in nanoseconds.
+    /// The length of the time window in which stream errors are counted, in nanoseconds.
     public var abuseWindowNanoseconds: UInt64 = 10_000_000_000
-    /// The maximum number of resets in one time window: streams that the peer reset soon after opening them and before it could see a response,
-    /// and streams that this side reset because of the peer's errors. Beyond: ENHANCE_YOUR_CALM.
-    public var resetsMax = 100
-    /// The same limit as a percentage of the streams opened in the window. Applies once `resetShareStreamsMin` streams were opened.
-    public var resetPercentMax = 50
-    public var resetShareStreamsMin = 64
+    /// How many streams the peer may reset soon after opening them and before it could see a response, at once and per second.
+    /// Beyond: ``Connection/wantsInput`` is false for up to a second.
+    public var resetsPerSecond = 1_000
     /// The reset of an older stream does not count: it is a client's timeout, not an attack.
     public var rapidResetNanoseconds: UInt64 = 100_000_000
     /// The maximum number of stream errors caused by the peer in one time window. Beyond: ENHANCE_YOUR_CALM.

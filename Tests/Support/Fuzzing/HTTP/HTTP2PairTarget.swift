@@ -80,8 +80,6 @@ private struct HTTP2End: ~Copyable {
         limits.streamWindowBytes = role == .client ? 700 : 300
         limits.streamQueueBytesMax = 2_000
         limits.outputBytesMax = 3_000
-        limits.resetsMax = 10_000
-        limits.resetPercentMax = 100
         self.role = role
         connection = HTTP2.Connection(role: role, limits: limits, now: Self.now)
     }

@@ -14,7 +14,7 @@ import grpc
 
 from facts_list import fact
 from facts_starting import self_signed
-from harness.http2 import DATA, END_HEADERS, END_STREAM, GOAWAY, HEADERS, RESET, Wire, frame, message, request_block
+from harness.http2 import DATA, END_HEADERS, END_STREAM, HEADERS, RESET, Wire, frame, message, request_block
 from harness.messages import METHODS, encode
 from trials import ask, b64, with_users
 
@@ -61,15 +61,13 @@ def cancelled_watches(trial):
     return "it stays" if (wire.answer(999, 30) or ("", ))[0] == "answer" else "closed"
 
 
-@fact("20,000 reads that are reset at once, on one connection", "it is closed", alone=True)
+@fact("3,000 reads that are reset at once, on one connection", "it stays", alone=True)
 def rapid_resets(trial):
-    wire = Wire(trial.member())
-    for number in range(0, 20_000, 100):
-        calls = (2 * (number + one) + 1 for one in range(100))
-        wire.send(b"".join(frame(HEADERS, END_HEADERS, call, request_block()) + frame(RESET, 0, call, struct.pack(">I", 8)) for call in calls))
-        if not wire.is_still_open() or wire.is_unwanted:
-            return "it is closed"
-    return "it is closed" if wire.wait_for([GOAWAY], 5) or not wire.is_open else "it stays"
+    wire = Wire(trial.member(), timeout=30)
+    for call in range(1, 6_000, 2):
+        wire.send(frame(HEADERS, END_HEADERS, call, request_block()) + frame(RESET, 0, call, struct.pack(">I", 8)))
+    wire.send(frame(HEADERS, END_HEADERS, 6_001, request_block()) + frame(DATA, END_STREAM, 6_001, message(b"\x0a\x01a")))
+    return "it stays" if (wire.answer(6_001, 30) or ("", ))[0] == "answer" else "closed"
 
 
 @fact("a watch whose client reads nothing for two and a half minutes", "goes on", is_slow=True)

@@ -37,7 +37,7 @@ def put_big(address):
 
 # MARK: Bytes over and over
 
-def flooding(data, opening=b"", connections=1, leaves=False):
+def flooding(data, opening=b"", connections=1, leaves=False, patience=PATIENCE):
     """A flood that sends the bytes over and over, on so many connections at once; `data` may be a function of a counter.
     What it returns is remembered: the attacker's time should be the server's, not its own. One that `leaves` waits for no
     end: it begins anew as soon as it reads GOAWAY. The server ends such a connection for what was said on it, and a busy
@@ -46,7 +46,7 @@ def flooding(data, opening=b"", connections=1, leaves=False):
 
     def run(address, seconds, source):
         deadline, closed, open_wires = time.monotonic() + seconds, 0, []
-        while time.monotonic() < (deadline if closed else deadline + PATIENCE):
+        while time.monotonic() < (deadline if closed else deadline + patience):
             while len(open_wires) < connections:
                 try:
                     wire = Wire(address, timeout=1, source=source)
@@ -246,14 +246,14 @@ def greedy(address, seconds, source):
 
 
 FLOODS = [
-    Flood("rapid reset", flooding(rapid_resets), True),
-    Flood("rapid reset on 30 connections", flooding(rapid_resets, connections=30), True),
+    # The server slows these connections down, and ends none.
+    Flood("rapid reset", flooding(rapid_resets, patience=0), False),
+    Flood("rapid reset on 30 connections", flooding(rapid_resets, connections=30, patience=0), False),
     Flood("resets provoked by bad frames", flooding(provoked_resets), True),
-    Flood("rapid reset by one that leaves", flooding(rapid_resets, leaves=True), True),
-    Flood("rapid reset by 30 that leave", flooding(rapid_resets, connections=30, leaves=True), True),
     Flood("provoked resets by one that leaves", flooding(provoked_resets, leaves=True), True),
     Flood("PING by one that leaves", flooding(frame(PING, 0, 0, b"12345678") * 500, leaves=True), True),
     Flood("visits of 60 resets", visiting(rapid_resets(0, 60)), False),
+    Flood("visits of 1,000 resets", visiting(rapid_resets(0, 1_000)), False),
     Flood("visits of 19 provoked resets", visiting(provoked_resets(0, 19)), False),
     Flood("CONTINUATION", flooding(frame(CONTINUATION, 0, 1, field("x", "y" * 1000)) * 10,
                                    opening=frame(HEADERS, 0, 1, request_block())), True),
