@@ -47,6 +47,26 @@ struct WatchCheck: StreamCheck {
         return own(before) == own(after)
     }
 
+    /// The event as it is stored. A follower also gets the tokens of its partitions, each of which must name its partition and epoch.
+    private func withoutTokens(_ event: Event) throws -> Event {
+        guard let follower, let current = event.kv,
+            current.key.dropFirst(request.key.count).starts(with: "table/".utf8),
+            let block = try? PartitionBlockMessage(decoding: current.value), !block.fences.isEmpty
+        else { return event }
+        let isRight =
+            block.fences.count == block.owners.count
+            && block.fences.enumerated().allSatisfy { place, text in
+                guard block.owners[place] == follower else { return text.isEmpty }
+                return text.hasPrefix("partition/")
+                    && text.hasSuffix("/\(Int(block.first) + place)=\(block.epochs[place])")
+            }
+        try require(isRight, .w7, "gives member \(follower) the tokens \(block.fences)")
+        var (added, event) = (PartitionBlockMessage(), event)
+        added.fences = block.fences
+        event.kv?.value.removeLast(added.encoded().count)
+        return event
+    }
+
     mutating func take(_ message: [UInt8], in window: Window) throws {
         guard let history = window.history, !isCancelled else { return }
         let response = try WatchResponse(decoding: message, limits: .response)
@@ -69,7 +89,7 @@ struct WatchCheck: StreamCheck {
             let isPermitted = moments.isEmpty || moments.contains { history.mayRead(range, as: user, at: $0) }
             return try require(isPermitted, .r1, "lets \(user ?? "a client without a user") watch \(request.key.text)")
         }
-        fragments += response.events
+        fragments += try response.events.map(withoutTokens)
         guard !response.fragment else { return }
         let (events, last) = (fragments, fragments.last?.kv?.modRevision ?? revision)
         defer { (fragments, next) = ([], max(next, last + 1)) }

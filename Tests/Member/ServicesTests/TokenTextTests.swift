@@ -29,15 +29,39 @@ import Testing
     }
 
     @Test(arguments: ["plain", "a b,c=ä%"])
-    func `Join and Find agree on the token of a partition`(group: String) throws {
+    func `the table, the watch and Find give a member the tokens of its partitions`(group: String) throws {
         _ = try SampleRequests.send(
             .partitionsConfigure, #"{"group":"\#(group)","settings":{"partitions":2}}"#, to: member)
-        let joined: PartitionsResponse = try response(
-            .partitionsJoin, #"{"group":"\#(group)","member":{"name":"w"},"lease":2}"#)
-        let found: FindPartitionsResponse = try response(.partitionsFind, #"{"group":"\#(group)","partitions":[1]}"#)
-        let place = try #require(found.places.first)
-        #expect(place.fence == "\(joined.fencePrefix)1=\(place.epoch)")
-        try expectFences(place.fence)
+        func join(_ name: String) throws -> Int64 {
+            let request = #"{"group":"\#(group)","member":{"name":"\#(name)"},"lease":2}"#
+            return (try response(.partitionsJoin, request) as PartitionsResponse).member
+        }
+        func table(of number: Int64) throws -> PartitionTableResponse {
+            try response(.partitionsTable, #"{"group":"\#(group)","member":\#(number)}"#)
+        }
+        let first = try join("w")
+        let found: FindPartitionsResponse = try response(.partitionsFind, #"{"group":"\#(group)","partitions":[0,1]}"#)
+        let (tokens, own) = (found.places.map(\.fence), try table(of: first))
+        #expect(own.blocks.map(\.fences) == [tokens] && tokens.count == 2)
+        for token in tokens { try expectFences(token) }
+
+        // The first event is read from the history. The second, a recall, is delivered as it happens.
+        var watch = WatchCreateRequest()
+        (watch.key, watch.rangeEnd) = (own.prefix, own.prefix.dropLast() + [UInt8(ascii: "0")])
+        watch.startRevision = first
+        let call = try member.connection.begin(.watch)
+        call.numbers[PartitionWatch.field] = UInt64(first)
+        member.host.open(call.method, call.call)
+        WatchRequest(request: .create(watch)).encoded().withUnsafeBytes {
+            member.host.message(call.method, $0, call.call)
+        }
+        member.settle()
+        let second = try join("x")
+        member.settle()
+        let blocks = try call.responses.flatMap { try WatchResponse(decoding: $0).events }.compactMap(\.kv)
+            .filter { $0.key.starts(with: own.prefix + "table/".utf8) }
+        #expect(try blocks.map { try PartitionBlockMessage(decoding: $0.value).fences } == [tokens, tokens])
+        #expect(try table(of: second).blocks.map(\.fences) == [[]] && table(of: 0).blocks.map(\.fences) == [[]])
     }
 
     @Test func `the list of locks has the token of each holder`() throws {

@@ -94,6 +94,8 @@ public struct PartitionBlockMessage: DescribedMessage {
     public var standbys: [Int64] = []
     public var shapes: [PartitionShapeMessage] = []
     public var causes: [Int64] = []
+    /// Not stored. Only in the table and the watch of a member: the tokens of its partitions, and empty texts for the others.
+    public var fences: [String] = []
 
     public init() {}
 
@@ -102,6 +104,7 @@ public struct PartitionBlockMessage: DescribedMessage {
         .uint32(1, "first", \.first), .uint32(2, "count", \.count), .int64s(3, "owners", \.owners),
         .int64s(4, "epochs", \.epochs), .int64s(5, "next", \.next), .int64s(6, "recalled", \.recalled),
         .int64s(7, "standbys", \.standbys), .messages(8, "shapes", \.shapes), .int64s(9, "causes", \.causes),
+        .strings(10, "fences", \.fences),
     ]
 }
 

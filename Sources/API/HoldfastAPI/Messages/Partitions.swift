@@ -112,16 +112,13 @@ public struct PartitionsResponse: DescribedMessage {
     public var header: ResponseHeader?
     /// The number of the new member, after a join.
     public var member: Int64 = 0
-    /// After a join: the text of the group's fencing tokens, up to `<partition>=<epoch>`.
-    public var fencePrefix = ""
     public var transaction: [UInt8] = []
 
     public init() {}
 
     public static let name = "holdfast.v1.PartitionsResponse"
     public static let fields: MessageFields<Self> = [
-        .header(\.header), .int64(2, "member", \.member), .string(3, "fence_prefix", \.fencePrefix),
-        .bytes(15, "transaction", \.transaction),
+        .header(\.header), .int64(2, "member", \.member), .bytes(15, "transaction", \.transaction),
     ]
 }
 
@@ -130,12 +127,15 @@ public struct PartitionsRequest: DescribedMessage {
     public var group = ""
     public var partitions: [UInt64] = []
     public var key: [UInt8] = []
+    /// For the table: the number of the member whose fencing tokens the blocks are to have.
+    public var member: Int64 = 0
 
     public init() {}
 
     public static let name = "holdfast.v1.PartitionsRequest"
     public static let fields: MessageFields<Self> = [
         .string(1, "group", \.group), .uint64s(2, "partitions", \.partitions), .bytes(3, "key", \.key),
+        .int64(4, "member", \.member),
     ]
 }
 

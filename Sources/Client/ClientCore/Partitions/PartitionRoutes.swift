@@ -89,6 +89,12 @@ public struct PartitionRoutes: Sendable {
             isRecalled: value(block.recalled) != 0)
     }
 
+    /// The text of a partition's fencing token. Only the table of its owner has it.
+    public func fence(of partition: Int) -> String? {
+        let text = block(of: partition).flatMap { $0.fences.dropFirst(partition - Int($0.first)).first }
+        return text == "" ? nil : text
+    }
+
     public func member(_ number: Int64) -> PartitionMemberMessage? { members[number] }
 
     /// The numbers of all members, in the order in which they joined.

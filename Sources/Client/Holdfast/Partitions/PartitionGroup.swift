@@ -12,6 +12,8 @@ internal import Synchronization
 public struct PartitionGroup: Sendable {
     public let name: String
     let client: HoldfastClient
+    /// The member for which it follows the tables, which then have that member's tokens; 0 for none.
+    var follower: Int64 = 0
 
     /// Creates the group unless it exists. An existing one keeps all its settings, also its number of partitions, so a program can call this at every start.
     ///
@@ -40,7 +42,7 @@ public struct PartitionGroup: Sendable {
     /// Returns the current owners of all partitions.
     public func table() async throws(HoldfastError) -> PartitionTable {
         var request = PartitionsRequest()
-        request.group = name
+        (request.group, request.member) = (name, follower)
         let response: PartitionTableResponse = try await client.read(.partitionsTable, request)
         return PartitionTable(routes: PartitionRoutes(response), revision: client.revision(response.header))
     }
@@ -54,15 +56,9 @@ public struct PartitionGroup: Sendable {
     public func withTables<Result>(
         isolation: isolated (any Actor)? = #isolation, _ body: (PartitionTables) async throws -> Result
     ) async throws -> Result {
-        try await withTables(fields: [], body)
-    }
-
-    private func withTables<Result>(
-        fields: [(name: String, value: String)], isolation: isolated (any Actor)? = #isolation,
-        _ body: (PartitionTables) async throws -> Result
-    ) async throws -> Result {
+        let fields = follower == 0 ? [] : [(name: PartitionWatch.field, value: "\(follower)")]
         let client = client.withReader
-        let table = try await PartitionGroup(name: name, client: client).tableWhenAvailable()
+        let table = try await PartitionGroup(name: name, client: client, follower: follower).tableWhenAvailable()
         let keys = KeyRange.prefix(Key(table.routes.prefix))
         return try await client.withWatch(of: keys, after: table.revision, fields: fields) { changes in
             try await body(PartitionTables(group: self, latest: .init(table), changes: changes))
@@ -74,10 +70,11 @@ public struct PartitionGroup: Sendable {
     /// While a quota rejects the watch, it reads the table once a second: a member that left and joined
     /// again would make all others restart their work.
     func followTables(as member: Int64, _ take: (PartitionTable) -> Void) async throws {
+        let own = PartitionGroup(name: name, client: client, follower: member)
         var hasWarned = false
         while true {
             do {
-                return try await withTables(fields: [(PartitionWatch.field, "\(member)")]) {
+                return try await own.withTables {
                     for try await table in $0 { take(table) }
                 }
             } catch let error as HoldfastError {
@@ -91,7 +88,7 @@ public struct PartitionGroup: Sendable {
                 }
                 hasWarned = true
             }
-            take(try await tableWhenAvailable())
+            take(try await own.tableWhenAvailable())
             try await client.pause(for: .seconds(1))
         }
     }

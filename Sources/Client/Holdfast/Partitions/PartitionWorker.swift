@@ -34,8 +34,6 @@ struct PartitionWorker {
 
     let group: PartitionGroup
     let member: Int64
-    /// The text of the group's tokens before their partition.
-    private let fencePrefix: String
     let client: HoldfastClient
     let work: @Sendable (Partition) async throws -> Void
     private var tasks: [Int: Task] = [:]
@@ -56,10 +54,6 @@ struct PartitionWorker {
     ) {
         self.group = group
         member = joined.member
-        // Members of 0.3.0 send none.
-        fencePrefix =
-            joined.fencePrefix.isEmpty
-            ? FencingToken("partition", Array("\(group.name)/".utf8), 0).resource : joined.fencePrefix
         self.name = name
         self.client = client
         self.work = work
@@ -170,7 +164,10 @@ struct PartitionWorker {
             if isSame { return release([(number, place.epoch)], &children, reported) }
         }
         guard isMine, released[number] != place.epoch else { return }
-        let token = FencingToken(resource: "\(fencePrefix)\(number)", place.epoch)
+        // Members of 0.3.0 return no token.
+        let token =
+            routes.fence(of: number).flatMap { FencingToken($0) }
+            ?? FencingToken("partition", Array("\(group.name)/\(number)".utf8), place.epoch)
         let partition = Partition(
             group: group.name, number: number, token: token,
             range: PartitionRange(of: number, routes.shape(of: number)),

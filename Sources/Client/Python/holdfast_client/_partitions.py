@@ -29,9 +29,11 @@ _WARNING_SECONDS = 5
 class Partition(Hold):
     """A partition that this member owns. Its token is its epoch."""
 
-    def __init__(self, session: Session, group: str, number: int, table: PartitionTable, fence_prefix: str) -> None:
-        cluster, epoch = session._cluster, table._assignments[number].epoch
-        super().__init__(cluster, f"partition {number} of {group}", session, epoch, [f"{fence_prefix}{number}={epoch}"])
+    def __init__(self, session: Session, group: str, number: int, table: PartitionTable) -> None:
+        cluster, assignment = session._cluster, table._assignments[number]
+        # Members of 0.3.0 return no token.
+        fence = assignment.fence or f"partition/{_wire.escape(f'{group}/{number}')}={assignment.epoch}"
+        super().__init__(cluster, f"partition {number} of {group}", session, assignment.epoch, [fence])
         self.number, self._group = number, session
         #: Set when the work has to return: the partition is to move, or is lost. Its writes count until the loss.
         self.stopped: threading.Event = LossEvent(self)
@@ -109,8 +111,6 @@ class _Member:
     ) -> None:
         self._client, self._session, self._group, self._work = client, session, group, work
         self._name, self._number, self._grace = name, int(joined["member"]), grace
-        # Members of 0.3.0 send none.
-        self._fence_prefix = joined.get("fence_prefix") or f"partition/{_wire.escape(group)}/"
         #: What the caller of `join` holds.
         self._outer = client._holds()
         self._check = check_of(session, *self._outer)
@@ -195,7 +195,8 @@ class _Member:
         client, backoff = self._client, Backoff(self._client._runtime)
         while self._session.valid:
             try:
-                table, self.cursor = await client._read_after(self.cursor, _TABLE, {"group": self._group})
+                request = {"group": self._group, "member": self._number}
+                table, self.cursor = await client._read_after(self.cursor, _TABLE, request)
                 await self._follow_moves(PartitionTable(table))
             except (*PASSING, HistoryGone) as error:
                 # The cluster may have lost its releases, and would give it the same epochs again.
@@ -245,7 +246,7 @@ class _Member:
                 releases[number] = self._released[number] = assignment.epoch
             else:
                 self.begun[number] = assignment.epoch
-                self._start(Partition(self._session, self._group, number, table, self._fence_prefix))
+                self._start(Partition(self._session, self._group, number, table))
         if releases:
             request = {
                 "group": self._group,

@@ -26,6 +26,8 @@ class Assignment:
     owner: int
     epoch: int
     is_recalled: bool
+    #: The text of its token, in the table of its owner.
+    fence: str
 
 
 def _varints(data: Iterator[int]) -> Iterator[int]:
@@ -41,10 +43,13 @@ def _block(stored: bytes) -> JSON:
     """A PartitionBlock in protobuf, as JSON has it. Of its shapes it says only whether there are any."""
     names = {1: "first", 2: "count", 3: "owners", 4: "epochs", 6: "recalled", 8: "shapes"}
     numbers = _varints(data := iter(stored))
-    return {
-        names.get(tag >> 3, ""): list(_varints(itertools.islice(data, value))) if tag & 7 == 2 else value
-        for tag, value in zip(numbers, numbers, strict=True)
-    }
+    block: JSON = {"fences": []}
+    for tag, value in zip(numbers, numbers, strict=True):
+        if tag >> 3 == 10:
+            block["fences"].append(bytes(itertools.islice(data, value)).decode())
+        else:
+            block[names.get(tag >> 3, "")] = list(_varints(itertools.islice(data, value))) if tag & 7 == 2 else value
+    return block
 
 
 class PartitionTable:
@@ -73,8 +78,9 @@ class PartitionTable:
 
     def _add(self, block: JSON) -> None:
         lists = [map(int, block.get(name) or [0] * block["count"]) for name in ["owners", "epochs", "recalled"]]
-        for number, (owner, epoch, recalled) in enumerate(zip(*lists, strict=True), block.get("first", 0)):
-            self._assignments[number] = Assignment(owner if owner in self._members else 0, epoch, bool(recalled))
+        places = zip(*lists, block.get("fences") or [""] * block["count"], strict=True)
+        for number, (owner, epoch, recalled, fence) in enumerate(places, block.get("first", 0)):
+            self._assignments[number] = Assignment(owner if owner in self._members else 0, epoch, bool(recalled), fence)
         for shape in block.get("shapes", []):
             if not shape.get("unused"):
                 part = (_wire.data(shape, "start"), shape.get("partition", 0))

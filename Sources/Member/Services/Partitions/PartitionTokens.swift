@@ -1,0 +1,47 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import Coordination
+internal import HoldfastAPI
+internal import MVCC
+internal import Protobuf
+
+/// A member of a group learns of its partitions from the table and from its watch. Both give it their fencing tokens as text.
+enum PartitionTokens {
+    static func text(ofPartition number: Int, in group: [UInt8], epoch: Int64) -> String {
+        ConditionsText.text("partition", group + "/\(number)".utf8, token: epoch)
+    }
+
+    /// The field `fences` of a block. It is empty if the member has none of its partitions.
+    static func texts(of member: Int64, in block: PartitionBlockMessage, of group: [UInt8]) -> [String] {
+        guard member != 0, block.owners.contains(member) else { return [] }
+        var first = Int(block.first)
+        #if Mutations
+            if hasMutation(.partitionTokenOfNeighbour) { first += 1 }
+        #endif
+        return zip(first..., zip(block.owners, block.epochs)).map { number, grant in
+            grant.0 == member ? text(ofPartition: number, in: group, epoch: grant.1) : ""
+        }
+    }
+}
+
+extension PartitionFollower {
+    /// The change with this member's tokens in its new value; nil unless it is of a block in which the member has a partition.
+    func addingTokens(to change: Change) -> Change? {
+        guard let group = group(ofBlock: change.current.key),
+            let block = try? PartitionBlockMessage(decoding: change.current.value)
+        else { return nil }
+        var (added, change) = (PartitionBlockMessage(), change)
+        added.fences = PartitionTokens.texts(of: number.number, in: block, of: group)
+        change.current.value += added.encoded()
+        return added.fences.isEmpty ? nil : change
+    }
+}
+
+extension WatchStream {
+    /// The member of a group for which this watcher follows the table.
+    func partitionFollower(_ watcher: WatchAddress) -> PartitionFollower? {
+        follower?.watchID == watcher.number ? follower?.member : nil
+    }
+}
