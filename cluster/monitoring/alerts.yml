@@ -153,6 +153,14 @@ groups:
         annotations:
           summary: "the mirror at {{ $labels.instance }} has no complete copy"
           description: "No takeover is possible. Read the output of `holdfast mirror start`."
+      - alert: HoldfastTenantNearQuota
+        expr: max by (job, prefix) (holdfast_quota_used_percent) >= 90
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "prefix {{ or $labels.prefix `(name hidden)` }} uses {{ $value }} % of its quota"
+          description: "Writes that exceed it fail. See `holdfast quota list`. Delete keys, shorten the retention of topics, or raise the limit with `holdfast quota set`."
       - alert: HoldfastConsumerBehind
         expr: min by (job, topic, consumer) (holdfast_consumer_retention_percent >= 50 and holdfast_consumer_overtaken == 0)
         for: 1m

@@ -202,3 +202,137 @@ private struct PolicyLog {
         #expect(log.state.quotas.usedBytes == [2] && log.story() == ["configure ", "create a", "create b"])
     }
 }
+
+@Suite struct TenantTests {
+    private var log = PolicyLog()
+    private let topic = Topic(bytes("acme/events"))!
+    private static let full = "the quota of prefix \"acme/\" allows"
+
+    init() throws {
+        try log.add(.raiseFeatureLevel(Feature.tenants.level - 1))
+        try log.add(.grantLease(LeaseID(1), TimeToLive(seconds: 900)))
+        try add(.topic(.configure(topic, TopicRetention())))
+    }
+
+    @discardableResult
+    private mutating func add(_ command: RegistryCommand, with transaction: Transaction? = nil) throws -> String? {
+        try log.add(.registry(command, transaction))
+    }
+
+    private func acquire(_ name: String) throws -> RegistryCommand {
+        .hold(.acquire(FencedLockRequest(try #require(FencedLockQueue(bytes(name))), .exclusive, lease: LeaseID(1))))
+    }
+
+    private func group(_ name: String) throws -> RegistryCommand {
+        let settings = try #require(PartitionSettings([0x08, 2]))
+        return .partitions(try #require(PartitionCommand(bytes(name), .configure(settings))))
+    }
+
+    @Test mutating func `the registries count from their feature level on`() throws {
+        try log.limit("acme/", keys: 2)
+        #expect(try add(.topic(.publish(topic, [[1], [2]]))) == nil && log.add(.put(put("acme/a"))) == nil)
+        #expect(log.state.usage(ofQuotaAt: 0).keys == 1)
+        try log.add(.raiseFeatureLevel(Feature.tenants.level))
+        #expect(log.state.usage(ofQuotaAt: 0).keys == 4)
+        #expect(try log.add(.put(put("acme/b"))) == "\(Self.full) 2 keys")
+        for command in [
+            .topic(.publish(topic, [[3]])), try acquire("acme/job"), try acquire("holdfast/queues/acme/mail"),
+            try group("acme"), .unique(.allocate(sequence: bytes("acme"), count: 1)),
+            .fence(FenceAdvance(resource: bytes("acme/disk"), token: 1)),
+        ] {
+            #expect(try add(command) == "\(Self.full) 2 keys")
+        }
+        #expect(try add(acquire("acme")) == nil && add(group("acme-2")) == nil)
+    }
+
+    @Test mutating func `a command and its transaction must fit together`() throws {
+        try log.add(.raiseFeatureLevel(Feature.tenants.level))
+        try log.limit("acme/", keys: 2)
+        let publish = RegistryCommand.topic(.publish(topic, [[1]]))
+        #expect(try add(publish, with: Transaction(success: [.put(put("acme/a"))])) != nil)
+        try log.add(.put(put("acme/a")))
+        let key = KeyRange(key: bytes("acme/a"))
+        #expect(try add(publish, with: Transaction(comparisons: [Comparison(key, .equal, .version(0))])) == nil)
+        #expect(try add(publish, with: Transaction(success: [.deleteRange(DeleteRangeOperation(key))])) == nil)
+        #expect(log.state.usage(ofQuotaAt: 0).keys == 2)
+    }
+
+    @Test mutating func `above its quota a tenant can still consume, release and make room`() throws {
+        try log.add(.raiseFeatureLevel(Feature.tenants.level))
+        try add(.topic(.publish(topic, [[1], [2], [3]])))
+        try add(acquire("acme/job"))
+        let (queue, token) = (try #require(FencedLockQueue(bytes("acme/job"))), log.state.revision.number)
+        try log.limit("acme/", keys: 1, bytes: 1)
+        func commit(_ consumer: String) throws -> RegistryCommand {
+            .topic(.commit(try #require(TopicCommit(topic, bytes(consumer), offset: 1))))
+        }
+        for command in [
+            try acquire("holdfast/consumers/acme/events/mailer"), try commit("mailer"),
+            .hold(.keep(queue, token: token, milliseconds: 5_000)), .hold(.release(queue, token: token)),
+            .topic(.configure(topic, TopicRetention(messages: 1, bytes: 1 << 40))),
+        ] {
+            #expect(try add(command) == nil)
+        }
+        let left = QuotaTable.reserve.keys + 1 - log.state.usage(ofQuotaAt: 0).keys
+        try log.limit("acme/")
+        try log.add(.transaction(Transaction(success: (0..<left).map { .put(put("acme/\($0)")) })), comparing: false)
+        try log.limit("acme/", keys: 1)
+        #expect(try log.add(.registry(commit("another"), nil), comparing: false) == "\(Self.full) 1 keys")
+        #expect(try log.add(.registry(.topic(.delete(topic)), nil), comparing: false) == nil)
+    }
+
+    @Test mutating func `a new quota of many keys is counted in pieces, while they change`() throws {
+        try log.add(.raiseFeatureLevel(Feature.tenants.level))
+        try add(.topic(.publish(topic, [[1], [2], [3]])))
+        for key in 0..<8 { try log.add(.put(put("acme/\(key)"))) }
+        log.state.registryBounds.keysPerSweep = 3
+        var quota = Quota(.prefix(bytes("acme/")))
+        quota.keys = 100
+        try log.add(.policy(.quota(quota)), comparing: false)
+        #expect(log.state.usage(ofQuotaAt: 0) == QuotaUsage(keys: 12, bytes: 0))
+        var pieces = 0
+        while let sweep = log.state.nextSweeps().first, pieces < 10 {
+            pieces += 1
+            try log.add(.registry(.deadline(.due(sweep)), nil), comparing: false)
+            // A state from a snapshot counts the same.
+            for key in ["acme/0", "acme/7"] { try log.add(.put(put(key, String(repeating: "x", count: pieces)))) }
+        }
+        var whole = QuotaTable()
+        _ = whole.set(quota, in: log.state.view)
+        #expect(pieces == 4 && log.state.quotas == whole)
+    }
+
+    @Test mutating func `a request clears no more fences than fit into an entry`() throws {
+        try log.add(.raiseFeatureLevel(Feature.entryBudget.level))
+        let puts = (0...Reclaim.keysMax).map { PutOperation(key: FenceAdvance.key(of: bytes("\($0)")), value: []) }
+        let store = VersionedStore(
+            goingOnFrom: log.state.view, at: log.state.revision.next, deleting: [], putting: puts)
+        log.state.replaceStore(with: store.view)
+        #expect(log.state.rejection(of: .clear(.fences, of: nil))?.code == .limit)
+        #expect(try log.add(.policy(.reclaim(.clear(.fences, of: UserName("0")))), comparing: false) == nil)
+        #expect(log.state.rejection(of: .clear(.fences, of: nil)) == nil)
+    }
+
+    /// Each key counts once for a prefix of its name, whether the quota was there before it or not.
+    @Test(arguments: [
+        ("", 11), ("a", 9), ("acme", 9), ("acme/", 7), ("acme/e", 2), ("acme/t", 0), ("acme/events\0", 0), ("h", 1),
+        ("holdfast/queues/", 0), ("$", 0),
+    ])
+    mutating func `a prefix has these keys`(prefix: String, count: Int) throws {
+        try log.add(.raiseFeatureLevel(Feature.tenants.level))
+        try log.limit(prefix, keys: 100)
+        let journal = try #require(Topic(bytes("$audit")))
+        for command in [
+            .topic(.configure(journal, TopicRetention())), try acquire("acme"), try acquire("acme/job"),
+            try acquire("holdfast/consumers/acme/events/mailer"), try acquire("holdfast/queues/acme/mail"),
+            try acquire("holdfast/other"), try acquire("b"), try group("acme"),
+            .unique(.allocate(sequence: bytes("acme"), count: 1)),
+            .unique(.allocate(sequence: bytes("acme.2"), count: 1)),
+        ] {
+            #expect(try log.add(.registry(command, nil), comparing: false) == nil)
+        }
+        var recounted = log.state.quotas
+        recounted.recount(in: log.state.view)
+        #expect(recounted == log.state.quotas && log.state.usage(ofQuotaAt: 0).keys == count)
+    }
+}

@@ -188,7 +188,7 @@ def test_alerts_and_dashboard(lab):
     prometheus = Prometheus(lab, rules, [*cluster, *singles])
     of_cluster(lab, prometheus, f"{ROOT}/cluster/monitoring/dashboard.json", cluster)
     of_single_members(lab, prometheus, *singles)
-    expect("every alert was provoked, except those of other tests", prometheus.left, MIRROR_ALERTS | CONSUMER_ALERTS | {"CertificateExpiring"})
+    expect("every alert was provoked, except those of other tests", prometheus.left, MIRROR_ALERTS | CONSUMER_ALERTS | {"CertificateExpiring", "TenantNearQuota"})
 
 
 def test_certificate_alert(lab: Lab) -> None:
@@ -222,6 +222,14 @@ def test_consumer_alerts(lab: Lab) -> None:
     prometheus.fires("ConsumerOvertaken")
     topic("reset events mailer --forget")
     wait_until("a forgotten consumer has no alert", lambda: not firing())
+
+
+def test_tenant_alert(lab: Lab) -> None:
+    member = lab.member().start()
+    prometheus = Prometheus(lab, f"{ROOT}/cluster/monitoring/alerts.yml", [member])
+    for words in ["quota set prefix acme/ --keys 2", "topic configure acme/events", "topic publish acme/events first"]:
+        run(lab.holdfast, *words.split(), "--endpoints", member.endpoint, "--timeout", "60s")
+    prometheus.fires("TenantNearQuota")
 
 
 def test_mirror_alerts(lab: Lab) -> None:

@@ -164,7 +164,7 @@ public struct TenantQuota: DescribedMessage {
     /// Up to 1,024 bytes. Empty for all keys, unless `user` is set.
     public var prefix: [UInt8] = []
     public var user = ""
-    /// Only for a prefix: the number of its current keys, and the bytes of these keys and their values.
+    /// Only for a prefix: the number and the bytes of its current keys and values, with those of its topics, names, groups and locks.
     public var keys: UInt64 = 0
     public var bytes: UInt64 = 0
     /// At each member.
@@ -173,7 +173,7 @@ public struct TenantQuota: DescribedMessage {
     /// Only in responses.
     public var usedKeys: UInt64 = 0
     public var usedBytes: UInt64 = 0
-    /// How many writes and watchers the responding member has rejected for their rate or number.
+    /// How many writes and watchers the responding member has rejected for this quota.
     public var rejected: UInt64 = 0
 
     public init() {}

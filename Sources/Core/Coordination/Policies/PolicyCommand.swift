@@ -60,20 +60,21 @@ extension CoordinationState {
         _ command: PolicyCommand, at place: Place, about payload: ArraySlice<UInt8>, _ budget: inout Int
     ) -> ApplyProgress {
         if case .reclaim(let reclaim) = command, let operation = operation(of: reclaim) {
+            if let error = self.rejection(of: reclaim) { return finish(.rejected(error), at: place, about: payload) }
             var place = place
             place.purpose = .ending([], .policy)
             return change([operation], at: place, &budget)
         }
-        let rejection =
-            switch command {
-            case .audit(let settings):
-                audit.configure(
-                    settings, at: time(at: place), revision: revision, sparesRecords: allows(.reclaim),
-                    considersOuter: allows(.nestedAuditRanges))
-            case .quota(let quota): quotas.set(quota, in: view)
-            case .updateQuota(let update): quotas.set(update.quota(after: quotas), in: view)
-            case .reclaim(let reclaim): apply(reclaim, at: place)
-            }
+        let rejection: RegistryError?
+        switch command {
+        case .audit(let settings):
+            rejection = audit.configure(
+                settings, at: time(at: place), revision: revision, sparesRecords: allows(.reclaim),
+                considersOuter: allows(.nestedAuditRanges))
+        case .quota(let quota): return set(quota, at: place, about: payload, &budget)
+        case .updateQuota(let update): return set(update.quota(after: quotas), at: place, about: payload, &budget)
+        case .reclaim(let reclaim): rejection = apply(reclaim, at: place)
+        }
         return finish(rejection.map(CommandResult.rejected) ?? .policy, at: place, about: payload)
     }
 }

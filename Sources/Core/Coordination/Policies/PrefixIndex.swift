@@ -36,4 +36,11 @@ struct PrefixIndex: Hashable, Sendable {
             found = parents[position]
         }
     }
+
+    /// The same, but a key of the registries has the prefixes of its name.
+    @inline(__always)
+    func forEach(ofName key: [UInt8], _ body: (Int) -> Void) {
+        guard SystemKeyspace.contains(key) else { return forEach(of: key, body) }
+        if let name = RegistryNames.name(in: key) { forEach(of: name, body) }
+    }
 }

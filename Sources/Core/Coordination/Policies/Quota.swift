@@ -3,7 +3,7 @@ internal import Bytes
 /// The limits of a tenant. 0 is no limit.
 public struct Quota: Hashable, Sendable, CustomStringConvertible {
     public enum Subject: Hashable, Sendable {
-        /// The keys with this prefix, for all clients together.
+        /// The keys, topics, names, groups and locks with this prefix, for all clients together.
         case prefix([UInt8])
         /// The calls of this user. Keys have no owner, so these quotas cannot limit keys or bytes.
         case user([UInt8])
@@ -31,14 +31,15 @@ public struct Quota: Hashable, Sendable, CustomStringConvertible {
 
     public var isOfUser: Bool { if case .user = subject { true } else { false } }
 
-    /// Stored errors contain this text, so it must not depend on Unicode tables.
-    public var description: String {
-        let text = name.map { byte in
+    /// The ``name`` in ASCII. Stored errors contain this text, so it must not depend on Unicode tables.
+    public var nameText: String {
+        name.map { byte in
             (0x20...0x7E).contains(byte)
                 ? String(Unicode.Scalar(byte)) : "\\x" + String(0x100 + Int(byte), radix: 16).dropFirst()
-        }
-        return "the quota of \(isOfUser ? "user" : "prefix") \"\(text.joined())\""
+        }.joined()
     }
+
+    public var description: String { "the quota of \(isOfUser ? "user" : "prefix") \"\(nameText)\"" }
 
     func encode(to encoded: inout [UInt8]) {
         encoded.append(isOfUser ? 1 : 0)
@@ -52,4 +53,15 @@ public struct Quota: Hashable, Sendable, CustomStringConvertible {
         (writesPerSecond, watchers) = (try reader.varint(), try reader.varint())
         guard !(isOfUser && limitsStorage) else { throw CommandReader.Malformed() }
     }
+}
+
+/// A number of keys, and the bytes of these keys and their values.
+public struct QuotaUsage: Hashable, Sendable, AdditiveArithmetic {
+    public var keys = 0
+    public var bytes = 0
+
+    public static var zero: Self { Self() }
+
+    public static func + (a: Self, b: Self) -> Self { Self(keys: a.keys + b.keys, bytes: a.bytes + b.bytes) }
+    public static func - (a: Self, b: Self) -> Self { Self(keys: a.keys - b.keys, bytes: a.bytes - b.bytes) }
 }

@@ -15,6 +15,8 @@ struct QuotaGrowth {
     private let index: PrefixIndex
     private let passesMarks: Bool
     private let isStrict: Bool
+    /// Whether the operations include the changes of a registry. A client's own have no key of a registry, if they are valid.
+    private let isOfRegistry: Bool
     /// The keys that any branch puts, if it is strict.
     private var putKeys: Set<[UInt8]> = []
     /// The keys whose deletion has been counted, and how many more may be visited.
@@ -23,8 +25,12 @@ struct QuotaGrowth {
 
     /// - Parameter isStrict: for a tenant above its quota. Marks pass a quota, so their deletion frees no room for other keys then,
     ///   and neither does that of an item whose marks stay.
-    init(of operations: [MVCC.Operation], in view: StoreView, _ index: PrefixIndex, passesMarks: Bool, isStrict: Bool) {
-        (self.view, self.index, self.passesMarks, self.isStrict) = (view, index, passesMarks, isStrict)
+    init(
+        of operations: [MVCC.Operation], in view: StoreView, _ index: PrefixIndex, passesMarks: Bool, isStrict: Bool,
+        isOfRegistry: Bool = false
+    ) {
+        (self.view, self.index, self.passesMarks) = (view, index, passesMarks)
+        (self.isStrict, self.isOfRegistry) = (isStrict, isOfRegistry)
         if isStrict { notePuts(of: operations) }
         byQuota = growth(of: operations)
     }
@@ -45,6 +51,15 @@ struct QuotaGrowth {
         for operation in operations {
             switch operation {
             case .range: break
+            case .deleteRange(let deletion) where isOfRegistry && SystemKeyspace.contains(deletion.range.key):
+                for (key, bytes) in newlyFreed(by: deletion.range) {
+                    index.forEach(ofName: key) { add($0, -1, -bytes) }
+                }
+            case .put(let put) where isOfRegistry && SystemKeyspace.contains(put.key):
+                let old = view.get(put.key)?.value.count
+                index.forEach(ofName: put.key) {
+                    add($0, old == nil ? 1 : 0, put.value.count - (old ?? -put.key.count))
+                }
             case .deleteRange(let deletion):
                 for (key, bytes) in newlyFreed(by: deletion.range) where !isStrict || freesRoom(key, in: operations) {
                     index.forEach(of: key) { add($0, -1, -bytes) }

@@ -31,6 +31,9 @@ public enum Reclaim: Hashable, Sendable {
         case registryHistory = 7
     }
 
+    /// The fences or sequences that fit into the budget of one entry. They cannot be swept later: one may be in use again by then.
+    static let keysMax = 20_000
+
     /// The keys that it deletes; nil for the other tables.
     var keys: KeyRange? {
         switch self {
@@ -90,6 +93,14 @@ extension CoordinationState {
         case .clear(.fences, _), .clear(.sequences, _): unreachable("keys are deleted by a write")
         }
         return nil
+    }
+
+    /// The error if it would delete too many keys for one entry.
+    func rejection(of reclaim: Reclaim) -> RegistryError? {
+        guard allows(.entryBudget), let keys = reclaim.keys, view.count(keys) > Reclaim.keysMax else { return nil }
+        return RegistryError(
+            .limit, "one request can clear \(Reclaim.keysMax) names: give a longer beginning of the names",
+            current: Int64(Reclaim.keysMax))
     }
 
     /// The write that the entry makes; nil if it changes no key.

@@ -14,6 +14,8 @@ internal import Services
 /// `/metrics`: counters, and values that are read on request. Names, types and labels that etcd has mean the same here.
 /// Metrics of etcd that do not apply to this server are left out.
 struct MetricsPage: MemberPart {
+    private typealias Names = (consumers: ConsumerReport, quotas: [QuotaReport])
+
     unowned let member: MemberServer
 
     private var metrics: MemberMetrics { member.metrics }
@@ -22,25 +24,30 @@ struct MetricsPage: MemberPart {
         guard request.method == "GET" || request.method == "HEAD" else {
             return session.respond(.text(405, "Method Not Allowed\n", fields: [HTTP1Field("Allow", "GET, HEAD")]))
         }
-        let text = metricsText(with: consumers(for: request, of: session))
+        let text = metricsText(with: names(for: request, of: session))
         session.respond(
             HTTP1Response(status: 200, fields: [HTTP1Field("Content-Type", MetricsText.contentType)], body: text))
     }
 
-    /// Users choose the names of topics and consumers, so the client port shows them only to those who may read the topic.
-    private func consumers(for request: HTTP1Request, of session: HTTPSession) -> ConsumerReport {
-        guard session.scope != .probes else { return ConsumerReport(host.consumerLags()) { _ in true } }
+    /// The client port shows the names of topics, consumers and tenants only to those who may read them.
+    private func names(for request: HTTP1Request, of session: HTTPSession) -> Names {
+        guard session.scope != .probes else {
+            return (ConsumerReport(host.consumerLags()) { _ in true }, host.quotaReports())
+        }
         let token = request.value(of: "authorization").map { Array($0.trimmingPrefix("Bearer ").utf8) }
         // A browser sends its certificate for any web page.
         let name = request.value(of: "origin") == nil ? session.certifiedName : nil
-        return host.consumerReport(token: token, certifiedName: name)
+        return (
+            host.consumerReport(token: token, certifiedName: name), host.quotaReports(token: token, certifiedName: name)
+        )
     }
 
-    private func metricsText(with consumers: ConsumerReport) -> [UInt8] {
+    private func metricsText(with names: Names) -> [UInt8] {
         var text = MetricsText()
         writeVersions(&text)
         write(host.node, &text)
-        write(consumers, &text)
+        write(names.consumers, &text)
+        write(names.quotas, &text)
         metrics.health.write(&text)
         writePeers(&text)
         writeWatches(&text)
@@ -180,6 +187,29 @@ struct MetricsPage: MemberPart {
         samples(\.retentionPercent)
         text.begin("holdfast_consumer_overtaken", .gauge, "1 if a consumer's next message was deleted, otherwise 0.")
         samples { $0.isOvertaken ? 1 : 0 }
+    }
+
+    private func write(_ quotas: [QuotaReport], _ text: inout MetricsText) {
+        func samples(_ value: (QuotaReport) -> UInt64?, hidden combine: (UInt64, UInt64) -> UInt64) {
+            var hidden: UInt64?
+            for report in quotas {
+                guard let value = value(report) else { continue }
+                if report.isNamed {
+                    text.sample(value, [.init(report.quota.isOfUser ? "user" : "prefix", report.quota.nameText)])
+                } else {
+                    hidden = combine(hidden ?? 0, value)
+                }
+            }
+            if let hidden { text.sample(hidden, []) }
+        }
+        text.begin(
+            "holdfast_quota_used_percent", .gauge,
+            "Part of its quota that a prefix uses, of keys or of bytes, whichever is more.")
+        samples(\.usedPercent, hidden: max)
+        text.begin(
+            "holdfast_quota_rejections_total", .counter,
+            "Writes and watchers of this member's clients that the quota of a prefix or a user has rejected.")
+        samples({ $0.rejected }, hidden: +)
     }
 
     private func write(_ leases: LeaseTable, _ text: inout MetricsText) {

@@ -43,14 +43,17 @@ public struct ConsumerReport {
 extension ServiceHost {
     /// Names the consumers of the topics that the client with these credentials may read. An invalid token counts as none.
     public func consumerReport(token: [UInt8]?, certifiedName: String?) -> ConsumerReport {
-        // The member may have the topics, and not yet the users that protect them.
-        let knowsUsers = condition.unmet.isDisjoint(with: [.joined, .permissions, .noMigration])
-        let principal =
-            isAuthEnabled ? try? services.auth.principal(token: token, certifiedName: certifiedName) : nil
+        let (knowsUsers, principal) = readerOfMetrics(token: token, certifiedName: certifiedName)
         let auth = node.state.auth
         return ConsumerReport(consumerLags()) { lag in
             knowsUsers && auth.readError(Topic(Array(lag.topic.utf8))?.keys ?? Topic.all, principal) == nil
         }
+    }
+
+    /// The member may have topics and quotas, and not yet know the users that protect their names.
+    func readerOfMetrics(token: [UInt8]?, certifiedName: String?) -> (knowsUsers: Bool, principal: Principal?) {
+        let principal = isAuthEnabled ? try? services.auth.principal(token: token, certifiedName: certifiedName) : nil
+        return (condition.unmet.isDisjoint(with: [.joined, .permissions, .noMigration]), principal)
     }
 
     public func consumerLags() -> [ConsumerLag] {

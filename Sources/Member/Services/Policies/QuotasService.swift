@@ -23,13 +23,14 @@ final class QuotasService: Service {
     private struct Usage {
         /// The moment at which the admitted writes have used up their rate. Writes are admitted while it is less than a second ahead.
         var busyUntil: UInt64 = 0
-        var rejected: UInt64 = 0
         /// The watchers at the last count, and those that were created since.
         var watchersAtMost: UInt64?
     }
 
     private unowned let member: ServiceHost
     private var usage: [Quota.Subject: Usage] = [:]
+    /// The rejected requests, by the description of their quota, with which the reason of an entry's error begins.
+    private var rejected: [String: UInt64] = [:]
     private var held: [(call: Call, quota: Quota, due: Instant)] = []
     private var released = 0
     private var watchersCountedAt: Instant?
@@ -80,29 +81,41 @@ final class QuotasService: Service {
 
     @_optimize(none)
     private func list(_ call: Call) throws(RequestError) {
-        let state = member.node.state
         let principal = member.isAuthEnabled ? try member.principal(of: call) : nil
         var response = TenantQuotas()
         response.header = member.header()
-        for (position, quota) in state.quotas.quotas.enumerated() {
+        for report in member.quotaReports() where member.shows(report.quota, to: principal) {
+            let quota = report.quota
             var listed = TenantQuota()
             if quota.isOfUser {
-                guard state.auth.adminError(principal) == nil || principal?.user.utf8 == quota.name else { continue }
                 listed.user = String(decoding: quota.name, as: UTF8.self)
             } else {
-                guard state.auth.readError(.prefix(quota.name), principal) == nil else { continue }
-                (listed.prefix, listed.usedKeys) = (quota.name, UInt64(state.view.count(.prefix(quota.name))))
-                listed.usedBytes = UInt64(state.quotas.usedBytes[position])
+                listed.prefix = quota.name
             }
+            (listed.usedKeys, listed.usedBytes) = (UInt64(report.usage.keys), UInt64(report.usage.bytes))
             (listed.keys, listed.bytes) = (quota.keys, quota.bytes)
             (listed.writesPerSecond, listed.watchers) = (quota.writesPerSecond, quota.watchers)
-            listed.rejected = usage[quota.subject]?.rejected ?? 0
+            listed.rejected = report.rejected
             response.quotas.append(listed)
         }
         call.respond(response.encoded())
     }
 
+    func rejections(by quota: Quota) -> UInt64 { rejected.isEmpty ? 0 : rejected[quota.description] ?? 0 }
+
+    /// Counts a write of this member's clients if a quota of keys or bytes has rejected it.
+    func note(_ outcome: Outcome) {
+        guard case .success(.rejected(let error)) = outcome.result, error.isOverQuota,
+            let end = error.reason.lastIndex(of: "\"")
+        else { return }
+        rejected[String(error.reason[...end]), default: 0] += 1
+    }
+
     func everySecond() {
+        if rejected.count > table.quotas.count {
+            let known = Set(table.quotas.map(\.description))
+            rejected = rejected.filter { known.contains($0.key) }
+        }
         guard !usage.isEmpty else { return }
         let quotas = Dictionary(table.quotas.map { ($0.subject, $0) }) { first, _ in first }
         usage = usage.filter { quotas[$0.key] != nil }
@@ -133,7 +146,7 @@ final class QuotasService: Service {
         let limited = quotas(of: keys, user, in: table).filter { $0.writesPerSecond > 0 }
         let now = member.loop.now.nanoseconds
         if let exceeded = limited.first(where: { usage[$0.subject]?.busyUntil ?? 0 >= now + 1_000_000_000 }) {
-            usage[exceeded.subject]?.rejected += 1
+            rejected[exceeded.description, default: 0] += 1
             guard held.count - released < Self.heldMax else { throw Self.rateError(exceeded) }
             held.append((call, exceeded, member.loop.now + Self.pause))
             if held.count == 1 { member.loop.schedule(after: Self.pause) { [unowned self] in releaseDue() } }
@@ -178,8 +191,11 @@ final class QuotasService: Service {
         return switch command {
         case .put(let put): [put.key]
         case .deleteRange(let delete): [delete.range.key]
-        case .transaction(let transaction), .registry(_, let transaction?): keys(of: .transaction(transaction))
-        case .grantLease, .registry: command.needsRoom ? [] : nil
+        case .transaction(let transaction): keys(of: .transaction(transaction))
+        case .registry(let command, nil): command.ratedKey.map { [$0] }
+        case .registry(let command, let transaction?):
+            keys(of: .transaction(transaction)) + (command.ratedKey.map { [$0] } ?? [])
+        case .grantLease: []
         default: nil
         }
     }
@@ -223,7 +239,7 @@ final class QuotasService: Service {
             countWatchers()
         }
         if let exceeded = firstExceeded() {
-            usage[exceeded.subject]?.rejected += 1
+            rejected[exceeded.description, default: 0] += 1
             return RequestError(
                 .resourceExhausted, "holdfast: \(exceeded) allows \(exceeded.watchers) watchers", .quota)
         }

@@ -88,9 +88,10 @@ extension CommittedHistory {
     }
 
     func checkUsage(_ state: CoordinationState) -> String? {
-        for (quota, counted) in zip(state.quotas.quotas, state.quotas.usedBytes) {
-            let used = QuotaModel.usage(quota, keys, at: state.revision.number).bytes
-            if counted != used { return "counts \(counted) bytes for \(quota), which has \(used)" }
+        for (position, quota) in state.quotas.quotas.enumerated() where !quota.isOfUser {
+            let used = QuotaModel.usage(quota, keys, at: state.revision.number, state.allows(.tenants))
+            let counted = state.usage(ofQuotaAt: position)
+            if counted != used { return "counts \(counted) for \(quota), which has \(used)" }
         }
         return nil
     }

@@ -20,30 +20,36 @@ struct QuotaModel {
     }
 
     /// Returns what is wrong. `keys` has the changes of the command already.
-    mutating func record(_ command: Command, _ outcome: Outcome, _ keys: KeyVersions) -> String? {
+    mutating func record(_ command: Command, _ outcome: Outcome, _ keys: KeyVersions, level: UInt32) -> String? {
         if let quota = quota(setBy: command), outcome.result == .success(.policy) {
             quotas.removeAll { $0.subject == quota.subject }
             if quota != Quota(quota.subject) { quotas.append(quota) }
             versions.append(Set(quotas))
         }
+        let prefixes = quotas.filter { !$0.isOfUser }
+        guard !prefixes.isEmpty else { return outcome.isOverQuota ? "is above a quota, and there is none" : nil }
+        let withRegistries = level >= Feature.tenants.level
+        let demand = withRegistries ? RegistryDemand(command, keys) : nil
         if outcome.isOverQuota {
             let puts = Self.puts(of: command)
-            return quotas.contains { mayExceed($0, with: puts, keys) }
-                ? nil : "rejects a write that fits into all quotas"
+            let isJustified = prefixes.contains { quota in
+                mayExceed(quota, from: Self.usage(quota, keys, at: keys.last, withRegistries), puts, demand, keys)
+            }
+            return isJustified ? nil : "rejects a write that fits into all quotas"
         }
-        // The marks of queues pass, so that a full queue can be emptied.
-        let grown = outcome.changes.filter { $0.kind == .put && !Self.isMark($0.current.key) }
-        for quota in quotas where !quota.isOfUser && grown.contains(where: { $0.current.key.starts(with: quota.name) })
-        {
-            let (before, after) = (Self.usage(quota, keys, at: keys.last - 1), Self.usage(quota, keys, at: keys.last))
-            let marks =
-                outcome.changes.filter { $0.kind == .put && Self.isMark($0.current.key) }.map(\.current)
-                + standIns(below: quota.name, keys)
-            let (keyCount, bytes) = (
-                after.keys - marks.count, after.bytes - marks.reduce(0) { $0 + $1.key.count + $1.value.count }
-            )
-            if (quota.keys > 0 && keyCount > max(before.keys, Int(quota.keys)))
-                || (quota.bytes > 0 && bytes > max(before.bytes, Int(quota.bytes)))
+        // What a registry adds in order to release something passes, and so do the marks of queues, so that a full one can be emptied.
+        let limited = outcome.changes.filter { demand != nil || !KeyVersions.isOfRegistry($0.current.key) }
+        for quota in prefixes {
+            let own = limited.filter { Self.name(of: $0.current.key)?.starts(with: quota.name) == true }
+            let puts = own.filter { $0.kind == .put }.map(\.current)
+            guard puts.contains(where: { !Self.isMark($0.key) }) else { continue }
+            let before = Self.usage(quota, keys, at: keys.last - 1, withRegistries)
+            let after = before + Self.size(of: puts) - Self.size(of: own.compactMap(\.previous))
+            let counted = after - Self.size(of: puts.filter { Self.isMark($0.key) } + standIns(below: quota.name, keys))
+            let isRenewal = demand?.mayRenew == true && after.keys <= before.keys
+            let reserve = isRenewal || demand?.isOfConsumer == true ? QuotaTable.reserve : .zero
+            if (quota.keys > 0 && counted.keys > max(before.keys, Int(quota.keys) + reserve.keys))
+                || (quota.bytes > 0 && counted.bytes > max(before.bytes, Int(quota.bytes) + reserve.bytes))
             {
                 return "takes \(quota) of \(quota.keys) keys and \(quota.bytes) bytes to \(after)"
             }
@@ -57,27 +63,67 @@ struct QuotaModel {
             .filter { $0.key.starts(with: prefix) && StandIn(key: $0.key) != nil }
     }
 
-    static func usage(_ quota: Quota, _ keys: KeyVersions, at revision: Int64) -> (keys: Int, bytes: Int) {
-        let all = keys.list(.prefix(quota.name), at: revision)
-        return (all.count, all.reduce(0) { $0 + $1.key.count + $1.value.count })
+    static func usage(_ quota: Quota, _ keys: KeyVersions, at revision: Int64, _ withRegistries: Bool) -> QuotaUsage {
+        let ofRegistries = withRegistries ? keys.list(.prefix(SystemKeyspace.prefix), at: revision) : []
+        let all =
+            ofRegistries.filter { name(of: $0.key)?.starts(with: quota.name) == true }
+            + keys.list(.prefix(quota.name), at: revision)
+        // While a new quota is counted, the bytes from the key in its record on are left out. Ordinary keys come last.
+        let unread = keys[SystemKeyspace.prefix + "sweep/q".utf8 + quota.name, at: revision]?.value
+        func order(_ key: [UInt8]) -> [UInt8] { [KeyVersions.isOfRegistry(key) ? 0 : 1] + key }
+        var usage = size(
+            of: all.filter { one in unread.map { order(one.key).lexicographicallyPrecedes(order($0)) } ?? true })
+        usage.keys = all.count
+        return usage
+    }
+
+    private static func size(of all: [KeyValue]) -> QuotaUsage {
+        var size = QuotaUsage.zero
+        (size.keys, size.bytes) = (all.count, all.reduce(0) { $0 + $1.key.count + $1.value.count })
+        return size
+    }
+
+    /// The name by which a key counts; nil if it is the cluster's own.
+    private static func name(of key: [UInt8]) -> [UInt8]? {
+        guard KeyVersions.isOfRegistry(key) else { return key }
+        let slash = UInt8(ascii: "/")
+        let parts = key.split(separator: slash, omittingEmptySubsequences: false).dropFirst().map(Array.init)
+        func text(_ place: Int) -> String { String(decoding: parts[place], as: UTF8.self) }
+        func rest(from place: Int) -> [UInt8] { Array(parts[place...].joined(separator: [slash]).prefix { $0 != 0 }) }
+        switch text(0) {
+        case "topic": return text(1).hasPrefix("$") ? nil : rest(from: 1)
+        case "lock", "lock-delay":
+            let isOfOther =
+                parts.count > 3 && text(1) == "holdfast" && ["consumers", "queues", "elections"].contains(text(2))
+            return rest(from: isOfOther ? 3 : 1)
+        case "candidate", "fence": return rest(from: 1)
+        case "unique" where parts.count > 2: return parts[2] + [slash]
+        case "partition", "partition-rollback", "partition-proposal": return parts[1] + [slash]
+        default: return nil
+        }
     }
 
     /// A write is rejected before its branch is known, so the puts of all branches count.
-    private func mayExceed(_ quota: Quota, with puts: [PutOperation], _ keys: KeyVersions) -> Bool {
-        guard !quota.isOfUser else { return false }
-        var added = (keys: 0, bytes: 0)
+    private func mayExceed(
+        _ quota: Quota, from used: QuotaUsage, _ puts: [PutOperation], _ demand: RegistryDemand?, _ keys: KeyVersions
+    ) -> Bool {
+        var added = QuotaUsage.zero
         for put in puts where put.key.starts(with: quota.name) {
             let old = keys[put.key, at: keys.last]
             added.keys += old == nil ? 1 : 0
             added.bytes += old.map { max(0, put.value.count - $0.value.count) } ?? put.key.count + put.value.count
         }
-        let used = Self.usage(quota, keys, at: keys.last)
-        return (quota.keys > 0 && added.keys > 0 && used.keys + added.keys > quota.keys)
-            || (quota.bytes > 0 && added.bytes > 0 && used.bytes + added.bytes > quota.bytes)
+        func exceeds(_ added: QuotaUsage, reserve: QuotaUsage) -> Bool {
+            let after = used + added - reserve
+            return (quota.keys > 0 && added.keys > 0 && after.keys > quota.keys)
+                || (quota.bytes > 0 && added.bytes > 0 && after.bytes > quota.bytes)
+        }
+        return exceeds(added, reserve: .zero)
+            || demand.map { exceeds(added + $0.most, reserve: $0.isCommit ? QuotaTable.reserve : .zero) } == true
     }
 
     private static func isMark(_ key: [UInt8]) -> Bool {
-        [".taken/", ".attempts/"].contains { key.firstRange(of: $0.utf8) != nil }
+        !KeyVersions.isOfRegistry(key) && [".taken/", ".attempts/"].contains { key.firstRange(of: $0.utf8) != nil }
     }
 
     private static func puts(of command: Command) -> [PutOperation] {
@@ -96,5 +142,41 @@ struct QuotaModel {
             case .range, .deleteRange: [PutOperation]()
             }
         }
+    }
+}
+
+/// What the manual allows a quota to do with the command of a registry.
+private struct RegistryDemand {
+    /// It adds no more than this.
+    private(set) var most = QuotaUsage.zero
+    private(set) var isCommit = false
+    /// Whether it may be one of those that can use the reserve.
+    private(set) var isOfConsumer = false
+    private(set) var mayRenew = false
+
+    /// Nil unless a quota limits what the registry adds.
+    init?(_ whole: Command, _ keys: KeyVersions) {
+        guard case .registry(let command, _) = whole, Command.registry(command, nil).needsRoom else { return nil }
+        most.keys = 8
+        switch command {
+        case .hold(.keep): return nil
+        case .hold(let hold):
+            most.keys = hold.names.count
+            isOfConsumer = hold.names.allSatisfy { $0.bytes.starts(with: "holdfast/consumers/".utf8) }
+        case .topic(.configure(let topic, _)), .topic(.update(let topic, _)):
+            if keys[topic.recordKey, at: keys.last].map({ $0.version > 1 || $0.modified.number < keys.last }) == true {
+                return nil
+            }
+            most.keys = 1
+        case .topic(.publish(_, let messages)): most.keys = messages.count
+        case .topic(.commit): (most.keys, isCommit, isOfConsumer) = (1, true, true)
+        case .unique(.change(let steps)): (most.keys, mayRenew) = (8 * steps.count, true)
+        case .unique(.submit(let steps, _)): most.keys = 8 * steps.count + 1
+        case .partitions(let command):
+            if case .propose = command.action { return nil }
+            if case .join(let member, _) = command.action { isOfConsumer = member.name.starts(with: "consumer-".utf8) }
+        default: break
+        }
+        most.bytes = 4 * whole.encode().count + 100 * most.keys
     }
 }

@@ -1,0 +1,67 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import MVCC
+
+/// From ``Feature/tenants`` the quota of a prefix also counts the keys of the registries, by their ``RegistryNames``.
+extension CoordinationState {
+    /// What counts for the quota of a prefix at this position of ``QuotaTable/quotas``.
+    public func usage(ofQuotaAt position: Int) -> QuotaUsage {
+        quotas.usage(at: position, countsRegistries: allows(.tenants))
+    }
+
+    /// Sets or deletes a quota. For a new one of a prefix with many keys, it begins a ``QuotaCount``.
+    mutating func set(
+        _ quota: Quota, at place: Place, about payload: ArraySlice<UInt8>, _ budget: inout Int
+    ) -> ApplyProgress {
+        let count = QuotaCount(of: quota.name)
+        let readsLater =
+            allows(.tenants) && !quota.isOfUser && !quotas.quotas.contains { $0.subject == quota.subject }
+            && count.ranges().reduce(0) { $0 + view.count($1) } > registryBounds.keysPerSweep
+        let rejection = quotas.set(quota, in: view, readsKeys: !readsLater)
+        guard readsLater, rejection == nil else {
+            return finish(rejection.map(CommandResult.rejected) ?? .policy, at: place, about: payload)
+        }
+        var place = place
+        place.purpose = .ending([], .policy)
+        return change([.put(PutOperation(key: count.recordKey, value: QuotaCount.start))], at: place, &budget)
+    }
+
+    /// The error if the changes of a registry, together with the client's transaction, would take a prefix beyond its quota.
+    ///
+    /// A mutating function that changes nothing, so that it gets no copy of the state.
+    mutating func quotaError(
+        of command: RegistryCommand, making changes: [MVCC.Operation], with transaction: Transaction?
+    ) -> RegistryError? {
+        guard allows(.tenants), !changes.isEmpty, !command.passesQuotas(in: view) else { return nil }
+        #if Mutations
+            if hasMutation(.registriesEscapeQuota) { return nil }
+        #endif
+        var whole = transaction ?? Transaction()
+        whole.success += changes
+        return quotas.rejection(ofRegistry: whole, in: view) { [view] growth in
+            // A renewed claim can be a byte longer, because it ends later.
+            if case .unique(.change) = command { growth.keys <= 0 } else { command.isOfConsumer(in: view) }
+        }
+    }
+}
+
+extension RegistryCommand {
+    /// Whether it is executed however far a tenant is above its quota. It frees or releases something, and what it adds for that is
+    /// bounded by what exists, such as the delay of a lock.
+    fileprivate func passesQuotas(in view: StoreView) -> Bool {
+        #if Mutations
+            if case .unique(.change) = self, hasMutation(.quotaStopsRelease) { return false }
+        #endif
+        return switch self {
+        case .hold(.keep): true
+        case .topic(.configure(let topic, _)), .topic(.update(let topic, _)): view.get(topic.recordKey) != nil
+        case .partitions(let command) where command.isOfLeader: true
+        default: !Command.registry(self, nil).needsRoom
+        }
+    }
+
+    /// The key by whose name it counts for the rate of a prefix; nil if no rate limits it.
+    public var ratedKey: [UInt8]? { Command.registry(self, nil).needsRoom ? subject : nil }
+}
