@@ -39,6 +39,49 @@ extension ServedCommands {
             }
         }
 
+        @Test func `one grant gives a tenant all that its quota counts, and nothing else`() async throws {
+            try await TestServer.run { server in
+                let shell = TestShell(endpoint: server.endpoint)
+                func run(_ line: String, as user: String = "root:r") async -> (code: Int, text: String) {
+                    let result = await shell.run(line.split(separator: " ").map(String.init) + ["--user", user])
+                    return (Int(result.code), result.output + result.errors)
+                }
+                for line in [
+                    "user add root:r", "user add ann:a", "role add acme", "user grant-role ann acme",
+                    "role grant-permission acme read --topic acme/ --prefix",
+                    "role grant-permission acme readwrite --tenant acme/", "quota set prefix acme/ --keys 7",
+                    "auth enable",
+                ] {
+                    #expect(await shell.run(line.split(separator: " ").map(String.init)).code == 0, "\(line)")
+                }
+                let uses = [
+                    "put NAME/k v", "topic configure NAME/events", "topic publish NAME/events m",
+                    "unique configure NAME",
+                    "unique claim NAME bob owner", "partition configure NAME --partitions=1",
+                ]
+                for line in uses {
+                    #expect(await run(line.replacing("NAME", with: "acme"), as: "ann:a").code == 0, "\(line)")
+                    let foreign = await run(line.replacing("NAME", with: "acme2"), as: "ann:a")
+                    #expect(foreign.text.contains("permission denied"), "\(line)")
+                }
+                let full = await run("topic publish acme/events m", as: "ann:a")
+                #expect(full.text.contains("the quota of prefix \"acme/\" allows 7 keys"))
+                #expect(await run("quota list", as: "ann:a").text.contains("7 of 7"))
+                let page = String(
+                    decoding: try await server.withClient { try await $0.page("/metrics") }, as: UTF8.self)
+                #expect(page.contains("\nholdfast_quota_used_percent 100\n") && !page.contains("acme"))
+                #expect(page.contains("\nholdfast_quota_rejections_total 1\n"))
+                #expect(await run("role get acme").text.hasSuffix("KV Write:\n\ttenant acme/\n"))
+                #expect(await run("role revoke-permission acme --tenant acme/").code == 0)
+                #expect(
+                    await run("role get acme").text == "Role acme\nKV Read:\n\ttopics with prefix acme/\nKV Write:\n")
+                for prefix in ["h", "holdfast/queues/", "$"] {
+                    #expect(
+                        await run("role grant-permission acme read --tenant \(prefix)").text.contains("all tenants"))
+                }
+            }
+        }
+
         @Test func `a quota limits keys, writes and watchers, and its errors name it`() async throws {
             try await TestServer.run { server in
                 let shell = TestShell(endpoint: server.endpoint)

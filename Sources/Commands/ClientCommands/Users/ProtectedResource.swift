@@ -3,13 +3,18 @@ internal import Holdfast
 
 /// A topic, lock or other named thing, and the key ranges that a role needs in order to use it.
 struct ProtectedResource: Hashable, Sendable {
-    /// Queues, feeds and consumers come first, because their permissions include locks or parts of a topic.
+    /// Tenants, queues, feeds and consumers come first, because their permissions include those of other kinds.
     enum Kind: String, CaseIterable, Sendable {
-        case queue, feed, consume, topic, lock, namespace, group, fence
+        case tenant, queue, feed, consume, topic, lock, namespace, group, fence
+
+        /// Whether it has a form with `--prefix`.
+        var takesPrefix: Bool { self != .consume && self != .tenant }
 
         var flag: Flag<String> {
             let what =
                 switch self {
+                case .tenant:
+                    "all keys, queues, topics, names, groups, locks and fences with this prefix; write allows creating them"
                 case .namespace: "the unique names of this namespace; write does not allow changing its rules"
                 case .group: "this partition group"
                 case .feed: "the position and the lock of this feed; its keys need a permission of their own"
@@ -18,7 +23,7 @@ struct ProtectedResource: Hashable, Sendable {
                 case .fence: "the fence of this external resource"
                 case .queue, .topic, .lock: "this \(rawValue)"
                 }
-            return Flag(rawValue, .text("NAME"), "instead of KEY: \(what)")
+            return Flag(rawValue, .text(self == .tenant ? "PREFIX" : "NAME"), "instead of KEY: \(what)")
         }
     }
 
@@ -47,6 +52,7 @@ struct ProtectedResource: Hashable, Sendable {
         }
         let lock = "\0holdfast/lock/"
         return switch kind {
+        case .tenant: rangesOfTenant.map { allow($0) }
         case .topic:
             [allow(.prefix(key("\0holdfast/topic/", "\0"))), allow(.prefix(key(lock + "holdfast/consumers/", "/")))]
         // No range is one of `.topic`, whose grant would replace it. No consumer's name begins with a zero byte.
@@ -74,6 +80,21 @@ struct ProtectedResource: Hashable, Sendable {
                     rangeEnd: key("", "/").bytes + ItemID.newRange.end),
             ] + [".taken/", ".attempts/", ".failed/"].map { allow(.prefix(key("", $0))) }
         }
+    }
+
+    /// All that counts for the quota of the prefix `name`, and that a client reads or writes. The first key only identifies the grant.
+    private var rangesOfTenant: [KeyRange] {
+        func key(_ area: String, _ name: some Sequence<UInt8>) -> Key { Key(Array("\0holdfast/\(area)/".utf8) + name) }
+        let areas = ["topic", "lock", "lock/holdfast/consumers", "lock/holdfast/queues", "fence"]
+        var ranges: [KeyRange] = [.key(key("tenant", name)), .prefix(Key(name))] + areas.map { .prefix(key($0, name)) }
+        // The names of namespaces, sequences and groups have no slash, and count as `NAME/`.
+        let slash = name.firstIndex(of: UInt8(ascii: "/"))
+        guard slash == nil || slash == name.count - 1 else { return ranges }
+        ranges += ["unique/c", "unique/b", "partition"].map { .prefix(key($0, name)) }
+        for area in ["unique/n", "unique/s"] {
+            ranges.append(slash == nil ? .prefix(key(area, name)) : .key(key(area, name.dropLast())))
+        }
+        return ranges
     }
 
     /// What releases up to 0.3.0 granted instead of the range of a queue's items: all keys below its name. Nil for other resources.
@@ -109,14 +130,14 @@ struct ProtectedResource: Hashable, Sendable {
                 for resource in [
                     Self(kind: kind, name: Array(rest.dropLast(marker[1].count))),
                     Self(kind: kind, name: Array(rest), isPrefix: true),
-                ] {
+                ] where !resource.isPrefix || kind.takesPrefix {
                     let needed = resource.permissions(permission.kind).flatMap { whole in
                         let parts = resource.parts(of: whole).map(Grant.init)
                         return left.isSuperset(of: parts) ? parts : [Grant(whole)]
                     }
                     guard !resource.name.isEmpty || resource.isPrefix, needed[0] == Grant(permission),
                         left.contains(needed[0]),
-                        ![.queue, .feed, .consume].contains(kind) || left.isSuperset(of: needed)
+                        ![.tenant, .queue, .feed, .consume].contains(kind) || left.isSuperset(of: needed)
                     else { continue }
                     left.subtract(needed)
                     resources.append((resource, permission.kind))
@@ -152,7 +173,17 @@ extension ProtectedResource {
             throw line.problem("--\(kind.rawValue) cannot be used with KEY or --from-key")
         }
         let isPrefix = try line.has(KeySelection.prefix)
-        guard kind != .consume || !isPrefix else { throw line.problem("--consume cannot be used with --prefix") }
+        guard !isPrefix || kind.takesPrefix else {
+            throw line.problem("--\(kind.rawValue) cannot be used with --prefix")
+        }
+        let isReserved = ["holdfast/", "$"].contains {
+            $0.utf8.starts(with: name.utf8) || name.utf8.starts(with: $0.utf8)
+        }
+        guard kind != .tenant || !isReserved else {
+            throw line.problem(
+                "--tenant \(UsageError.quoted(name)) would include names that begin with holdfast/ or $, which all tenants share: use another prefix"
+            )
+        }
         // A slash would reach into the keys of another one.
         let allowsSlash = kind != .namespace && kind != .group
         guard !name.isEmpty || isPrefix, allowsSlash || !name.utf8.contains(UInt8(ascii: "/")) else {

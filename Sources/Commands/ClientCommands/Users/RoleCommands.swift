@@ -36,6 +36,7 @@ enum RoleCommands {
                 examples: [
                     .init("role grant-permission reader read config/ --prefix", "everything below config/"),
                     .init("role grant-permission owner readwrite config/region", "one key"),
+                    .init("role grant-permission acme readwrite --tenant acme/", "all that a quota of acme/ counts"),
                     .init("role grant-permission mailer readwrite --topic events", "publish, subscribe and commit"),
                     .init("role grant-permission mailer readwrite --consume events", "only subscribe and commit"),
                     .init(

@@ -15,7 +15,7 @@ extension CommandScript {
     }
 
     func manageUser() async throws {
-        let kinds = ["queue", "feed", "consume", "topic", "lock", "namespace", "group", "fence"]
+        let kinds = ["tenant", "queue", "feed", "consume", "topic", "lock", "namespace", "group", "fence"]
         let kind = worker.pick(kinds) { ["--\($0)"] }
         try await change(["role", "add", name])
         try await change(["role", "grant-permission", name, "readwrite", "--\(kind)", "x"])

@@ -180,8 +180,8 @@ struct CommandStep: Sendable {
         script(
             4, needsRoot: true,
             """
-            role grant-permission --queue --feed --consume --topic --lock --namespace --group --fence
-            role revoke-permission --queue --feed --consume --topic --lock --namespace --group --fence
+            role grant-permission --tenant --queue --feed --consume --topic --lock --namespace --group --fence
+            role revoke-permission --tenant --queue --feed --consume --topic --lock --namespace --group --fence
             role get; role list; role delete; user add --no-password; user get --detail; user list; user delete
             user grant-role; user revoke-role
             """
