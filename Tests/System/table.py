@@ -69,7 +69,7 @@ PARTS = [
          minutes=30),
     Part("corrupt", tests("faults/corrupt.py"), after=["mutations-holdfast"], needs=["etcdctl"]),
     Part("memory", tests("faults/memory.py"), load=ALONE, after=RELEASE, minutes=60),
-    Part("growth", tests("faults/growth.py"), after=RELEASE),
+    Part("growth", tests("faults/growth.py"), load=ALONE, after=RELEASE, minutes=30),
     Part("attack", tests("faults/attack/suite.py"), load=ALONE, after=RELEASE),
     Part("new-seeds", script("faults/new_seeds.py"), ON_DEMAND, COMPUTES, after=["simulate-build"], minutes=60),
     Part("mutations", [with_mutations("simulate"), "mutations", "--fast"], load=COMPUTES, minutes=120,

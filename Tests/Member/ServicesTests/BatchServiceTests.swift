@@ -111,13 +111,13 @@ import Testing
         (waiting.minRevision, waiting.fences) = (1 << 40, [String(repeating: "x", count: 1_000)])
         let batches = try (0..<4).map { _ in try begin(Array(repeating: waiting, count: BatchRequest.callsMax)) }
         member.settle()
-        #expect(member.host.revisionWaits.count == 1_024 && member.connection.watcherBytes > 1_024_000)
+        #expect(member.host.revisionWaits.count == 1_024 && member.connection.account.taken[.calls] > 1_024_000)
         for batch in batches { member.host.cancelled(batch.call) }
         for left in [768, 512, 256, 0] {
             member.host.endTurn()
             #expect(member.host.revisionWaits.count == left)
         }
-        #expect(member.connection.watcherBytes == 0)
+        #expect(member.connection.account.taken[.calls] == 0)
     }
 
     @Test func `a cancelled batch ends its calls`() throws {

@@ -77,20 +77,20 @@ import Testing
         #expect(try list.status == nil && keys(of: small) == 0)
         member.connection.hasRoomForResponses = true
         member.finish(list)
-        #expect(try keys(of: list) == 500 && member.host.memory.reserved == 0 && member.host.largeResponseCount == 0)
+        #expect(try keys(of: list) == 500 && member.host.memory.taken.total == 0 && member.host.largeResponseCount == 0)
     }
 
     @Test("it waits for memory that other responses hold, however long")
     func waitsForMemory() throws {
         let member = try filled()
-        member.host.memory.replaceResponses(0, with: 104 << 20)
+        let unread = Reservation(70 << 20, for: .responses, in: member.connection.account)
         let (list, leases) = (
             try member.request(.kvRange, Self.all), try member.request(.leaseLeases, LeaseLeasesRequest())
         )
         member.finish(list, turns: 5)
         try member.pass(.seconds(60))
         #expect(list.status == nil && leases.status == nil && member.host.responsesWaitForMemory)
-        member.host.memory.replaceResponses(104 << 20, with: 0)
+        unread.bytes = 0
         member.host.measureMemory(resident: 20 << 20)
         member.finish(list)
         #expect(try keys(of: list) == 500 && !member.host.responsesWaitForMemory)

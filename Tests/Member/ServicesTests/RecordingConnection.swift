@@ -26,6 +26,7 @@ final class RecordedCall {
     var fences: [[UInt8]] = []
     var cursors = CallCursors()
     var minRevision: UInt64? = 0
+    var numbers: [String: UInt64] = [:]
 
     init(_ call: Call, method: Int) { (self.call, self.method) = (call, method) }
 }
@@ -71,7 +72,9 @@ final class RecordingConnection: CallConnection {
     func cursors(of call: CallID) -> CallCursors { calls[call]?.cursors ?? CallCursors() }
     func minRevision(of call: CallID) -> UInt64? { calls[call]?.minRevision }
     func fences(of call: CallID) -> [[UInt8]] { calls[call]?.fences ?? [] }
-    func number(of field: [UInt8], _ call: CallID) -> UInt64? { nil }
+    func number(of field: [UInt8], _ call: CallID) -> UInt64? {
+        calls[call]?.numbers[String(decoding: field, as: UTF8.self)]
+    }
     func has(_ field: [UInt8], _ call: CallID) -> Bool { false }
     func unknownField(of call: CallID) -> String? { nil }
 
@@ -134,12 +137,22 @@ final class RecordingConnection: CallConnection {
     }
 
     private func end(_ call: CallID, _ status: StatusCode) {
-        streams[call] = nil
+        (streams[call], reservations[call]) = (nil, nil)
         if calls[call]?.status == nil { calls[call]?.status = status }
     }
 
     let hasUnreadResponses = false
-    var watcherBytes = 0
+    let account: MemoryAccount
+    private var reservations: [CallID: Reservation] = [:]
+
+    init(in ledger: MemoryLedger) { account = MemoryAccount(in: ledger, of: "a test") }
+
+    func reservation(of call: CallID, for use: MemoryUse) -> Reservation {
+        let reservation = reservations[call] ?? Reservation(for: use, in: account)
+        reservations[call] = reservation
+        return reservation
+    }
+
     func postpone(_ call: CallID, _ read: @escaping () throws(RequestError) -> Void) {
         Issue.record("a read was postponed although the client has read everything")
     }
@@ -155,5 +168,4 @@ final class RecordingConnection: CallConnection {
     func resumeRequests(_ call: CallID) {}
     func holdsBack(_ call: CallID) -> Bool { false }
     func mayReadHistory(_ call: CallID) -> Bool { true }
-    func hasRoom(forWatcherOf range: KeyRange) -> Bool { true }
 }

@@ -106,9 +106,9 @@ import Testing
         _ = try member.request(.kvPut, PutRequest(key: key, value: [1]))
         member.settle()
         #expect(try watch.responses.map { try WatchResponse(decoding: $0).events.count } == [0, 1])
-        #expect(member.connection.watcherBytes > 0)
+        #expect(member.connection.account.taken[.calls] > 0)
         member.host.cancelled(watch.call)
-        #expect(member.connection.watcherBytes == 0)
+        #expect(member.connection.account.taken[.calls] == 0)
     }
 
     @Test("a stream that ends while it waits for its token gets its responses and its status")

@@ -51,7 +51,7 @@ import Testing
             try send(.roleGrantPermission, #"{"name":"x","perm":{"permType":"WRITE","key":"eA=="}}"#, as: root).status
                 == .ok)
         #expect(try send(.userGrantRole, #"{"user":"ann","role":"x"}"#, as: root).status == .ok)
-        member.host.memory = MemoryBudget(limit: 1 << 19)
+        member.host.memory.parts = MemoryParts(limit: 1 << 19)
         let expiry = member.host.node.state.time / 1_000_000 + 30_000
         func delete(_ number: Int, as token: [UInt8]) throws -> RecordedCall {
             try send(.kvDeleteRange, #"{"key":"eA=="}"#, as: token, id: "u/\(number);expires=\(expiry)")
@@ -70,7 +70,7 @@ import Testing
 
     @Test("client IDs that take too much memory give way, those of the largest user first")
     func clientIDs() throws {
-        member.host.memory = MemoryBudget(limit: 1 << 19)
+        member.host.memory.parts = MemoryParts(limit: 1 << 19)
         #expect(try send(.operationsOpen, as: root).status == .ok)
         for _ in 0..<60 { #expect(try send(.operationsOpen, as: ann).status == .ok) }
         member.host.measureMemory(resident: 0)

@@ -462,6 +462,24 @@ def test_watchers_of_many_grpc_connections(lab: Lab) -> None:
         watchers_of_many_connections(lab, threads, request, lambda member: connect(member, 65_535).socket)
 
 
+def test_many_connections_that_do_not_read(lab: Lab) -> None:
+    """Half of them watch over gRPC, and half as JSON."""
+    body = b'{"create_request":{"key":"%s"}}' % encode("t/a").encode()
+    for threads in ["0", "2"]:
+        with limited(lab, 1, "--connection-threads", threads) as cluster:
+            clients = [h2.connect(cluster[0].endpoint, 60) for _ in range(650)]
+            for client in clients:
+                client.sendall(b"POST /v3/watch HTTP/1.1\r\nHost: a\r\nContent-Length: %d\r\n\r\n" % len(body) + body)
+            wires = [connect(cluster[0], 1 << 30) for _ in range(650)]
+            for wire in wires:
+                wire.send(calls("/etcdserverpb.Watch/Watch", {"create": PREFIX}, 1, end=0))
+            clients += [wire.socket for wire in wires]
+            results = {rejection(cluster[0].put, "t/a", b"v" * 20_000) for _ in range(300)}
+            expect("every write of another client is applied", results, {"accepted"})
+            for client in clients:
+                client.close()
+
+
 def test_large_leader(lab: Lab) -> None:
     with limited(lab, 1) as cluster:
         lease = cluster[0].call("lease/grant", TTL=1000)["ID"]

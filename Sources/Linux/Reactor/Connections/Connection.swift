@@ -46,6 +46,10 @@ public final class Connection {
     private var debt: InputDebt
     private var pace: InputPace
     private var lastReadInTurn: UInt64 = 0
+    private var muchOutput = 0 { didSet { if muchOutput != oldValue { observeOutput?(muchOutput) } } }
+
+    /// Gets ``pendingOutputBytes`` whenever they have changed, or 0 while they are at most 16 KiB. It is released when the connection closes.
+    public var observeOutput: ((Int) -> Void)?
 
     /// Whether more than `outputBytesHigh` waits to be sent. Stays true until `writable` is called.
     public private(set) var isCongested = false
@@ -131,6 +135,7 @@ extension Connection {
         let pending = pendingOutputBytes
         if pending > limits.outputBytesMax { return finish(.outputOverflow) }
         if pending > limits.outputBytesHigh { isCongested = true }
+        muchOutput = pending > 16 << 10 ? pending : 0
         if !isBlocked { queueForFlush() }
     }
 
@@ -157,6 +162,7 @@ extension Connection {
         } catch {
             return finish(error)
         }
+        if muchOutput > 0 { muchOutput = pendingOutputBytes > 16 << 10 ? pendingOutputBytes : 0 }
         if pendingOutputBytes == 0 { outputIsWritten() }
         if isCongested, phase == .open, pendingOutputBytes <= limits.outputBytesLow {
             isCongested = false
@@ -460,6 +466,8 @@ extension Connection {
         socket = nil
         output = OutputQueue()
         sealed = OutputQueue()
+        muchOutput = 0
+        observeOutput = nil
         loop.addToClosings(self, tlsFailure.map(CloseReason.insecure) ?? reason)
     }
 
@@ -478,7 +486,7 @@ extension Connection {
     func abandon() {
         phase = .closed
         socket = nil
-        handler = nil
+        (handler, observeOutput) = (nil, nil)
     }
 
     func deliverClosed(_ reason: CloseReason) {

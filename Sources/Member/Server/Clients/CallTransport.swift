@@ -42,6 +42,8 @@ protocol CallTransport: AnyObject {
     var queuedBytes: Int { get }
     /// All bytes of responses that the client has not read, as far as they take the member's memory.
     var unsentBytes: Int { get }
+    /// Output that a connection thread has passed to its socket, and that the kernel has not accepted.
+    var bytesInOtherThread: Int { get }
     /// The memory of calls and of requests that the session has not taken yet.
     var held: CallMemory { get }
     /// Sets the limit for ``held``.

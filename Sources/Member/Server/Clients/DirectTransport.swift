@@ -107,9 +107,10 @@ final class DirectTransport: CallTransport {
 
     var queuedBytes: Int { server.queuedBytes }
     var unsentBytes: Int { server.queuedBytes + server.pendingOutputBytes + carrier.ownedBytes }
-    var held: CallMemory { CallMemory(all: server.heldBytesInAll, arriving: server.heldBytes) }
+    var bytesInOtherThread: Int { 0 }
+    var held: CallMemory { CallMemory(calls: server.callBytes, arriving: server.heldBytes) }
     func allow(_ memory: CallMemory) {
-        (server.bytesAllowed, server.arrivingBytesAllowed) = (memory.all, memory.arriving)
+        (server.bytesAllowed, server.arrivingBytesAllowed) = (memory.calls, memory.arriving)
     }
     func queuedBytes(of call: CallID) -> Int { server.queuedBytes(of: call) }
     func queuedBytesBesideLargest() -> Int { server.queuedBytesBesideLargest() }
@@ -126,7 +127,9 @@ final class DirectTransport: CallTransport {
 
     // MARK: The connection
 
-    var needsFlush: Bool { server.pendingOutputBytes > 0 || server.isFinished }
+    var needsFlush: Bool { server.pendingOutputBytes > 0 || server.isFinished || mustPause != isReadingPaused }
+
+    private var mustPause: Bool { !server.wantsInput || isOwnerBehind }
 
     func writeOutput(now: UInt64) -> Int? {
         guard !carrier.isCongested else { return nil }
@@ -139,10 +142,9 @@ final class DirectTransport: CallTransport {
     var hasMoreOutput: Bool { server.pendingOutputBytes > 0 && !carrier.isCongested }
 
     func endTurn() -> Bool {
-        let mustPause = !server.wantsInput || isOwnerBehind
         if mustPause != isReadingPaused {
-            isReadingPaused = mustPause
-            carrier.setReadingPaused(mustPause)
+            isReadingPaused.toggle()
+            carrier.setReadingPaused(isReadingPaused)
         }
         guard server.isFinished else { return false }
         carrier.close(afterAbuse: wasAbused)

@@ -2,7 +2,6 @@ internal import Bytes
 internal import Determinism
 internal import GRPC
 internal import HTTP2
-internal import MVCC
 internal import Reactor
 internal import Services
 
@@ -44,7 +43,7 @@ extension GRPCSession {
     /// Whether to hold back events for a watch stream. The stream is notified when its client has read more.
     func holdsBack(_ call: CallID) -> Bool {
         guard !hasEnded else { return true }
-        if backlogBytes > SocketStall.bytesMin, member.host.memory.isShort {
+        if hasUnreadOutput, member.host.memory.isShort {
             waitForMemory(call)
             return true
         }
@@ -54,12 +53,6 @@ extension GRPCSession {
             return true
         }
         return transport.queuedBytesBesideLargest() > Self.crowdedBytes && transport.awaitsWritable(call)
-    }
-
-    /// Whether the client has memory left for another watcher.
-    func hasRoom(forWatcherOf range: KeyRange) -> Bool {
-        countHeld()
-        return held.all + WatchFilter(range).byteCount <= member.clientConnections.allowed(holding: held).all
     }
 
     /// Whether a watch stream may read old revisions now. If not, it is resumed later.

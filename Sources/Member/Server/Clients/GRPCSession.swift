@@ -19,7 +19,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     private var isDirty = false
     private(set) var hasEnded = false
     /// The member has removed this session.
-    private var hasLeft = false
+    private(set) var hasLeft = false
     private var hasRequested = false
     private(set) var isOfEtcdGoClient = false
     private var metadata = CallMetadata()
@@ -28,12 +28,13 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     var exchanges: [CallID: HTTPSession] = [:]
     var endedExchanges: [HTTPSession] = []
     /// This session's part of the member's ``ResponseBackpressure``.
-    private(set) var backlogBytes = 0
-    /// This session's part of the memory in ``ClientConnections``, and what its watchers take of that.
-    private(set) var held = CallMemory()
-    /// The arriving bodies of its requests that are not gRPC.
-    private(set) lazy var bufferedRequests = BufferedRequest.Total()
-    var watcherBytes = 0
+    var backlogBytes = 0
+    let account: MemoryAccount
+    let memory: (calls: Reservation, requests: Reservation, responses: Reservation, socket: Reservation)
+    /// What single calls have reserved; nil if none has.
+    var reservations: [CallID: Reservation]?
+    /// False for a session of the JSON API, which uses the account of its client's connection.
+    private let ownsAccount: Bool
     var postponed = PostponedResponses()
     /// When a call was last ended because the client did not read it.
     var stalledAt: Instant?
@@ -42,11 +43,22 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     /// Reading a weak reference costs more than a response.
     private(set) var isOfJSONClient = false
 
-    init(number: UInt32, transport: any CallTransport, scope: HTTPSession.Scope, member: MemberServer) {
+    init(
+        number: UInt32, transport: any CallTransport, scope: HTTPSession.Scope, account given: MemoryAccount?,
+        member: MemberServer
+    ) {
         self.number = number
         self.scope = scope
         self.transport = transport
         self.member = member
+        let peer = transport.peer
+        let account = given ?? MemoryAccount(in: member.host.memory, of: "\(peer)")
+        (self.account, ownsAccount) = (account, given == nil)
+        memory = (
+            Reservation(for: .calls, in: account), Reservation(for: .requests, in: account),
+            Reservation(for: .responses, in: account), Reservation(for: .responses, in: account)
+        )
+        if ownsAccount { account.close = { [weak self] in self?.evict() } }
         markDirty()
     }
 
@@ -73,9 +85,8 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     func closed(_ connection: Reactor.Connection, _ reason: CloseReason) { end() }
 
     /// Ends the connection and its calls at once, because the member needs their memory.
-    func evict() {
+    private func evict() {
         transport.disconnect()
-        jsonLink?.sessionIsEnding()
         end()
     }
 
@@ -83,6 +94,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     private func end() {
         guard !hasEnded else { return }
         hasEnded = true
+        if ownsAccount { account.isClosed = true }
         postponed = PostponedResponses()
         if let misuse = transport.end(now: member.loop.now.nanoseconds) {
             member.ports.connectionEnded(
@@ -108,9 +120,9 @@ final class GRPCSession: ConnectionHandler, CallConnection {
         guard !hasLeft else { return }
         hasLeft = true
         member.backlog.replace(backlogBytes, with: 0)
-        member.host.memory.replaceResponses(backlogBytes, with: 0)
-        member.clientConnections.replace(held, with: CallMemory())
-        (backlogBytes, held) = (0, CallMemory())
+        // A service may keep a call, and so this session.
+        (backlogBytes, memory.calls.bytes, memory.requests.bytes) = (0, 0, 0)
+        (memory.responses.bytes, memory.socket.bytes, reservations) = (0, 0, nil)
         member.ended(self)
     }
 
@@ -225,6 +237,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
 
     /// Call this before the call ends: afterwards its method and start time are not known.
     func recordEnd(of call: CallID, _ code: StatusCode, withMessage: Bool = false) {
+        if reservations != nil { returnReservation(of: call) }
         guard let progress = transport.progress(of: call) else { return }
         let member = member
         if withMessage { member.metrics.calls.sentMessages(progress.method) }
@@ -305,6 +318,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
             let before = backlogBytes
             pollWithoutInput()
             countBacklog()
+            memory.socket.bytes = transport.bytesInOtherThread
             countHeld()
             resumePostponed()
             if member.host.hasLargeResponse(for: number), backlogBytes < before { member.loop.requestTurn() }
@@ -422,34 +436,6 @@ final class GRPCSession: ConnectionHandler, CallConnection {
             case .gone: streams[call] = nil
             }
         }
-    }
-
-    var postponement: ResponseBackpressure.Postponement? {
-        guard backlogBytes > SocketStall.bytesMin else { return nil }
-        return member.host.memory.isShort ? .untilTaken : member.backlog.postponement(forSessionWith: backlogBytes)
-    }
-
-    func countBacklog() {
-        let bytes = transport.unsentBytes
-        guard bytes != backlogBytes, !hasLeft else { return }
-        member.backlog.replace(backlogBytes, with: bytes)
-        member.host.memory.replaceResponses(backlogBytes, with: bytes)
-        backlogBytes = bytes
-    }
-
-    /// Updates the memory that the calls hold, and the connection's limit.
-    func countHeld() {
-        guard !hasLeft else { return }
-        var own = transport.held
-        own.all += watcherBytes
-        if own != held {
-            member.clientConnections.replace(held, with: own)
-            if own.all > held.all { member.host.memory.add(own.all - held.all) }
-        }
-        held = own
-        var allowed = member.clientConnections.allowed(holding: own)
-        allowed.all -= watcherBytes
-        transport.allow(allowed)
     }
 
     func markDirty() {

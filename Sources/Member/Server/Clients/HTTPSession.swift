@@ -39,10 +39,9 @@ final class HTTPSession: ConnectionHandler, JSONClient {
     private var isReadingPaused = false
     private var hasRequested = false
     private var isRejected = false
-    private lazy var buffered = BufferedRequest(of: member.bufferedRequests)
+    let account: MemoryAccount
+    private let buffered: BufferedRequest
     private var stall = SocketStall()
-    /// Bytes that the client has not read of a response that is no JSON call, such as the metrics. Those of calls count for their session.
-    private(set) var backlogBytes = 0
     /// A request that waits until the client has read the earlier responses.
     private var held: HTTP1Request?
     /// Fields for every response to the current request: those of CORS, or those of the web page.
@@ -60,15 +59,23 @@ final class HTTPSession: ConnectionHandler, JSONClient {
     private var socket: WebSocketSession?
 
     convenience init(number: UInt32, connection: Connection, scope: Scope, member: MemberServer) {
-        self.init(number, .connection(connection), connection.peer, scope, member)
+        let peer = connection.peer
+        let account = MemoryAccount(in: member.host.memory, of: "\(peer)")
+        account.close = { [weak connection] in connection?.close() }
+        connection.countOutput(in: account)
+        self.init(number, .connection(connection), peer, scope, account, member)
     }
 
     convenience init(_ exchange: PlainExchange, of session: GRPCSession, scope: Scope, member: MemberServer) {
-        self.init(session.number, .exchange(exchange), session.peer, scope, member)
+        self.init(session.number, .exchange(exchange), session.peer, scope, session.account, member)
         (nameOverHTTP2, isSecureOverHTTP2) = (session.certifiedName, session.transport.isSecure)
     }
 
-    private init(_ number: UInt32, _ carrier: Carrier, _ peer: SocketAddress, _ scope: Scope, _ member: MemberServer) {
+    private init(
+        _ number: UInt32, _ carrier: Carrier, _ peer: SocketAddress, _ scope: Scope, _ account: MemoryAccount,
+        _ member: MemberServer
+    ) {
+        (self.account, buffered) = (account, BufferedRequest(in: account))
         self.number = number
         self.carrier = carrier
         self.peer = peer
@@ -90,9 +97,7 @@ final class HTTPSession: ConnectionHandler, JSONClient {
     }
 
     func received(_ bytes: UnsafeRawBufferPointer, on connection: Connection) {
-        guard buffered.grow(by: bytes.count, within: &member.host.memory) else {
-            return refuse(bytes, on: connection)
-        }
+        guard buffered.grow(by: bytes.count) else { return refuse(bytes, on: connection) }
         if let socket {
             socket.received(bytes)
             return buffered.shrink(to: socket.heldBytes)
@@ -123,7 +128,6 @@ final class HTTPSession: ConnectionHandler, JSONClient {
     }
 
     func writable(_ connection: Connection) {
-        countBacklog(min(backlogBytes, connection.pendingOutputBytes))
         if let socket { return socket.writable() }
         isWritable()
     }
@@ -132,26 +136,14 @@ final class HTTPSession: ConnectionHandler, JSONClient {
         if !isRejected { member.ports.recordAbuse(.end(percentUsed: 0, hasRequested: hasRequested), of: connection) }
         endLink()
         buffered.end()
-        countBacklog(0)
+        account.isClosed = true
         socket?.closed()
         member.clientConnections.ended(connection.peer)
         member.ended(self)
     }
 
-    private func countBacklog(_ bytes: Int) {
-        member.host.memory.replaceResponses(backlogBytes, with: bytes)
-        backlogBytes = bytes
-    }
-
-    /// Closes the connection, because the member needs the memory of its responses.
-    func evict() {
-        if case .connection(let connection) = carrier { connection.close() }
-        countBacklog(0)
-    }
-
     func checkDeadlines(now: Instant) {
         if case .connection(let connection) = carrier {
-            countBacklog(min(backlogBytes, connection.pendingOutputBytes))
             stall.note(pendingBytes: connection.pendingOutputBytes)
             if stall.isStalled, member.host.responsesWaitForMemory || member.host.memory.isCritical {
                 return connection.close()
@@ -200,14 +192,6 @@ final class HTTPSession: ConnectionHandler, JSONClient {
         switch carrier {
         case .connection(let connection): connection.isCongested
         case .exchange(let exchange): exchange.isCongested
-        }
-    }
-
-    /// Bytes that the client has not read.
-    var pendingBytes: Int {
-        switch carrier {
-        case .connection(let connection): connection.pendingOutputBytes
-        case .exchange(let exchange): exchange.pendingBytes
         }
     }
 
@@ -285,7 +269,7 @@ final class HTTPSession: ConnectionHandler, JSONClient {
         guard case .connection(let connection) = carrier else { return }
         let (head, rest) = machine.upgrade(handshake.fields)
         connection.write(head)
-        let socket = WebSocketSession(method, request, token: handshake.token, on: connection, of: member)
+        let socket = WebSocketSession(method, request, token: handshake.token, on: connection, account, of: member)
         self.socket = socket
         socket.start()
         rest.withUnsafeBytes { socket.received($0) }
@@ -293,13 +277,7 @@ final class HTTPSession: ConnectionHandler, JSONClient {
 
     private func carryOut(_ step: HTTP1Connection.Step) {
         guard case .connection(let connection) = carrier else { return }
-        if !step.write.isEmpty {
-            connection.write(step.write)
-            member.host.memory.add(step.write.count)
-            if !isCall, connection.pendingOutputBytes > SocketStall.bytesMin {
-                countBacklog(connection.pendingOutputBytes)
-            }
-        }
+        if !step.write.isEmpty { connection.write(step.write) }
         if step.isRejection {
             isRejected = true
             member.ports.recordAbuse(.abuse, of: connection)

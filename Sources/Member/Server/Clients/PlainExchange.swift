@@ -30,12 +30,9 @@ final class PlainExchange {
         self.call = call
         self.limits = limits
         request = Self.request(of: fields)
-        buffered = BufferedRequest(of: session.member.bufferedRequests, on: session.bufferedRequests)
+        buffered = BufferedRequest(in: session.account)
         bodyBegan = session.member.loop.now
     }
-
-    /// Bytes that the client has not read.
-    var pendingBytes: Int { hasEnded ? 0 : session.transport.queuedBytes(of: call) }
 
     private static func request(of fields: HeaderList) -> HTTP1Request {
         var request = HTTP1Request(method: "", path: "/")
@@ -68,7 +65,7 @@ final class PlainExchange {
             reject(.text(413, "holdfast: the request is larger than \(limits.bodyBytesMax) bytes\n"))
             return nil
         }
-        guard buffered.grow(by: bytes.count, within: &session.member.host.memory) else {
+        guard buffered.grow(by: bytes.count) else {
             request.body = []
             reject(BufferedRequest.response)
             return nil

@@ -45,7 +45,7 @@ final class ConnectionThreads {
     func serve(_ connection: DetachedConnection) {
         guard let thread = threads.min(by: { $0.connectionCount < $1.connectionCount }) else { return }
         thread.connectionCount += 1
-        thread.batch.connections.append((connection, member.clientConnections.allowed(holding: CallMemory())))
+        thread.batch.connections.append((connection, CallMemory(ofNewConnectionIn: member.host.memory)))
     }
 
     /// Passes the threads' events to the sessions, each session in turn, within the loop's time limit for input.
@@ -124,7 +124,8 @@ final class ConnectionThread {
     fileprivate init(_ number: Int, of count: Int, for member: MemberServer) throws(SystemError) {
         let worker = try ConnectionWorker(
             methods: member.methods, limits: member.grpcLimits,
-            sentBytesMax: min(member.host.memory.limit / 32 / count, 64 << 20), member: member.loop, log: member.log)
+            sentBytesMax: min(member.host.memory.parts.clients / 2 / count, 64 << 20), member: member.loop,
+            log: member.log)
         channel = worker.channel
         thread = try SystemThread(name: "connections-\(number)") { worker.run() }
     }

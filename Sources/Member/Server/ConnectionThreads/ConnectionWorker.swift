@@ -138,6 +138,7 @@ final class ConnectionWorker: @unchecked Sendable {
             .socket(connection), methods: methods, limits: limits, now: loop.now.nanoseconds)
         transport.allow(allowed)
         let opened = ThreadedConnection(lastKey, transport, on: self)
+        connection.observeOutput = { [weak opened] in opened?.outputHasChanged(to: $0) }
         connections.set(opened, for: lastKey)
         batch.arrivals.append(
             .http2(lastKey, connection.peer, certifiedName: connection.peerName, isSecure: connection.isSecure))

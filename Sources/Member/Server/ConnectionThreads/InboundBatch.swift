@@ -127,11 +127,13 @@ struct ConnectionLoad: Equatable {
     var queued = 0
     var queuedBesideLargest = 0
     var unsent = 0
+    var inSocket = 0
     var held = CallMemory()
 
     /// Whether the member must learn of this change now. Smaller changes are reported once a second: a report wakes the member's loop.
     func differsMuch(from reported: ConnectionLoad) -> Bool {
         received - reported.received >= 4 << 10 || abs(unsent - reported.unsent) >= 4 << 10
-            || abs(held.all - reported.held.all) >= 64 << 10
+            || abs(held.calls - reported.held.calls) + abs(held.arriving - reported.held.arriving) >= 64 << 10
+            || abs(inSocket - reported.inSocket) >= 16 << 10
     }
 }

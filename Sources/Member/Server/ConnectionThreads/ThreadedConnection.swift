@@ -24,6 +24,7 @@ final class ThreadedConnection: ConnectionHandler {
     /// The cost of the events that the member has not credited yet.
     private var forwarded = 0
     private var responseBytes = 0
+    private var bytesInSocket = 0
     private var reported = ConnectionLoad()
     private var hasReportedStalls = false
     /// The calls for which the member waits for ``InboundBatch/Event/confirmed(_:)``.
@@ -55,6 +56,15 @@ final class ThreadedConnection: ConnectionHandler {
         unparsed.withUnsafeBytes { poll($0) }
         unparsed = []
         markDirty()
+    }
+
+    func outputHasChanged(to bytes: Int) {
+        let hasFallen = bytes < bytesInSocket
+        bytesInSocket = bytes
+        guard hasFallen, !hasEnded else { return }
+        // Sockets are written after the worker has ended its turn.
+        markDirty()
+        worker.loop.requestTurn()
     }
 
     func writable(_ connection: Reactor.Connection) { markDirty() }
@@ -175,7 +185,7 @@ final class ThreadedConnection: ConnectionHandler {
         ConnectionLoad(
             received: responseBytes, queued: transport.queuedBytes,
             queuedBesideLargest: transport.queuedBytesBesideLargest(), unsent: transport.unsentBytes,
-            held: transport.held)
+            inSocket: bytesInSocket, held: transport.held)
     }
 
     private func report(_ load: ConnectionLoad) {

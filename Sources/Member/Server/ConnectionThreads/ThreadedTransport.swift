@@ -252,12 +252,13 @@ final class ThreadedTransport: CallTransport {
 
     var queuedBytes: Int { load.queued + inTransit }
     var unsentBytes: Int { load.unsent + inTransit }
-    var held: CallMemory { CallMemory(all: load.held.all + waitingCost, arriving: load.held.arriving) }
+    var bytesInOtherThread: Int { load.inSocket }
+    var held: CallMemory { CallMemory(calls: load.held.calls, arriving: load.held.arriving + waitingCost) }
 
     /// Small changes are not sent: the limit changes with every call.
     func allow(_ memory: CallMemory) {
         func differs(_ new: Int, _ old: Int) -> Bool { abs(new - old) > abs(old) / 16 }
-        guard differs(memory.all, allowed.all) || differs(memory.arriving, allowed.arriving) else { return }
+        guard differs(memory.calls, allowed.calls) || differs(memory.arriving, allowed.arriving) else { return }
         allowed = memory
         send(.allow(memory))
     }

@@ -1,10 +1,20 @@
 internal import JSONAPI
+internal import Reactor
 
 /// What all JSON calls of a member share.
-struct JSONAPIServices {
+final class JSONAPIServices {
     let routes = JSONRoutes()
     let transcoder = JSONTranscoder()
     let calls = JSONCalls()
+    private var thread: WorkerThread?
+
+    /// The thread that converts large responses; nil if the system has no more threads.
+    func thread(for loop: EventLoop) -> WorkerThread? {
+        if thread == nil { thread = try? WorkerThread(name: "json", for: loop) }
+        return thread
+    }
+
+    func stop() { thread?.stop() }
 }
 
 /// Counts the open calls of JSON clients, and queues further ones.

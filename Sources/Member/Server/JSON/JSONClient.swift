@@ -1,6 +1,7 @@
 internal import HTTP1
 internal import JSONAPI
 internal import LinuxSystem
+internal import Services
 
 /// A client of the JSON API. It receives the responses of one call at a time.
 protocol JSONClient: AnyObject {
@@ -9,8 +10,8 @@ protocol JSONClient: AnyObject {
     var certifiedName: String? { get }
     /// Whether the client reads less than it is sent.
     var isCongested: Bool { get }
-    /// Bytes that the client has not read.
-    var pendingBytes: Int { get }
+    /// The account for the memory of its calls.
+    var account: MemoryAccount { get }
 
     /// The only response of a call.
     func respond(_ response: HTTP1Response)

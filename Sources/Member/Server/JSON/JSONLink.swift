@@ -23,6 +23,7 @@ final class JSONLink {
     private unowned let member: MemberServer
     /// The address of the HTTP connection's client.
     let peer: SocketAddress
+    let account: MemoryAccount
     /// Weak: the gRPC session may use the owner once more after the HTTP connection was closed.
     private weak var owner: (any JSONClient)?
     private var client: ClientConnection
@@ -35,6 +36,8 @@ final class JSONLink {
     private var held: Held?
     private var input: [UInt8] = []
     private var isAdvancing = false
+    /// A thread converts a response. Later output waits meanwhile.
+    private var isConverting = false
     private var expectedBytes = 0
     /// How many connections have been made. Output for one of them is not valid for the next.
     private var connections = 0
@@ -68,7 +71,7 @@ final class JSONLink {
     init(member: MemberServer, owner: any JSONClient) {
         self.member = member
         self.owner = owner
-        peer = owner.peer
+        (peer, account) = (owner.peer, owner.account)
         client = Self.makeClient(now: member.loop.now.nanoseconds)
     }
 
@@ -95,7 +98,7 @@ final class JSONLink {
         switch member.json.calls.begin(self, limit: member.settings.streamsMax) {
         case .open: begin(request)
         case .waiting(let ticket):
-            let buffered = BufferedRequest(of: member.bufferedRequests)
+            let buffered = BufferedRequest(in: account)
             guard count(request.messages, in: buffered) else {
                 member.json.calls.leave(ticket)
                 return reject(request, .unavailable, BufferedRequest.refusal)
@@ -106,7 +109,7 @@ final class JSONLink {
 
     /// The requests of a call that waits count as if they were still arriving. Returns false if there is no memory for them.
     private func count(_ messages: [[UInt8]], in buffered: BufferedRequest) -> Bool {
-        buffered.grow(by: messages.reduce(0) { $0 + $1.count + Self.messageOverheadBytes }, within: &member.host.memory)
+        buffered.grow(by: messages.reduce(0) { $0 + $1.count + Self.messageOverheadBytes })
     }
 
     private static let messageOverheadBytes = 64
@@ -235,10 +238,10 @@ final class JSONLink {
 
     // MARK: From the session
 
-    var isCongested: Bool { owner?.isCongested ?? false }
+    var isCongested: Bool { isConverting || owner?.isCongested ?? false }
 
-    /// Output of the session that waits for the client. Small amounts are not counted, because there is no notification when they have been sent.
-    var pendingBytes: Int { expectedBytes + (isCongested ? owner?.pendingBytes ?? 0 : 0) }
+    /// The memory of the session's output on its way to the owner's connection.
+    var pendingBytes: Int { expectedBytes }
 
     /// How many times its size a response takes at most, until it waits as JSON in the client's connection.
     static let copies = 6
@@ -264,7 +267,7 @@ final class JSONLink {
     /// Processes the member's output, and sends the responses in it.
     func advance() {
         // A response may start the next request, which calls this method again.
-        guard !isAdvancing else { return }
+        guard !isAdvancing, !isConverting else { return }
         isAdvancing = true
         var bytes: [UInt8] = []
         swap(&bytes, &input)
@@ -273,9 +276,10 @@ final class JSONLink {
             let connection = connections
             while connection == connections, let event = client.poll(&rest, now: member.loop.now.nanoseconds) {
                 take(event)
+                if isConverting { return input.insert(contentsOf: rest, at: 0) }
             }
         }
-        if session?.hasEnded == true, input.isEmpty {
+        if session?.hasEnded == true, input.isEmpty, !isConverting {
             session = nil
             let text =
                 "holdfast: the call was ended, because its client did not read it, or the member stops or is short of memory"
@@ -312,24 +316,55 @@ final class JSONLink {
     private static let needsToken =
         "holdfast: a certificate is no login here; the JSON API needs a token from /v3/auth/authenticate"
 
+    /// A larger response would delay the calls of other clients.
+    private static let bytesConvertedAtOnce = 1 << 20
+
     private func received(_ message: UnsafeRawBufferPointer, _ call: CallID) {
-        guard var exchange = current, exchange.call == call else { return }
+        guard let exchange = current, exchange.call == call else { return }
+        let (transcoder, method, connection) = (member.json.transcoder, exchange.method, connections)
+        guard message.count > Self.bytesConvertedAtOnce, let thread = member.json.thread(for: member.loop) else {
+            return converted(Self.convert(message, of: method, transcoder), call)
+        }
+        isConverting = true
+        let memory = Reservation(message.count, for: .responses, in: account)
+        thread.submit { [bytes = Array(message)] in
+            bytes.withUnsafeBytes { Self.convert($0, of: method, transcoder) }
+        } then: { [self] json in
+            (isConverting, memory.bytes) = (false, 0)
+            if connection == connections { converted(json, call) }
+            resume()
+            member.jsonLinksWithInput.append(self)
+        }
+    }
+
+    private static func convert(_ message: UnsafeRawBufferPointer, of method: AnyMethod, _ transcoder: JSONTranscoder)
+        -> Result<[UInt8], TranscodingError>
+    {
         var json: [UInt8] = []
         do throws(TranscodingError) {
-            if exchange.method.streaming == .unary {
-                try member.json.transcoder.append(message, of: exchange.method, to: &json)
-                exchange.result = json
-                current = exchange
+            if method.streaming == .unary {
+                try transcoder.append(message, of: method, to: &json)
             } else {
-                try member.json.transcoder.appendLine(message, of: exchange.method, to: &json)
-                // A watch has its error in a response.
-                if exchange.hasOnlyCertificate {
-                    json.replace(EtcdError.userEmpty.message.utf8, with: Self.needsToken.utf8)
-                }
-                begin()
-                owner?.write(json)
+                try transcoder.appendLine(message, of: method, to: &json)
             }
+            return .success(json)
         } catch {
+            return .failure(error)
+        }
+    }
+
+    private func converted(_ result: Result<[UInt8], TranscodingError>, _ call: CallID) {
+        guard let exchange = current, exchange.call == call else { return }
+        switch result {
+        case .success(let json) where exchange.method.streaming == .unary: current?.result = json
+        case .success(var json):
+            // A watch has its error in a response.
+            if exchange.hasOnlyCertificate {
+                json.replace(EtcdError.userEmpty.message.utf8, with: Self.needsToken.utf8)
+            }
+            begin()
+            owner?.write(json)
+        case .failure(let error):
             client.cancel(call)
             finished(Status(.internal, "holdfast: cannot write the response as JSON: \(error)"), call)
         }

@@ -13,6 +13,7 @@ internal import WebSocket
 final class WebSocketSession: JSONClient {
     private unowned let member: MemberServer
     private let connection: Connection
+    let account: MemoryAccount
     private let method: AnyMethod
     /// The initial request. Its header fields become metadata of the call.
     private var request: HTTP1Request
@@ -36,8 +37,9 @@ final class WebSocketSession: JSONClient {
 
     init(
         _ method: AnyMethod, _ request: HTTP1Request, token: String?, on connection: Connection,
-        of member: MemberServer
+        _ account: MemoryAccount, of member: MemberServer
     ) {
+        self.account = account
         self.member = member
         self.connection = connection
         self.method = method
@@ -152,7 +154,6 @@ final class WebSocketSession: JSONClient {
     var certifiedName: String? { connection.peerName }
     var peer: SocketAddress { connection.peer }
     var isCongested: Bool { connection.isCongested }
-    var pendingBytes: Int { connection.pendingOutputBytes }
 
     func maySendMore() {
         if messageBegan != nil { messageBegan = member.loop.now }

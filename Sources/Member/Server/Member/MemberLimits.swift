@@ -10,6 +10,8 @@ package struct MemberLimits: Sendable {
     package var storage: @Sendable (inout StorageOptions) -> Void = { _ in }
     /// The most items in a page of a response, and in the part of a long job that one turn does.
     package var sliceMax = Int.max
+    /// Lowers the clients' own part of the memory.
+    package var clientBytesMax = Int.max
     /// Gets the state with which the member starts.
     package var observeStart: (@Sendable (CoordinationState) -> Void)?
     /// Gets the committed entries before they are applied, if the replica reports them.

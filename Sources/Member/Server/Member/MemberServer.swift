@@ -42,9 +42,8 @@ final class MemberServer {
     /// Nil if this loop serves the connections itself, and until the client ports are open.
     private(set) var connectionThreads: ConnectionThreads?
     private(set) var sessions = SessionTable()
-    var clientConnections = ClientConnections(descriptorLimit: try? ThisProcess.raiseDescriptorLimit())
+    var clientConnections = ClientConnections()
     var backlog = ResponseBackpressure()
-    let bufferedRequests = BufferedRequest.Total()
     let json = JSONAPIServices()
     /// JSON links that received responses in this turn.
     var jsonLinksWithInput: [JSONLink] = []
@@ -119,11 +118,21 @@ final class MemberServer {
     func makeGRPCSession(_ carrier: SessionCarrier, scope: HTTPSession.Scope = .everything) -> GRPCSession {
         let methods = scope == .everything ? methods : MethodTable([])
         let transport = DirectTransport(carrier, methods: methods, limits: grpcLimits, now: loop.now.nanoseconds)
-        return makeGRPCSession(over: transport, scope: scope)
+        switch carrier {
+        case .json(let link): return makeGRPCSession(over: transport, scope: scope, account: link.account)
+        case .socket(let connection):
+            let session = makeGRPCSession(over: transport, scope: scope)
+            connection.countOutput(in: session.account)
+            return session
+        }
     }
 
-    func makeGRPCSession(over transport: any CallTransport, scope: HTTPSession.Scope = .everything) -> GRPCSession {
-        let session = GRPCSession(number: sessions.newNumber(), transport: transport, scope: scope, member: self)
+    /// - Parameter account: that of the client's connection, if the session is not that connection itself.
+    func makeGRPCSession(
+        over transport: any CallTransport, scope: HTTPSession.Scope = .everything, account: MemoryAccount? = nil
+    ) -> GRPCSession {
+        let session = GRPCSession(
+            number: sessions.newNumber(), transport: transport, scope: scope, account: account, member: self)
         sessions.grpc[session.number] = session
         return session
     }
@@ -192,6 +201,7 @@ final class MemberServer {
     /// Call this when the disk threads have ended too.
     func stopThreads() {
         host.stop()
+        json.stop()
         reporter.stop()
         backups?.stop()
     }

@@ -14,17 +14,17 @@ extension MetricsPage {
             settings.memoryLimit == .unlimited ? 0 : memory.limit)
         text.single(
             "holdfast_memory_store_bytes", .gauge,
-            "Memory of the replicated state, with the reserve for a second copy or for deleting it.", memory.storeBytes)
+            "Memory of the live data, with the reserve for a second copy or for deleting it.", host.storeMemoryBytes)
         text.single(
             "holdfast_memory_store_limit_bytes", .gauge, "Value of holdfast_memory_store_bytes at which writes fail.",
             memory.storeBytesMax)
         text.begin("holdfast_memory_bytes", .gauge, "Memory by what uses it, as counted.")
-        let uses = [
-            ("keys", state.store.current), ("history", state.store.history + state.store.registryHistory),
-            ("leases", state.leases), ("client_ids", state.clientIDs), ("request_ids", state.requestIDs),
-            ("audit", state.audit), ("auth", state.auth), ("responses", memory.responseBytes),
-            ("calls", member.clientConnections.held.all),
-        ]
+        let uses: [(String, Int)] =
+            [
+                ("keys", state.store.current), ("history", state.store.history + state.store.registryHistory),
+                ("leases", state.leases), ("client_ids", state.clientIDs), ("request_ids", state.requestIDs),
+                ("audit", state.audit), ("auth", state.auth), ("connections", memory.deposits),
+            ] + MemoryUse.allCases.map { ($0.rawValue, memory.taken[$0]) }
         for (use, bytes) in uses { text.sample(bytes, [.init("use", use)]) }
         text.single(
             "holdfast_memory_compactions_total", .counter, "Compactions that this member requested for lack of memory.",

@@ -64,7 +64,8 @@ final class ScheduledBackups {
     /// The entries that are collected, up to `chunk.lastIndex`; nil during a gap.
     private var chunk: LogChunk?
     private var chunkBytes = 0
-    private var backlogBytes = 0
+    private lazy var backlog = Reservation(
+        for: .backups, in: MemoryAccount(in: member.host.memory, of: "scheduled backups", isConnection: false))
     private var idleSeconds = 0
     /// The one that the folder has recorded.
     private var timeline: UInt64 = 0
@@ -269,7 +270,7 @@ final class ScheduledBackups {
         }
         (full.unixNanoseconds, full.clusterTime) = (time, node.clusterTime(at: member.loop.readClock()))
         let bytes = chunkBytes + 4_096
-        guard backlogBytes < min(Self.backlogBytesMax, member.host.memory.limit / 16), bytes < LogChunk.bodyBytesMax
+        guard backlog.bytes < min(Self.backlogBytesMax, member.host.memory.parts.clients), bytes < LogChunk.bodyBytesMax
         else {
             return noteGap("the backup directory is too slow")
         }
@@ -277,7 +278,7 @@ final class ScheduledBackups {
         if !full.entries.isEmpty { self.beginsFile = false }
         beginCollecting(after: full.lastIndex)
         // Only a later chunk shows that these entries are the last ones up to now.
-        (backlogBytes, idleSeconds) = (backlogBytes + bytes, full.entries.isEmpty ? 0 : Self.idleSeconds)
+        (backlog.bytes, idleSeconds) = (backlog.bytes + bytes, full.entries.isEmpty ? 0 : Self.idleSeconds)
         if settings.logSeconds != nil, openSeconds == nil { openSeconds = 0 }
         recordTimeline(at: full.lastIndex)
         submit(to: logThread) { [shared, full, space = space(for: node.state)] in
@@ -287,7 +288,7 @@ final class ScheduledBackups {
                 }
             }
         } then: { [unowned self] result in
-            backlogBytes -= bytes
+            backlog.bytes -= bytes
             if case .failure(let error) = result { noteGap(error.message) }
         }
     }

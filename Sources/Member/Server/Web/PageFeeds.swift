@@ -21,8 +21,6 @@ final class PageFeeds {
     private var feeds: [PageSubscription.Call: PageFeed] = [:]
     private var pages: [ObjectIdentifier: [PageSubscription.Call]] = [:]
     private var timer: TimerID?
-    /// The last responses of all feeds.
-    fileprivate var heldBytes: Int { feeds.values.reduce(0) { $0 + $1.heldBytes } }
 
     init(member: MemberServer) { self.member = member }
 
@@ -75,7 +73,6 @@ private final class PageFeed: JSONClient {
     }
 
     private static let responseBytesMax = 4 << 20
-    private static let smallResponseBytes = 1 << 10
 
     let peer: SocketAddress
     private let call: PageSubscription.Call
@@ -83,12 +80,22 @@ private final class PageFeed: JSONClient {
     private lazy var link = JSONLink(member: member, owner: self)
     private var subscribers: [Subscriber] = []
     private var last: Result<ResponsePieces, JSONAPIError>?
-    private(set) var heldBytes = 0
+    let account: MemoryAccount
+    /// That of the last response.
+    private let memory: Reservation
     /// When to repeat the call; nil while it is in progress.
     private(set) var due: Instant? = Instant(nanoseconds: 0)
 
     init(_ call: PageSubscription.Call, from peer: SocketAddress, _ member: MemberServer) {
         (self.call, self.peer, self.member) = (call, peer, member)
+        account = MemoryAccount(in: member.host.memory, of: "\(peer)", isConnection: false)
+        memory = Reservation(for: .calls, in: account)
+        account.close = { [weak self] in self?.dropPages() }
+    }
+
+    private func dropPages() {
+        (last, memory.bytes, account.isClosed) = (nil, 0, false)
+        for subscriber in subscribers { subscriber.session.endEvents() }
     }
 
     var isUnused: Bool { subscribers.isEmpty }
@@ -146,26 +153,22 @@ private final class PageFeed: JSONClient {
     // MARK: JSONClient
 
     var isCongested: Bool { false }
-    var pendingBytes: Int { 0 }
 
     func respond(_ response: HTTP1Response) {
         guard response.body.count <= Self.responseBytesMax else {
             let message = "holdfast: the response has more than the \(Self.responseBytesMax) bytes that a page shows"
             return respond(JSONAPIError(code: StatusCode.resourceExhausted.rawValue, message: message))
         }
-        heldBytes = 0
-        let bytes = response.body.count
-        guard bytes <= Self.smallResponseBytes || member.page.feeds.heldBytes + bytes <= member.host.memory.limit / 32
-        else {
-            let message = "holdfast: the open web pages have their share of this member's memory; close some"
+        memory.bytes = 0
+        guard memory.raise(to: response.body.count) else {
+            let message = "holdfast: this member has no memory for the response now; close some pages"
             return respond(JSONAPIError(code: StatusCode.resourceExhausted.rawValue, message: message))
         }
-        heldBytes = bytes
         publish(.success(ResponsePieces(response.body)))
     }
 
     func respond(_ rejection: JSONAPIError) {
-        heldBytes = 0
+        memory.bytes = 0
         publish(.failure(rejection))
         // Clients without a login must not take the places of users' pages.
         guard rejection.code == StatusCode.unauthenticated.rawValue || rejection.message == EtcdError.userEmpty.message

@@ -12,6 +12,7 @@ struct DeferredCalls {
         let isStreaming: Bool
         /// The only request of the call, or the requests of a streaming call that have arrived.
         var messages: [[UInt8]]
+        let memory: Reservation
         /// The linearizable read for which the call waits, if it does.
         var read: RequestID?
         /// The client of a streaming call sends no more requests.
@@ -38,6 +39,7 @@ struct DeferredCalls {
     mutating func add(_ entry: Entry) -> Bool {
         guard share.admits(entry.bytes, of: entry.user) else { return false }
         share.add(entry.bytes, of: entry.user)
+        entry.memory.bytes = entry.bytes
         entries[entry.call.requestID] = entry
         return true
     }
@@ -47,6 +49,7 @@ struct DeferredCalls {
         let (bytes, user) = (Entry.ownBytes + message.count, entries[call.requestID]?.user)
         guard contains(call), share.admits(bytes, of: user) else { return false }
         share.add(bytes, of: user)
+        entries[call.requestID]?.memory.bytes += bytes
         entries[call.requestID]?.messages.append(Array(message))
         return true
     }
@@ -58,6 +61,7 @@ struct DeferredCalls {
     mutating func remove(_ call: Call) -> Entry? {
         guard !entries.isEmpty, let entry = entries.removeValue(forKey: call.requestID) else { return nil }
         share.add(-entry.bytes, of: entry.user)
+        entry.memory.bytes = 0
         return entry
     }
 }

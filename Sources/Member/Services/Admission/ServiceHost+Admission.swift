@@ -15,14 +15,19 @@ internal import Replica
 ///
 /// A deferred call begins again, so it is always admitted by the state on which it acts.
 extension ServiceHost {
-    /// Returns false if the call was deferred.
-    ///
+    enum Entrance {
+        case deferred
+        case admitted
+        /// Its responses get cursors.
+        case withCursors
+    }
+
     /// - Parameters:
     ///   - message: the call's only request; nil if its requests follow.
     ///   - hasRead: whether a linearizable read has just succeeded for the call.
     @inline(__always)
-    func admit(_ index: Int, _ message: UnsafeRawBufferPointer?, _ call: inout Call, hasRead: Bool) throws(RequestError)
-        -> Bool
+    func admit(_ index: Int, _ message: UnsafeRawBufferPointer?, _ call: Call, hasRead: Bool) throws(RequestError)
+        -> Entrance
     {
         if !hasRead { try checkFailover(call) }
         let method = services.rules[index]
@@ -34,15 +39,16 @@ extension ServiceHost {
             if unmet.contains(.noCorruptAlarm) { try divertFromOwnAlarm(method.effect == .read ? nil : message, call) }
             if let error = RequestError(unmet: unmet) { throw error }
             try deferUntilRead(index, message, call)
-            return false
+            return .deferred
         }
-        if call.hasCursors, try !admitCursors(of: &call, index, hasRead: hasRead) {
+        let entrance = call.hasCursors ? try admitCursors(of: call, index, hasRead: hasRead) : .admitted
+        if entrance == .deferred {
             try deferUntilRead(index, message, call)
-            return false
+            return .deferred
         }
         if !hasRead, flags.mayBeBehindToken, services.auth.hasTokenFromAhead(call) {
             try deferUntilRead(index, message, call)
-            return false
+            return .deferred
         }
         if isAuthEnabled {
             do throws(RequestError) {
@@ -52,13 +58,13 @@ extension ServiceHost {
                 guard index == Self.keepAliveIndex, services.lease.renewers.knows(call.token) else { throw error }
             }
         }
-        if method.effect == .read, let message { try holdMemory(message.count) }
-        if call.hasConditions, try !admitConditions(index, message, call, hasRead: hasRead) { return false }
+        if let message, message.count > MemoryLedger.smallBytes { try call.hold(message.count) }
+        if call.hasConditions, try !admitConditions(index, message, call, hasRead: hasRead) { return .deferred }
         if !hasRead, method.needs.contains(.currentState) {
             try deferUntilRead(index, message, call)
-            return false
+            return .deferred
         }
-        return true
+        return entrance
     }
 
     private static let keepAliveIndex = AnyMethod.all.firstIndex { $0.name == "LeaseKeepAlive" }
@@ -112,9 +118,8 @@ extension ServiceHost {
     func keep(_ index: Int, _ message: UnsafeRawBufferPointer?, _ call: Call) throws(RequestError) {
         let entry = DeferredCalls.Entry(
             call: call, method: index, user: sharer(of: call), isStreaming: message == nil,
-            messages: message.map { [Array($0)] } ?? [])
+            messages: message.map { [Array($0)] } ?? [], memory: Reservation(for: .requests, in: call.account))
         guard deferred.add(entry) else { throw RequestError(EtcdError.tooManyRequests) }
-        memory.add(message?.count ?? 0)
     }
 
     @inline(never)

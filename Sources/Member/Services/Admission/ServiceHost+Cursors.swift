@@ -12,13 +12,13 @@ internal import Replica
 
 /// Checks the cursors of a call, and adds cursors to its responses.
 extension ServiceHost {
-    /// Returns false if only a linearizable read can decide: this member may be behind.
+    /// The call is deferred if only a linearizable read can decide: this member may be behind.
     @inline(never)
-    func admitCursors(of call: inout Call, _ method: Int, hasRead: Bool) throws(RequestError) -> Bool {
+    func admitCursors(of call: Call, _ method: Int, hasRead: Bool) throws(RequestError) -> Entrance {
         let cursors = call.cursors
         // Most calls have only the cursor of a client of this history.
         if case .absent = cursors.reader, case .given(let own, _) = cursors.client, own.belongs(to: flags.history) {
-            return true
+            return .admitted
         }
         guard cursors.reader != .malformed, cursors.client != .malformed else {
             throw RequestError(
@@ -27,10 +27,9 @@ extension ServiceHost {
             )
         }
         guard let error = rejection(of: cursors) else {
-            call.cursorSource = services.rules[method].hasHeader ? self : nil
-            return true
+            return services.rules[method].hasHeader ? .withCursors : .admitted
         }
-        guard hasRead else { return false }
+        guard hasRead else { return .deferred }
         throw flags.history == 0 ? Self.historyIsUnnamed : error
     }
 

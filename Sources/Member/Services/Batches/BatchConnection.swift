@@ -61,13 +61,15 @@ final class BatchConnection: CallConnection {
     private var isCongested = false
     private var hasEnded = false
     private var postponed: [(call: CallID, read: () throws(RequestError) -> Void)] = []
-    private var countedBytes = 0
+    private let memory: Reservation
+    private var reservations: [CallID: Reservation]?
 
     init(_ stream: Call, _ parts: [Part], from firstNumber: UInt32, of service: BatchService) {
         (self.stream, self.parts, self.firstNumber, self.service) = (stream, parts, firstNumber, service)
         (token, deadline, requiresLeader, openCount) = (
             stream.token, stream.deadline, stream.requiresLeader, parts.count
         )
+        memory = Reservation(for: .calls, in: stream.account)
         sharedCursors = stream.cursors
         if case .given(let own, _) = sharedCursors.client, own.belongs(to: service.member.flags.history) {
             sharedCursors.client = .absent
@@ -122,15 +124,21 @@ final class BatchConnection: CallConnection {
     }
 
     private func end() {
-        (hasEnded, results, postponed) = (true, [], [])
+        (hasEnded, results, postponed, reservations) = (true, [], [], nil)
         countMemory()
         service.hasEnded(stream)
     }
 
-    private func countMemory() {
-        let bytes = hasEnded ? 0 : partBytes + results.count
-        stream.addWatcherBytes(bytes - countedBytes)
-        countedBytes = bytes
+    private func countMemory() { memory.bytes = hasEnded ? 0 : partBytes + results.count }
+
+    var account: MemoryAccount { memory.account }
+
+    func reservation(of call: CallID, for use: MemoryUse) -> Reservation {
+        if let known = reservations?[call] { return known }
+        let made = Reservation(for: use, in: account)
+        if reservations == nil { reservations = [:] }
+        if !hasEnded { reservations?[call] = made }
+        return made
     }
 
     // MARK: What the client has sent
@@ -212,6 +220,7 @@ final class BatchConnection: CallConnection {
         guard !hasEnded, !parts[place].hasEnded else { return }
         parts[place].hasEnded = true
         openCount -= 1
+        reservations?[call] = nil
         stream.countEnd(ofPart: parts[place].method, code)
         encode(UInt32(place), &results)
         if isCongested {
@@ -251,7 +260,6 @@ final class BatchConnection: CallConnection {
         return .gone
     }
 
-    var watcherBytes = 0
     func countBegin(ofPart method: Int) {}
     func countEnd(ofPart method: Int, _ code: StatusCode, in call: CallID) {}
     func beginResponse(_ call: CallID) { noStream(call) }
@@ -267,5 +275,4 @@ final class BatchConnection: CallConnection {
     func resumeRequests(_ call: CallID) { noStream(call) }
     func holdsBack(_ call: CallID) -> Bool { false }
     func mayReadHistory(_ call: CallID) -> Bool { false }
-    func hasRoom(forWatcherOf range: KeyRange) -> Bool { false }
 }

@@ -8,7 +8,6 @@ internal import Determinism
 public import GRPC
 internal import HTTP2
 internal import LinuxSystem
-internal import MVCC
 internal import Replica
 
 /// A client's call of a gRPC method, as services use it: its metadata, and its responses.
@@ -105,6 +104,12 @@ public struct Call: Hashable {
         return copy
     }
 
+    func withCursors(of source: ServiceHost) -> Call {
+        var call = self
+        call.cursorSource = source
+        return call
+    }
+
     /// For responses that have their cursors already.
     var withoutCursors: Call {
         var call = self
@@ -191,14 +196,15 @@ public struct Call: Hashable {
     /// Whether a watch stream may read old revisions now. If not, it is resumed later.
     func mayReadHistory() -> Bool { connection.mayReadHistory(id) }
 
-    /// Whether the client has memory left for another watcher.
-    func hasRoom(forWatcherOf range: KeyRange) -> Bool { connection.hasRoom(forWatcherOf: range) }
-
     /// Counts a call of this batch in the metrics of its method.
     func countBegin(ofPart method: Int) { connection.countBegin(ofPart: method) }
 
     func countEnd(ofPart method: Int, _ code: StatusCode) { connection.countEnd(ofPart: method, code, in: id) }
 
-    /// Counts the memory of watchers and batches for the client; negative when they end.
-    func addWatcherBytes(_ bytes: Int) { connection.watcherBytes += bytes }
+    // MARK: Memory
+
+    var account: MemoryAccount { connection.account }
+
+    /// The reservation that returns when the call ends. The first one who asks for it decides its use.
+    func reservation(for use: MemoryUse) -> Reservation { connection.reservation(of: id, for: use) }
 }

@@ -3,7 +3,6 @@ public import Determinism
 public import GRPC
 public import HTTP2
 public import LinuxSystem
-public import MVCC
 
 /// The connection behind a ``Call``, which documents each operation. In a member it is `GRPCSession`; tests have one without a socket.
 public protocol CallConnection: AnyObject {
@@ -50,7 +49,6 @@ public protocol CallConnection: AnyObject {
     // MARK: Backpressure
 
     var hasUnreadResponses: Bool { get }
-    var watcherBytes: Int { get set }
     func postpone(_ call: CallID, _ read: @escaping () throws(RequestError) -> Void)
     func postponeList(_ call: CallID, _ read: @escaping () throws(RequestError) -> Void)
     func hasRoom(forResponseOf bytes: Int) -> Bool
@@ -63,5 +61,9 @@ public protocol CallConnection: AnyObject {
     func resumeRequests(_ call: CallID)
     func holdsBack(_ call: CallID) -> Bool
     func mayReadHistory(_ call: CallID) -> Bool
-    func hasRoom(forWatcherOf range: KeyRange) -> Bool
+
+    // MARK: Memory
+
+    var account: MemoryAccount { get }
+    func reservation(of call: CallID, for use: MemoryUse) -> Reservation
 }

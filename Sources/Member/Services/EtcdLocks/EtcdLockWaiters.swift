@@ -44,8 +44,6 @@ struct EtcdLockWaiters {
     private var postponed: [BackgroundRequest] = []
     /// Counts the calls, and the entries that are being released.
     private(set) var share = FairShare(limit: callsMax)
-    /// Only counts: its limit depends on the memory.
-    private(set) var bytes = FairShare(limit: .max)
 
     var isEmpty: Bool { calls.isEmpty }
 
@@ -61,14 +59,10 @@ struct EtcdLockWaiters {
     mutating func enter(_ call: QueueCall) {
         calls[call.id] = call
         share.add(1, of: call.user)
-        bytes.add(call.bytes, of: call.user)
     }
 
     mutating func remove(_ call: QueueCall) {
-        if calls.removeValue(forKey: call.id) != nil {
-            share.add(-1, of: call.user)
-            bytes.add(-call.bytes, of: call.user)
-        }
+        if calls.removeValue(forKey: call.id) != nil { share.add(-1, of: call.user) }
         queues.remove(call.id)
         call.phase = .ended
     }

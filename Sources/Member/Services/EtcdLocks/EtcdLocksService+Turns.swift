@@ -138,7 +138,7 @@ extension EtcdLocksService {
     private func mustWait(toSend keyValue: MVCC.KeyValue, on call: Call) -> Bool {
         if call.holdsBack() { return true }
         let bytes = keyValue.key.count + keyValue.value.count
-        guard bytes > MemoryBudget.smallResponseBytes,
+        guard bytes > MemoryLedger.smallBytes,
             bytes * (1 + call.responseCopies) > member.memory.roomForResponses || member.memory.isShort
         else { return false }
         call.waitForMemory()

@@ -33,7 +33,6 @@ final class EtcdLocksService: Service {
             Route(.electionProclaim) { [self] request, call throws(RequestError) in
                 let leader = try self.leader(request.leader)
                 let transaction = leader.place.proclaim(request.value, lease: leader.lease)
-                try member.checkRoom(for: StoreQuota.cost(of: transaction))
                 try write(transaction, call, otherwise: .electionNotLeader)
             },
             Route(.electionResign) { [self] request, call throws(RequestError) in
@@ -84,10 +83,19 @@ final class EtcdLocksService: Service {
             aim, of: queue, lease: needsLease ? member.services.lease.unusedID() : LeaseID(requested))
         let transaction = acquisition.transaction
         try member.checked { () throws(StoreError) in try transaction.validate(.standard, by: .client) }
-        try member.checkRoom(for: StoreQuota.cost(of: transaction) + (needsLease ? StoreQuota.leaseBytes : 0))
+        let (command, leaseBytes) = (Command.transaction(transaction), needsLease ? WriteSize.leaseBytes : 0)
+        let entry = try encoded(command, call)
+        let need = member.roomNeeded(by: command, encoded: entry.count) + leaseBytes
+        guard !member.hasRoom(for: need) else { return try begin(acquisition, entry, needsLease: needsLease, call) }
+        try member.waitForRoom(need, of: command, keeping: 2 * entry.count, call) { [self] () throws(RequestError) in
+            try begin(acquisition, entry, needsLease: needsLease, call)
+        }
+    }
+
+    private func begin(
+        _ acquisition: EtcdLockAcquisition, _ entry: [UInt8], needsLease: Bool, _ call: Call
+    ) throws(RequestError) {
         if needsLease { try member.services.lease.checkShare(for: acquisition.lease, call) }
-        let entry = try encoded(.transaction(transaction), call)
-        _ = try member.checkMemory(for: .transaction(transaction), bytes: entry.count, call)
         let phase = needsLease ? QueueCall.Phase.granting : .entering
         let waiting = try enter(.acquire(acquisition), bytes: 2 * entry.count, phase, call)
         if needsLease {
@@ -124,21 +132,8 @@ final class EtcdLocksService: Service {
             throw RequestError(.resourceExhausted, text)
         }
         // The call itself is counted with a small request.
-        let extra = bytes > Self.smallRequestBytes ? bytes : 0
-        let bytesMax = max(member.memory.limit / 32, 4 * member.settings.requestBytesMax)
-        guard
-            extra == 0
-                || FairShare.admits(
-                    extra, own: user.map(waiters.bytes.own), total: waiters.bytes.total, limit: bytesMax)
-        else {
-            throw RequestError(
-                .resourceExhausted,
-                "holdfast: the calls that wait with long names or values have their share of this member's memory; retry later",
-                .wait
-            )
-        }
+        if bytes > Self.smallRequestBytes { try call.hold(bytes) }
         let waiting = QueueCall(task, call, user: user, phase: phase)
-        waiting.bytes = extra
         if let deadline = call.deadline {
             waiting.deadline = member.loop.schedule(at: deadline) { [unowned self, unowned waiting] in
                 end(waiting, RequestError(.deadlineExceeded, "context deadline exceeded"))

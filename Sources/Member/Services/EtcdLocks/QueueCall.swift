@@ -50,8 +50,6 @@ final class QueueCall {
     /// The command in progress, which is proposed again if the leader is lost.
     var command: [UInt8] = []
     var deadline: TimerID?
-    /// The memory of a long name or value.
-    var bytes = 0
 
     /// The call's queue entry; nil before it exists.
     var place: EtcdLockEntry?

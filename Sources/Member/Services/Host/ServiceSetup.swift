@@ -13,7 +13,7 @@ public struct ServiceSetup {
     let responseBytesMax: Int
     /// For the hash tables whose keys a client can choose.
     let seeds = (requests: SystemRandom.seed(), revisionWaits: SystemRandom.seed())
-    public var memory: MemoryBudget
+    public let memory: MemoryLedger
     /// Lowers the sizes of pages, and of the parts of long jobs. Only the simulation sets it, so that few keys make many parts.
     public var sliceMax = Int.max
 
@@ -21,7 +21,7 @@ public struct ServiceSetup {
         _ settings: ServerSettings, _ loop: EventLoop, _ log: Logger, responseBytesMax: Int, memoryLimit: Int
     ) throws(StartError) {
         (self.settings, self.loop, self.log, self.responseBytesMax) = (settings, loop, log, responseBytesMax)
-        memory = MemoryBudget(limit: memoryLimit)
+        memory = MemoryLedger(limit: memoryLimit)
         tokenIssuer = try TokenIssuer(settings.tokens)
     }
 
@@ -29,5 +29,5 @@ public struct ServiceSetup {
     public var requestTimeout: Duration { .seconds(5) + .milliseconds(2 * settings.electionMilliseconds) }
 
     /// Call this while the member reads its log.
-    public mutating func measureMemory(resident: Int) { memory.measured(resident: resident, state: StateMemory()) }
+    public func measureMemory(resident: Int) { memory.measured(resident: resident, state: StateMemory()) }
 }

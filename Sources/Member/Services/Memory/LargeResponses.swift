@@ -23,7 +23,9 @@ final class LargeResponses {
         var encoder: ResponseEncoder?
         var isMeasured = false
         /// The memory that was set aside; nil while it waits for room.
-        var reserved: Int?
+        var reserved: Reservation?
+        /// The memory of its parts while it waits.
+        var held: Reservation?
         /// Since when it waits for memory and for nothing else.
         var waitsForMemorySince: Instant?
 
@@ -80,9 +82,10 @@ final class LargeResponses {
         // Most are complete after one step.
         let progress = lines[call.connectionNumber] == nil ? step(response) : .blocked
         guard progress != .done else { return }
-        let held = parts.memoryBytes
-        guard member.memory.mayHold(held) else { return fail(response, .retry, Self.noMemoryNow) }
-        member.memory.add(held)
+        response.held = Reservation(for: .requests, in: call.account)
+        guard response.held?.raise(to: parts.memoryBytes) == true else {
+            return fail(response, .retry, Self.noMemoryNow)
+        }
         if let line = lines[call.connectionNumber] { return line.responses.append(response) }
         let line = Line(call.connectionNumber)
         line.responses.append(response)
@@ -124,7 +127,7 @@ final class LargeResponses {
     func endHopeless() {
         guard !byCall.isEmpty else { return }
         let (memory, limit) = (member.memory, member.loop.now)
-        let othersHoldMemory = memory.responseBytes + memory.reserved > 1 << 20
+        let othersHoldMemory = memory.taken[.responses] > 1 << 20
         for id in byCall.keys.sorted() {
             guard let response = byCall[id], response.reserved == nil else { continue }
             if memory.isCritical {
@@ -179,12 +182,15 @@ final class LargeResponses {
             return .done
         }
         let isNext = response.call.hasRoom(forResponseOf: size)
-        let fits = needed <= member.memory.roomForResponses
-        let waitsForMemory = isNext && !(fits && (!response.call.hasStalledLately || member.memory.hasSpare(needed)))
+        // A client that may not read this one either leaves half of the share of responses to others.
+        let room =
+            response.call.hasStalledLately
+            ? (member.memory.growth(of: .responses) - member.memory.taken[.responses]) / 2
+            : member.memory.roomForResponses
+        let waitsForMemory = isNext && needed > room
         note(response, waitsForMemory: waitsForMemory)
         guard isNext, !waitsForMemory else { return .blocked }
-        response.reserved = needed
-        member.memory.reserved += needed
+        response.reserved = Reservation(needed, for: .responses, in: response.call.account)
         return nil
     }
 
@@ -210,8 +216,7 @@ final class LargeResponses {
 
     private func end(_ response: Response) {
         note(response, waitsForMemory: false)
-        member.memory.reserved -= response.reserved ?? 0
-        (response.encoder, response.reserved) = (nil, nil)
+        (response.encoder, response.reserved, response.held) = (nil, nil, nil)
         byCall[response.call.requestID] = nil
     }
 }

@@ -113,12 +113,12 @@ extension ServiceHost {
     package func usageOfCalls() -> [TableUsage] {
         waitingCalls + [
             TableUsage(name: "watchers", entries: watchers.watcherCount),
-            TableUsage(name: "response-bytes", entries: memory.responseBytes),
+            TableUsage(name: "bytes-of-calls", entries: memory.taken[.calls]),
+            TableUsage(name: "bytes-of-requests", entries: memory.taken[.requests]),
+            TableUsage(name: "bytes-of-responses", entries: memory.taken[.responses]),
             TableUsage(name: "bytes-of-deferred-calls", entries: deferred.share.total),
-            TableUsage(name: "bytes-of-etcd-lock-waits", entries: services.etcdLocks.waiters.bytes.total),
             TableUsage(name: "batches", entries: services.batches.count),
-            TableUsage(name: "reserved-bytes", entries: memory.reserved),
-            TableUsage(name: "bytes-of-writes", entries: memory.writesInFlight),
+            TableUsage(name: "bytes-of-writes", entries: room.inFlight),
         ]
     }
 }

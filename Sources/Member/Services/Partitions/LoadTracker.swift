@@ -34,10 +34,16 @@ final class LoadTracker {
     private var groups: [[UInt8]: Group] = [:]
     private var second = 0
     /// The memory of all loads: as of the last second, and what may have been added since.
-    private var heldBytes = 0
+    private let memory: Reservation
     private var thread: WorkerThread?
 
-    init(_ member: ServiceHost) { self.member = member }
+    init(_ member: ServiceHost) {
+        self.member = member
+        let account = MemoryAccount(in: member.memory, of: "loads of partitions", isConnection: false)
+        memory = Reservation(for: .loads, in: account)
+        // Workers report them again.
+        account.close = { [unowned self] in (groups, memory.bytes, memory.account.isClosed) = ([:], 0, false) }
+    }
 
     func stop() { thread?.stop() }
 
@@ -78,7 +84,7 @@ final class LoadTracker {
         let name = Array(request.group.utf8)
         guard hasRoom(for: name) else { return false }
         // Without its keys, a partition is still balanced, and split in the middle.
-        let keysMax = heldBytes < member.memory.limit / 32 ? Int.max : 0
+        let keysMax = 3 * memory.bytes < member.memory.growth(of: .loads) ? Int.max : 0
         var group = groups.removeValue(forKey: name) ?? Group()
         guard group.loads.refresh(name, in: store) else { return false }
         let reports = request.loads.map { load in
@@ -86,7 +92,7 @@ final class LoadTracker {
                 PartitionGrant(Int(load.partition), epoch: Revision(load.epoch)), load: Double(load.loadMilli) / 1_000,
                 keys: zip(load.keys, load.keyLoadsMilli).prefix(keysMax).map { ($0, Double($1) / 1_000) })
         }
-        heldBytes += request.loads.reduce(0) { sum, load in
+        memory.bytes += request.loads.reduce(0) { sum, load in
             load.keys.prefix(keysMax).reduce(sum + GroupLoads.entryBytes) { $0 + GroupLoads.keyBytes + $1.count }
         }
         group.loads.take(reports, from: Revision(request.member), of: name, in: store, at: second)
@@ -96,12 +102,12 @@ final class LoadTracker {
 
     /// Groups that have loads keep getting them for longer than others.
     private func hasRoom(for name: [UInt8]) -> Bool {
-        !member.memory.isShort && heldBytes < member.memory.limit / (groups[name] == nil ? 16 : 8)
+        member.memory.growth(of: .loads) > (groups[name] == nil ? memory.bytes : 0)
     }
 
     func everySecond() {
         second += 1
-        heldBytes = groups.values.reduce(0) { $0 + $1.loads.memoryBytes }
+        memory.bytes = groups.values.reduce(0) { $0 + $1.loads.memoryBytes }
         guard !groups.isEmpty else { return }
         let node = member.node
         let leads = node.raft.isLeader && node.raft.mayServeReads && !member.isMigrating

@@ -131,7 +131,7 @@ final class WatchResponseWriter: WatchEventSink {
             var events: [UInt8] = []
             for (index, watcher) in watchers.enumerated() where watcher.wantsPrevious == wantsPrevious {
                 guard let stream = self.places[watcher.stream.place], !stream.isFull,
-                    bytes <= MemoryBudget.smallResponseBytes || admit(largeEvents: bytes, on: stream)
+                    bytes <= MemoryLedger.smallBytes || admit(largeEvents: bytes, on: stream)
                 else {
                     undelivered.append(.full(index))
                     continue
@@ -142,7 +142,9 @@ final class WatchResponseWriter: WatchEventSink {
                     if !isFollower { events = encoded.events(at: places, withPrevious: wantsPrevious) }
                 }
                 if isFollower || watcher.wantsFragments && events.count > fragmentBytesMax {
-                    if !sendOwn(places, at: revision, to: watcher, on: stream) { undelivered.append(.tooLarge(index)) }
+                    if !sendOwn(changes, places, at: revision, to: watcher, on: stream) {
+                        undelivered.append(.tooLarge(index))
+                    }
                 } else if fits(events, behind: header) {
                     metrics.events &+= UInt64(places.count)
                     stream.send(header: header, watchID: watcher.number, fragment: false, events: events)
@@ -155,14 +157,16 @@ final class WatchResponseWriter: WatchEventSink {
     }
 
     /// For a watcher that gets only some of the encoded changes, or gets them in fragments.
-    private func sendOwn(_ places: [Int], at revision: Revision, to watcher: WatchAddress, on stream: WatchStream)
-        -> Bool
-    {
-        var places = places
-        if let follower = stream.follower, follower.watchID == watcher.number {
-            places = encoded.places(places, for: follower.member)
+    private func sendOwn(
+        _ changes: [Change], _ places: [Int], at revision: Revision, to watcher: WatchAddress, on stream: WatchStream
+    ) -> Bool {
+        let follower = stream.partitionFollower(watcher)
+        let places = follower.map { encoded.places(places, for: $0) } ?? places
+        let single = places.map { place in
+            follower?.addingTokens(to: changes[place]).map {
+                EncodedChanges.encode($0, withPrevious: watcher.wantsPrevious)
+            } ?? encoded.event(place, withPrevious: watcher.wantsPrevious)
         }
-        let single = places.map { encoded.event($0, withPrevious: watcher.wantsPrevious) }
         return send(joined(single, for: watcher), count: places.count, at: revision, to: watcher)
     }
 
@@ -176,8 +180,11 @@ final class WatchResponseWriter: WatchEventSink {
             stream.lacksMemory = true
             return false
         }
+        let follower = places[watcher.stream.place]?.partitionFollower(watcher)
         let events = pieces.flatMap { piece in
-            piece.changes.map { EncodedChanges.encode($0, withPrevious: watcher.wantsPrevious) }
+            piece.changes.map {
+                EncodedChanges.encode(follower?.addingTokens(to: $0) ?? $0, withPrevious: watcher.wantsPrevious)
+            }
         }
         return send(joined(events, for: watcher), count: events.count, at: revision, to: watcher)
     }

@@ -19,7 +19,7 @@ extension WatchService {
         if view.revision < lastRevision { startAgain(on: view) }
         lastRevision = view.revision
         writer.beginTurn(member.header())
-        if watchers.watcherCount > 0 { watchers.revisionBytesMax = member.memory.roomForRevision }
+        if watchers.watcherCount > 0 { watchers.revisionBytesMax = member.memory.room }
         let turn = watchers.advance(on: view, to: writer)
         for (id, revision) in turn.overwhelmed {
             // Several watchers of one stream may have too large events in the same turn.

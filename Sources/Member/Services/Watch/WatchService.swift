@@ -54,7 +54,7 @@ final class WatchService: Service {
         case .create(let create): createWatcher(create, on: stream)
         case .cancel(let cancel):
             guard watchers.remove(cancel.watchID, of: stream.id) else { return }
-            stream.count(watcherBytes: watchers.watcherBytes(of: stream.id))
+            stream.watcherMemory.bytes = watchers.watcherBytes(of: stream.id)
             send(WatchResponse(header: member.header(), watchID: cancel.watchID, canceled: true), to: stream)
         case .progress: reportProgress(of: stream)
         case nil: break
@@ -100,7 +100,7 @@ final class WatchService: Service {
 
     private func closeWatch(_ stream: WatchStream) {
         watchers.close(stream.id)
-        stream.count(watcherBytes: 0)
+        stream.watcherMemory.bytes = 0
         writer.close(stream)
     }
 
@@ -126,7 +126,7 @@ final class WatchService: Service {
         let key = request.key.isEmpty ? [0] : request.key
         let range = KeyRange(key: key, end: request.rangeEnd)
         let rejection: WatchCancelReason?
-        if !stream.call.hasRoom(forWatcherOf: range) {
+        if WatchFilter(range).byteCount > stream.call.account.growth(of: .calls) {
             return rejectWatcher(
                 "holdfast: clients use all the memory that this member reserves for them; use another member",
                 on: stream)
@@ -159,7 +159,7 @@ final class WatchService: Service {
         watchers.add(
             interest, from: first, as: number, to: stream.id, wantsProgress: request.progressNotify,
             wantsFragments: request.fragment, on: view)
-        stream.count(watcherBytes: watchers.watcherBytes(of: stream.id))
+        stream.watcherMemory.bytes = watchers.watcherBytes(of: stream.id)
     }
 
     /// As in etcd, the rejection is a response to the create request, without the ID of a watcher.
@@ -224,7 +224,7 @@ extension WatchService {
                         .rpcText
                 else { continue }
                 watchers.remove(number, of: stream.id)
-                stream.count(watcherBytes: watchers.watcherBytes(of: stream.id))
+                stream.watcherMemory.bytes = watchers.watcherBytes(of: stream.id)
                 stream.respond(
                     WatchResponse(header: member.header(), watchID: number, canceled: true, cancelReason: reason)
                         .encoded())

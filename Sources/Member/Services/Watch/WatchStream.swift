@@ -31,8 +31,9 @@ final class WatchStream {
     private static let gatheredBytesMax = 8 << 10
     /// Bytes of responses to requests that arrived while the client did not read.
     private var unreadBytes = 0
-    /// The memory that this stream's watchers add to that of the connection.
-    private var watcherBytes = 0
+    /// The memory of this stream's watchers, and that of `unsent`.
+    let watcherMemory: Reservation
+    private var unsentMemory: Reservation?
 
     /// The member stops reading requests of a client that does not read responses.
     /// Requests that are already on their way cause fewer bytes than this. The stream of a client that exceeds its flow-control window is ended.
@@ -54,6 +55,7 @@ final class WatchStream {
         self.id = id
         self.call = call
         requiresLeader = call.requiresLeader
+        watcherMemory = Reservation(for: .calls, in: call.account)
     }
 
     /// Sends the response to a request.
@@ -68,12 +70,6 @@ final class WatchStream {
     func waitForMemory() {
         isCongested = true
         call.waitForMemory()
-    }
-
-    /// Updates the memory that the watchers take.
-    func count(watcherBytes bytes: Int) {
-        call.addWatcherBytes(bytes - watcherBytes)
-        watcherBytes = bytes
     }
 
     /// Sends the response that `encode` appends, at the latest when the turn ends.
@@ -113,7 +109,7 @@ final class WatchStream {
     /// The call has ended: nothing more can be sent.
     func end() {
         gathered = MessageBatch()
-        unsent = []
+        (unsent, unsentMemory) = ([], nil)
         hasEnded = true
     }
 
@@ -130,6 +126,8 @@ final class WatchStream {
         }
         isCongested = true
         unsent.append(batch)
+        unsentMemory = unsentMemory ?? Reservation(for: .responses, in: call.account)
+        unsentMemory?.bytes += batch.bytes.count
     }
 
     /// There is room again.
@@ -137,6 +135,7 @@ final class WatchStream {
         isCongested = false
         var waiting: [MessageBatch] = []
         swap(&waiting, &unsent)
+        unsentMemory = nil
         if unreadBytes > 0 { call.resumeRequests() }
         unreadBytes = 0
         for batch in waiting { send(batch) }

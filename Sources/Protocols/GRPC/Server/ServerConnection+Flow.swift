@@ -46,7 +46,7 @@ extension ServerConnection {
 
     /// Whether incomplete requests are within their limits: the limit of the connection, and the memory that the owner allows.
     var mayHoldMore: Bool {
-        heldBytes <= min(limits.assembledBytesMax, max(bytesAllowed, arrivingBytesAllowed, Self.heldBytesAlways))
+        heldBytes <= min(limits.assembledBytesMax, max(arrivingBytesAllowed, Self.heldBytesAlways))
     }
 
     /// Always allowed, so that a client with few calls can continue when other clients have exhausted the member's memory.

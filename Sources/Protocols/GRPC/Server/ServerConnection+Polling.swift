@@ -136,7 +136,7 @@ extension ServerConnection {
     private func hasRoom(for bytes: Int, _ kind: MethodTable.Kind) -> Bool {
         let reserve = kind.hasOneRequest ? limits.unaryBytesReserved : 0
         guard callBytes &+ bytes &- reserve <= limits.callBytesMax else { return false }
-        if callBytes &+ bytes &+ heldBytes <= bytesAllowed { return true }
+        if callBytes &+ bytes <= bytesAllowed { return true }
         return kind.hasOneRequest && unaryBytes &+ bytes <= Self.unaryBytesAlways
     }
 

@@ -44,13 +44,13 @@ public struct ServerConnection: ~Copyable {
     public internal(set) var callBytes = 0
     /// The part of it for calls with one request, and requests that are not gRPC.
     var unaryBytes = 0
-    /// The memory that the owner allows for the calls and incomplete messages of this connection together, in bytes.
+    /// The memory that the owner allows for the calls of this connection, in bytes.
     /// Responses that wait may take as much again before new calls are refused.
     public var bytesAllowed = Int.max {
         didSet { http.queueMemoryAllowed = max(bytesAllowed, 1) }
     }
-    /// Incomplete messages may take this much even if ``bytesAllowed`` is less.
-    public var arrivingBytesAllowed = 0
+    /// The same for incomplete messages.
+    public var arrivingBytesAllowed = Int.max
     var checkedAt: UInt64
 
     var responseHeaders: PreparedFields
@@ -138,9 +138,6 @@ public struct ServerConnection: ~Copyable {
         guard let slot = table.slot(of: call.number), !calls[slot].isPlain else { return nil }
         return (calls[slot].method, calls[slot].begunAt)
     }
-
-    /// The memory of calls and of incomplete messages, in bytes.
-    public var heldBytesInAll: Int { callBytes &+ heldBytes }
 
     /// Whether a message of at most `messageBytes` would be accepted for this call now, either written at once or queued.
     public mutating func hasRoom(for call: CallID, messageBytes: Int = Int(Int32.max)) -> Bool {

@@ -143,8 +143,10 @@ final class ServedMember {
         try ask { ServiceTable.find(TopicsService.self, in: $0.host.services.all).subscriptions.ordered.count }
     }
 
-    /// Pending output for HTTP/1.1 clients.
-    func webPendingBytes() throws -> Int { try ask { $0.sessions.web.values.reduce(0) { $0 + $1.pendingBytes } } }
+    /// The responses that the accounts of HTTP/1.1 clients have.
+    func webPendingBytes() throws -> Int {
+        try ask { $0.sessions.web.values.reduce(0) { $0 + $1.account.taken[.responses] } }
+    }
 
     func backlogBytes() throws -> Int { try ask { $0.backlog.bytes } }
 

@@ -106,7 +106,9 @@ private struct GRPCMember: ~Copyable {
             var input = buffer
             while let event = connection.poll(&input, now: now) { take(event) }
         }
-        try require(connection.heldBytesInAll <= 1 << 20, "a few kilobytes of requests hold less than a mebibyte")
+        try require(
+            connection.callBytes + connection.heldBytes <= 1 << 20,
+            "a few kilobytes of requests hold less than a mebibyte")
         try require(connection.pendingOutputBytes <= 2 << 20, "the output is not larger than allowed")
     }
 

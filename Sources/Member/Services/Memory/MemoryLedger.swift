@@ -1,0 +1,181 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+public import Coordination
+public import Determinism
+internal import MVCC
+
+/// The memory of a member's clients. Each connection has a ``MemoryAccount``, from which each of its buffers takes a ``Reservation``.
+///
+/// The *room* is the clients' own part of the limit, or what the program and the store leave of theirs. A use gets more only while it has less than
+/// two thirds of what the other uses leave. What finds no room waits or is refused. If the room stays overdrawn, the largest accounts are closed.
+///
+/// What the rest of the process takes is measured, so memory that no reservation counts lessens the room too.
+public final class MemoryLedger {
+    /// Responses and requests up to this size never wait for memory.
+    public static let smallBytes = 4 << 10
+    /// What an idle connection takes.
+    static let connectionBytes = 32 << 10
+    /// How long the room may be overdrawn. Streams that are not read end sooner, which leaves their connections open.
+    package static let patience: Duration = .seconds(5)
+
+    public var parts: MemoryParts { didSet { divide() } }
+    public private(set) var taken = MemoryAmounts()
+    public private(set) var resident = 0
+    public private(set) var state = StateMemory()
+    private(set) var room = 0
+    private var connections = 0
+    /// The most that clients have had since free memory was last returned to the kernel. The process keeps that much for them.
+    private var peak = 0
+    /// What the process has beside that.
+    private var rest = 0
+    /// The bytes of reservations since the last measurement.
+    private var grown = 0
+    /// The least that the process has had beside its state and clients since free memory was last returned to the kernel.
+    private var leastOverhead = 0
+    private var overdrawnSince: Instant?
+    private var accounts: [UInt64: Unmanaged<MemoryAccount>] = [:]
+    private var lastNumber: UInt64 = 0
+
+    public init(limit: Int) {
+        parts = MemoryParts(limit: limit)
+        divide()
+    }
+
+    public var limit: Int { parts.limit }
+    public var storeBytesMax: Int { parts.store }
+
+    /// Whether a copy of the state fits beside the two of a member that installs a snapshot of a full store.
+    public var hasRoomForThreeStores: Bool { 2 * state.total <= parts.store / 2 }
+
+    // MARK: Accounts
+
+    func newAccountNumber() -> UInt64 {
+        lastNumber += 1
+        return lastNumber
+    }
+
+    func open(_ account: MemoryAccount) { accounts[account.number] = .passUnretained(account) }
+
+    func remove(accountWith number: UInt64) { accounts[number] = nil }
+
+    private var allAccounts: [MemoryAccount] { accounts.values.map { $0.takeUnretainedValue() } }
+
+    @inline(__always)
+    func count(_ change: Int, for use: MemoryUse) {
+        taken.add(change, for: use)
+        if change > 0 { grown &+= change }
+    }
+
+    // MARK: Measuring
+
+    /// Whether so much has changed that the next measurement must not wait for its time.
+    public var wantsMeasurement: Bool { grown > 2 << 20 }
+
+    /// The memory of the connections themselves.
+    public var deposits: Int { connections &* Self.connectionBytes }
+
+    func measured(resident: Int, state: StateMemory, connections: Int = 0) {
+        (self.resident, self.state, self.connections, grown) = (resident, state, connections, 0)
+        peak = max(peak, taken.total + deposits)
+        leastOverhead = min(leastOverhead, overhead)
+        divide()
+    }
+
+    private func divide() {
+        rest = max(resident - peak, parts.program + state.total)
+        // Deletions are never rejected, so what they would need is not lent.
+        room = max(parts.clients, parts.program + parts.store - rest - deposits - state.store.deletion)
+    }
+
+    private var overhead: Int { resident - state.total - taken.total - deposits }
+
+    /// Whether the allocator probably holds so much free memory that returning it is worth the time.
+    public var wantsTrim: Bool { isHigh && overhead > leastOverhead + limit / 32 }
+
+    /// Whether it is worth the time now and then anyway: memory that no count has may have been freed.
+    public var isHigh: Bool { resident + state.store.deletion > limit / 100 * 60 }
+
+    public func trimmed(to resident: Int) {
+        (self.resident, peak) = (resident, taken.total + deposits)
+        leastOverhead = overhead
+        divide()
+    }
+
+    private var used: Int { rest &+ deposits &+ taken.total }
+
+    /// Whether new connections are refused, and calls end that keep an old state of the store.
+    public var isCritical: Bool { used >= parts.critical }
+
+    // MARK: Room
+
+    /// The largest reservation that fits, in place of one of `own` bytes.
+    @inline(__always)
+    func room(for use: MemoryUse, without own: Int = 0) -> Int {
+        let free = room &- taken.total &+ own
+        return (taken[use] &- own) / 2 < free ? free : 0
+    }
+
+    /// How many more bytes a use may take in small pieces.
+    @inline(__always)
+    public func growth(of use: MemoryUse) -> Int { max(0, (room &- taken.total &+ taken[use]) / 3 &* 2 &- taken[use]) }
+
+    var roomForResponses: Int { room(for: .responses) }
+
+    /// Whether lists, streams and watchers that are behind must wait.
+    public var isShort: Bool { roomForResponses <= Self.smallBytes }
+
+    /// The room for a response if clients had nothing else.
+    var responseBytesMax: Int { max(parts.store - state.total - state.store.deletion, parts.clients) }
+
+    // MARK: Closing
+
+    private var isOverdrawn: Bool { taken.total >= room }
+
+    /// The accounts that have to be closed now, the largest first. Call this after each measurement.
+    public func takeAccountsToClose(at now: Instant) -> [MemoryAccount] {
+        overdrawnSince = isOverdrawn ? overdrawnSince ?? now : nil
+        var hasLasted = overdrawnSince.map { $0 + Self.patience <= now } ?? false
+        #if Mutations
+            if hasLasted, hasMutation(.overdraftLasts) { hasLasted = false }
+        #endif
+        // An eighth of the room becomes free, so that those who have waited find some.
+        var overdraft = hasLasted ? taken.total - room / 8 * 7 : 0
+        // Connections count too here, and only the clients' own part is safe.
+        var excess = isCritical ? min(used - parts.program - parts.store, taken.total + deposits - parts.clients) : 0
+        guard overdraft > 0 || excess > 0 else { return [] }
+        func rank(_ account: MemoryAccount) -> (Int, Int, UInt64) {
+            (account.isClosed ? 1 : 0, account.taken.total, account.number)
+        }
+        var chosen: [MemoryAccount] = []
+        for account in allAccounts.sorted(by: { rank($0) > rank($1) }) where account.isClosed || account.close != nil {
+            guard excess > 0 || overdraft > 0 && (account.isClosed || account.taken.total > 0) else { break }
+            overdraft -= account.taken.total
+            excess -= account.taken.total + account.deposit
+            if !account.isClosed { chosen.append(account) }
+            account.isClosed = true
+        }
+        return chosen
+    }
+
+    // MARK: For the simulation
+
+    /// Whether the accounts that could be closed take all the room.
+    package var hasOverdraft: Bool {
+        isOverdrawn && allAccounts.reduce(0) { $1.isClosed || $1.close == nil ? $0 : $0 + $1.taken.total } >= room
+    }
+
+    /// What does not add up; nil if everything does.
+    package var imbalance: String? {
+        if parts.program + parts.store + parts.log + parts.clients > limit { return "the parts exceed the limit" }
+        var sum = MemoryAmounts()
+        for account in accounts.values.lazy.map({ $0.takeUnretainedValue().taken }) {
+            for use in MemoryUse.allCases where account[use] != 0 {
+                if account[use] < 0 { return "an account has \(account[use]) bytes of \(use)" }
+                sum.add(account[use], for: use)
+            }
+        }
+        return sum == taken ? nil : "the accounts have \(sum.total) bytes, and the ledger has \(taken.total)"
+    }
+}

@@ -1,0 +1,115 @@
+import Coordination
+import Determinism
+import EtcdAPI
+import GRPC
+import Testing
+
+@testable import Services
+
+@Suite struct MemoryLedgerTests {
+    private let ledger = MemoryLedger(limit: 256 << 20)
+    private let start = Instant(nanoseconds: 1)
+
+    private func reserve(mebibytes: Int, for use: MemoryUse = .responses) -> Reservation {
+        let account = MemoryAccount(in: ledger, of: "\(mebibytes)")
+        account.close = {}
+        return Reservation(mebibytes << 20, for: use, in: account)
+    }
+
+    private func closed(after time: Duration) -> [String] {
+        ledger.takeAccountsToClose(at: start + time).map { $0.owner() }
+    }
+
+    @Test("the parts add up to the limit", arguments: [32 << 20, 100 << 20, 241_591_910, 16 << 30, 1 << 50])
+    func parts(_ limit: Int) {
+        let parts = MemoryParts(limit: limit)
+        let all = [parts.program, parts.store, parts.log, parts.clients]
+        #expect(all.reduce(0, +) == limit && all.allSatisfy { $0 > 0 })
+        #expect(parts.uncommittedEntries + parts.retainedEntries + parts.messagesToPeers <= parts.log)
+    }
+
+    @Test("a reservation returns by itself, and its account with it")
+    func returns() {
+        var reservation: Reservation? = reserve(mebibytes: 3)
+        weak let account = reservation?.account
+        reservation?.bytes += 5
+        #expect(ledger.taken[.responses] == 3 << 20 + 5 && ledger.imbalance == nil)
+        reservation = nil
+        #expect(ledger.taken.total == 0 && account == nil && ledger.imbalance == nil)
+    }
+
+    @Test("uses that take all they can leave room for the next one, and never more than the room")
+    func shares() {
+        let held = [MemoryUse.calls, .responses, .requests].map { use in
+            var pieces = [reserve(mebibytes: 0, for: use)]
+            while pieces[pieces.count - 1].raise(to: 1 << 20) { pieces.append(reserve(mebibytes: 0, for: use)) }
+            return pieces
+        }
+        #expect(held.map(\.count) == [122, 41, 15] && ledger.taken.total <= ledger.room)
+        #expect(reserve(mebibytes: 0, for: .calls).raise(to: MemoryAccount.bytesAlways))
+    }
+
+    @Test("clients borrow what the rest of the process leaves, and keep their own part")
+    func borrowing() {
+        ledger.measured(resident: 100 << 20, state: StateMemory())
+        #expect(ledger.room >> 20 == 104)
+        ledger.measured(resident: 220 << 20, state: StateMemory())
+        #expect(ledger.room == 16 << 20 && !ledger.isShort)
+    }
+
+    @Test("memory that clients have just freed is not taken for that of the store")
+    func freed() {
+        let reservation = reserve(mebibytes: 150)
+        ledger.measured(resident: 180 << 20, state: StateMemory())
+        let room = ledger.room
+        reservation.bytes = 0
+        ledger.measured(resident: 180 << 20, state: StateMemory())
+        #expect(ledger.room == room)
+        ledger.trimmed(to: 170 << 20)
+        #expect(ledger.room >> 20 == 34)
+    }
+
+    @Test("an overdraft that lasts closes the largest accounts, each once, and no more than it must")
+    func overdraft() {
+        let held = [70, 20, 60, 40].map { reserve(mebibytes: $0) }
+        #expect(closed(after: .zero) == [] && closed(after: .seconds(4)) == [] && ledger.hasOverdraft)
+        #expect(closed(after: .seconds(5)) == ["70"] && closed(after: .seconds(6)) == [] && !ledger.hasOverdraft)
+        withExtendedLifetime(held) {}
+    }
+
+    @Test("an overdraft that has ended is forgotten")
+    func shortOverdraft() {
+        let held = reserve(mebibytes: 190)
+        for second in 0..<10 {
+            held.bytes = second == 4 || second == 8 ? 0 : 190 << 20
+            #expect(closed(after: .seconds(second)) == [])
+        }
+    }
+
+    @Test("a process near its limit closes accounts at once, but none within the clients' own part")
+    func critical() {
+        let held = [30, 10, 4].map { reserve(mebibytes: $0) }
+        ledger.measured(resident: 235 << 20, state: StateMemory(), connections: 3)
+        #expect(ledger.isCritical && closed(after: .zero) == ["30"])
+        held[0].bytes = 0
+        ledger.trimmed(to: 255 << 20)
+        #expect(ledger.isCritical && closed(after: .seconds(60)) == [])
+    }
+
+    @Test("a large request is reserved until its call ends, and refused without room")
+    func request() throws {
+        let member = try MemberInMemory(flags: ["--memory-limit=256MiB"])
+        let put = PutRequest(key: [1], value: [UInt8](repeating: 7, count: 100_000))
+        let first = try member.request(.kvPut, put)
+        #expect(member.host.memory.taken[.requests] > 100_000)
+        member.settle()
+        #expect(first.status == .ok && member.host.memory.taken.total == 0)
+        let others = Reservation(150 << 20, for: .requests, in: MemoryAccount(in: member.host.memory, of: "others"))
+        let (large, small) = (
+            try member.request(.kvPut, put), try member.request(.kvPut, PutRequest(key: [2], value: []))
+        )
+        member.settle()
+        #expect(large.error?.code == .resourceExhausted && large.error?.outcome == .notApplied && small.status == .ok)
+        withExtendedLifetime(others) {}
+    }
+}
