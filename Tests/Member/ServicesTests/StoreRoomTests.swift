@@ -10,18 +10,20 @@ import Testing
 @Suite struct StoreRoomTests {
     private static let noSpace = RequestError(EtcdError.noSpace)
 
-    /// A member whose store has a megabyte, by one of its limits.
+    /// A member whose store has about 256 KiB, by one of its limits.
     private func member(_ kind: StoreRoom.Kind, _ flags: [String] = []) throws -> MemberInMemory {
         let member = try MemberInMemory(
-            flags: flags + ["--auto-compaction-retention=0", "--quota-backend-bytes=\(kind == .quota ? 1 << 20 : -1)"])
+            flags: flags + [
+                "--auto-compaction-retention=0", "--quota-backend-bytes=\(kind == .quota ? 256 << 10 : -1)",
+            ])
         if kind == .memory {
-            member.host.memory.parts = MemoryParts(limit: 8 << 20)
+            member.host.memory.parts = MemoryParts(limit: 2 << 20)
             member.host.memory.parts.clients = 8 << 20
         }
-        if kind == .disk { member.host.enqueue(notice: .diskMeasured(bytes: 5 << 20)) }
+        if kind == .disk { member.host.enqueue(notice: .diskMeasured(bytes: 5 << 18)) }
         member.settle()
         member.host.measureRoom()
-        try #require(member.host.room[kind].limit <= 2 << 20)
+        try #require(member.host.room[kind].limit <= 256 << 10)
         return member
     }
 
@@ -37,7 +39,7 @@ import Testing
         -> RequestError?
     {
         let call = try begin(key, percent, of: kind, on: member)
-        member.settle()
+        member.finish(call)
         try #require(call.status != nil)
         return call.error
     }
@@ -50,7 +52,7 @@ import Testing
         let calls = try (1...12).map { _ in try begin(1, 15, of: kind, on: member) }
         #expect(!member.host.roomWork.waiting.isEmpty)
         let last = try member.request(.kvPut, PutRequest(key: [1], value: [1]))
-        for _ in 0..<200 where last.status == nil {
+        for _ in 0..<2_000 where last.status == nil {
             member.finishDiskOperations()
             member.stepInputs()
             member.host.endTurn()
@@ -103,7 +105,7 @@ import Testing
     @Test func `the tombstones of the last revision give way too`() throws {
         let member = try member(.quota)
         for key in 1...40 as ClosedRange<UInt8> {
-            _ = try member.request(.kvPut, PutRequest(key: [UInt8](repeating: key, count: 10_000), value: []))
+            _ = try member.request(.kvPut, PutRequest(key: [UInt8](repeating: key, count: 2_500), value: []))
         }
         _ = try member.request(.kvDeleteRange, DeleteRangeRequest(key: [1], rangeEnd: [0]))
         member.settle()

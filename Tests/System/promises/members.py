@@ -10,7 +10,7 @@ import socket
 from holdfast_client import Client, Settings
 from shell import Shell
 
-from harness import Lab, attempt, expect, skip, wait_until
+from harness import Lab, attempt, encode, expect, skip, wait_until
 from harness.api import rejection
 from harness.certificates import Authority
 from harness.ports import free_port
@@ -88,7 +88,9 @@ def test_member_with_full_disk(lab: Lab) -> None:
         wait_until("the disk is full", lambda: rejection(sh.member.put, "large", "x" * 1_000_000) == "accepted"
                    and "no space left" in full.fetch("/readyz/disk_space")[1])
         etcdctl = f"etcdctl --command-timeout 60s --dial-timeout 60s --endpoints {cluster.endpoints}"
-        watches = [sh.start(f"watch{number}", f"{etcdctl} watch a --rev 1") for number in range(6)]
+        # The member may have compacted the history while its disk filled.
+        revision = sh.member.call("kv/range", key=encode("a"))["header"]["revision"]
+        watches = [sh.start(f"watch{number}", f"{etcdctl} watch a --rev {revision}") for number in range(6)]
         sh(f"for n in $(seq 10); do {etcdctl} put a value; {etcdctl} get a; done")
         for watch in watches:
             watch.wait_for_output("value")

@@ -194,8 +194,7 @@ extension ServiceHost {
         let view = node.state.view
         guard !roomWork.isCompacting, !roomWork.isPaused, view.isSwept, node.raft.leader != nil else { return }
         let isOfUsers = space.history.users >= space.history.registries
-        let floors = (users: view.compacted, registries: view.registriesCompacted)
-        let floor = isOfUsers ? floors.users : floors.registries
+        let floor = isOfUsers ? view.compacted : view.registriesCompacted
         let command: Command =
             if floor >= view.revision {
                 // A compaction keeps the tombstones of its own revision. This entry makes a further one.
@@ -207,10 +206,14 @@ extension ServiceHost {
             }
         (roomWork.isCompacting, roomWork.compactedFor) = (true, space.kind)
         if space.kind == .memory { metrics.compactionsForMemory &+= 1 }
+        let before = revisionsOfCompaction
         submit(.write(command: command.encode()), usesReserve: true) { [unowned self] _ in
-            let view = node.state.view
-            roomWork.isCompacting = false
-            roomWork.isPaused = view.compacted == floors.users && view.registriesCompacted == floors.registries
+            (roomWork.isCompacting, roomWork.isPaused) = (false, revisionsOfCompaction == before)
         }
+    }
+
+    /// Each step of a compaction changes one of these.
+    private var revisionsOfCompaction: [Revision] {
+        [node.state.view.compacted, node.state.view.registriesCompacted, node.state.revision]
     }
 }
