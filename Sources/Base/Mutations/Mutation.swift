@@ -422,6 +422,21 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case clientFollowsAnyCluster = 777
     case transactionSendsNoCursor = 778
     case usesEndpointsOfSeveralClusters = 779
+    case budgetIgnoresComparedRanges = 790
+    case budgetIsCheckedOnlyAtAdmission = 791
+    case sweepIsNotProposed = 800
+    case hiddenMessagesAreRead = 801
+    case namespaceBeginsDuringSweep = 802
+    case placementForgetsSuccessors = 803
+    case sweepEndsEarly = 804
+    case historyRaisesNoSpace = 810
+    case registriesEscapeQuota = 820
+    case quotaStopsRelease = 821
+    case newQuotaMissesRegistries = 822
+    case partitionTokenOfNeighbour = 823
+    case quotaCountsUnreadKeyTwice = 824
+    case reservationNeverReturns = 830
+    case overdraftLasts = 831
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

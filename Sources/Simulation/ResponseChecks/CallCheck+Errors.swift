@@ -183,7 +183,7 @@ extension CallCheck {
             guard code == "OFFSET_GONE", history.keys.first > 1, let seen = request.seen?.revision,
                 seen < history.keys.first || seen > history.keys.last, let topic = Topic(Array(request.topic.utf8))
             else { return false }
-            return window.lacks(topic.key(of: request.offset - 1))
+            return window.lacksMessage(topic.key(of: request.offset - 1))
         case .uniqueFind:
             return window.lacks(
                 ClaimName.namespaceKey(Array(try (decode(call.message) as FindClaimsRequest).namespace.utf8)))

@@ -244,7 +244,7 @@ extension CallCheck {
                 try decode(call.message), try decode(message)
             )
             guard !request.blocks else { return }
-            let claims = keys.list(
+            let claims = keys.kept(
                 .prefix(ClaimName.claims(in: Array(request.namespace.utf8)) + request.prefix.utf8),
                 at: request.revision > 0 ? request.revision : revision
             )
@@ -280,7 +280,7 @@ extension CallCheck {
             "lists \(listed) of \(names)")
         for shown in response.topics {
             guard let topic = Topic(Array(shown.topic.utf8)) else { continue }
-            let messages = keys.list(topic.messages, at: revision).map { TopicMessage($0, of: topic) }
+            let messages = keys.kept(topic.messages, at: revision).map { TopicMessage($0, of: topic) }
             let consumers: [[UInt8]] = keys.list(topic.consumers, at: revision).map { $0.key + $0.value.prefix(8) }
             let positions: [[UInt8]] = shown.consumers.map {
                 topic.key(ofConsumer: Array($0.consumer.utf8)) + withUnsafeBytes(of: $0.offset.bigEndian, Array.init)

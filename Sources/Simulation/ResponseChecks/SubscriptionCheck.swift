@@ -22,11 +22,14 @@ struct SubscriptionCheck: StreamCheck {
                 stored.payload == found.payload[...], stored.revision.number == found.revision,
                 stored.user == Array(found.user.utf8)
             else { throw Finding(.b4, "has \(brief(found)), which was not published") }
+            let isKept = keys.keeps(topic.key(of: found.offset), at: response.header?.revision ?? 0)
+            try require(
+                isKept || response.header?.revision ?? 0 < keys.first, .b4, "has \(brief(found)), which was deleted")
             try require(found.revision >= lastRevision, .b1, "has revision \(found.revision) after \(lastRevision)")
             let previous = keys.keysEver(in: KeyRange(key: topic.messages.key, end: topic.key(of: found.offset))).last
             let isNext = offsets(of: positions[place], topic, window).contains { offset in
                 switch offset {
-                case 0: previous.map { keys[$0, at: response.header?.revision ?? 0] == nil } ?? true
+                case 0: previous.map { !keys.keeps($0, at: response.header?.revision ?? 0) } ?? true
                 case -1: found.revision > window.revisions.lowerBound
                 default: offset <= found.offset && previous?.lexicographicallyPrecedes(topic.key(of: offset)) ?? true
                 }
@@ -54,10 +57,10 @@ struct SubscriptionCheck: StreamCheck {
             return offsets(of: position, topic, window).contains { offset in
                 let all = keys.keysEver(in: topic.messages)
                 // Either the offset was never assigned, or a message that it needs is gone.
-                guard code == "OFFSET_GONE" else { return offset > 0 && window.lacks(topic.key(of: offset - 1)) }
-                return (offset > 0 ? [topic.key(of: offset)] : all).contains { keys[$0, at: keys.last] == nil }
+                guard code == "OFFSET_GONE" else { return offset > 0 && window.lacksMessage(topic.key(of: offset - 1)) }
+                return (offset > 0 ? [topic.key(of: offset)] : all).contains { !keys.keeps($0, at: keys.last) }
                     && (offset <= 0
-                        || keys.list(topic.messages, at: keys.last).first.map {
+                        || keys.kept(topic.messages, at: keys.last).first.map {
                             topic.key(of: offset).lexicographicallyPrecedes($0.key)
                         } ?? true || keys.first > 1)
             }

@@ -44,6 +44,10 @@ package struct Window: @unchecked Sendable {
     /// Whether the key was missing at some moment.
     package func lacks(_ key: [UInt8]) -> Bool { revisions.contains { history?.keys[key, at: $0] == nil } }
 
+    package func lacksMessage(_ key: [UInt8]) -> Bool {
+        revisions.contains { history?.keys.keeps(key, at: $0) != true }
+    }
+
     package func lacks(_ lease: LeaseID) -> Bool { moments.contains { history?.lease(lease, at: $0) == nil } }
 
     package func hasBroken(_ lease: LeaseID) -> Bool {

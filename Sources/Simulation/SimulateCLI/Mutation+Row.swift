@@ -3,7 +3,10 @@
 
     extension Mutation {
         var row: Row {
-            guard let row = coreRow ?? wholeRow ?? clientRow ?? lockRow ?? foundingRow else {
+            guard
+                let row = coreRow ?? wholeRow ?? clientRow ?? lockRow ?? sweepRow ?? tenantRow ?? foundingRow
+                    ?? memoryRow
+            else {
                 preconditionFailure("\(id) has no row")
             }
             return row
@@ -317,6 +320,10 @@
                 Row("`--no-follow` waits for deleted messages", whole: "commands", seeds: 100)
             case .quotaCountsOneNewKey:
                 Row("a write with several new keys goes beyond a quota", whole: "registry-calls", seeds: 40)
+            case .historyRaisesNoSpace:
+                Row(
+                    "a write is rejected although a compaction would make room",
+                    whole: "key-calls,topic-calls,full-store", seeds: 20)
             case .compactionSparesLastFeedOnly:
                 Row("automatic compaction spares only the last feed by name", whole: "feed-calls", seeds: 40)
             case .checksLastFenceOnly:
@@ -469,6 +476,10 @@
                 Row("a user of `orders` reads the consumers' locks of `orders/eu`", whole: "permission", seeds: 40)
             case .clearsCorruptAlarm:
                 Row("an operator clears the alarm of a member whose data differs", whole: "register", seeds: 40)
+            case .budgetIgnoresComparedRanges:
+                Row("the keys of a compared range do not count for the budget of an entry", whole: "costly", seeds: 20)
+            case .budgetIsCheckedOnlyAtAdmission:
+                Row("a transaction is applied although its range has grown too large", whole: "costly", seeds: 20)
             case .disarmsCorruptUnasked:
                 Row("`alarm disarm` clears a CORRUPT alarm without --force", whole: "commands", seeds: 100)
             default: nil

@@ -1,4 +1,5 @@
 internal import Age
+internal import Coordination
 internal import Determinism
 internal import Simulation
 internal import WholeSimulation
@@ -58,6 +59,11 @@ enum OperatorPlan: String, CaseIterable, Sendable {
         // A restore to a moment applies the log with the real limit.
         if self != .archive, options.has(.fewClientIDs) {
             features.clientIDsMax = random.pick([4, 8])
+        }
+        if self != .archive, options.has(.smallSweeps) {
+            features.registryBounds.keysAtOnce = 1
+            features.registryBounds.keysPerSweep = random.pick([1, 2, 8])
+            features.registryBounds.membersAtOnce = random.pick([0, 2])
         }
     }
 }

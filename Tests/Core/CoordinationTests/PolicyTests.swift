@@ -205,10 +205,11 @@ private struct PolicyLog {
 
 @Suite struct TenantTests {
     private var log = PolicyLog()
-    private let topic = Topic(bytes("acme/events"))!
+    private let topic: Topic
     private static let full = "the quota of prefix \"acme/\" allows"
 
     init() throws {
+        topic = try #require(Topic(bytes("acme/events")))
         try log.add(.raiseFeatureLevel(Feature.tenants.level - 1))
         try log.add(.grantLease(LeaseID(1), TimeToLive(seconds: 900)))
         try add(.topic(.configure(topic, TopicRetention())))

@@ -45,8 +45,14 @@ import Testing
             while pieces[pieces.count - 1].raise(to: 1 << 20) { pieces.append(reserve(mebibytes: 0, for: use)) }
             return pieces
         }
-        #expect(held.map(\.count) == [122, 41, 15] && ledger.taken.total <= ledger.room)
+        #expect(held.map(\.count) == [122, 41, 17] && ledger.taken.total <= ledger.room)
         #expect(reserve(mebibytes: 0, for: .calls).raise(to: MemoryAccount.bytesAlways))
+    }
+
+    @Test("requests have the clients' own part even if responses have overdrawn the room")
+    func requestsBesideOverdraft() {
+        let (unread, request) = (reserve(mebibytes: 200), reserve(mebibytes: 0, for: .requests))
+        #expect(request.raise(to: 16 << 20) && !request.raise(to: 17 << 20) && !unread.raise(to: 201 << 20))
     }
 
     @Test("clients borrow what the rest of the process leaves, and keep their own part")

@@ -1,10 +1,16 @@
-"""What fills a store has a bound, is named when the store is full, and can be freed."""
+"""What fills a store has a bound, is named when the store is full, and can be freed.
+
+No call becomes expensive for other clients as the store grows.
+"""
 
 import itertools
 import json
 import shlex
 import subprocess
 from collections.abc import Callable
+
+from growth_calls import NOT_MEASURED, SUBJECTS
+from growth_table import PATHS, measure_all
 
 from harness import ALL_KEYS, Lab, Member, attempt, encode, expect, http2, programs, rejection, run, wait_until
 from harness.checks import DEADLINE_SECONDS
@@ -199,3 +205,11 @@ def test_share_of_leases(lab: Lab) -> None:
     member.log_in("root", "secret")
     member.put("key", lease=member.call("lease/grant", TTL=3600)["ID"])
     expect("another user gets a lease, and writes", member.get("key"), "value")
+
+
+def test_costs_of_calls(lab: Lab) -> None:
+    rows = measure_all(lab, SUBJECTS)
+    measured = {name.split(" | ")[1].split()[0].strip(",") for name in rows}.union(*NOT_MEASURED.values())
+    expect("each method of the API has a row", set(PATHS) ^ measured, set())
+    expect("no call stalls others, or costs more than its job needs",
+           {name: row.findings() for name, row in rows.items() if row.findings()}, {})

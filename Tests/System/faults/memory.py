@@ -250,8 +250,8 @@ def long_keys(number: int) -> list[tuple[bytes, bytes]]:
     return [(b"t/%06d" % (number * 1000 + place) + b"k" * 392, b"v") for place in range(1000)]
 
 
-def deletion(key: int) -> dict[str, object]:
-    return {"delete": {"key": b"t/%06d" % key, "range_end": b"t/%06dz" % key, "prev_kv": 1}}
+def deletion(key: int, count: int = 1) -> dict[str, object]:
+    return {"delete": {"key": b"t/%06d" % key, "range_end": b"t/%06d" % (key + count), "prev_kv": 1}}
 
 
 def transact(member: Member, transactions: list[dict[str, object]]) -> list[int]:
@@ -269,7 +269,7 @@ def test_reads_between_writes(lab: Lab) -> None:
         expect("each transaction gets its previous values", min(transact(cluster[0], scattered)) > 40_000)
         write(cluster, 24, long_keys)
         # Its response need not fit.
-        transact(cluster[0], [nested([deletion(key) for key in range(24_000)], 30)])
+        transact(cluster[0], [nested([deletion(key, 2) for key in range(0, 24_000, 2)], 30)])
         for member in cluster:
             expect("one with all deletions is applied", "count" not in member.call("kv/range", **JSON_PREFIX))
         wait_until("writes work", lambda: rejection(cluster[2].put, "again") == "accepted")
@@ -279,10 +279,11 @@ def test_many_operations(lab: Lab) -> None:
     with limited(lab) as cluster:
         cluster[0].put("k", "v")
         reads: list[dict[str, object]] = [{"range": {"key": b"k"}}] * 60_000
-        for operations in [reads, [*reads, {"put": {"key": b"x"}}]]:
+        # The budget of an entry has room for half of them.
+        for operations in [reads, [*reads[:30_000], {"put": {"key": b"x"}}]]:
             with ThreadPoolExecutor(10) as pool:
                 sizes = list(pool.map(partial(transact, cluster[0]), [[nested(operations, 60)]] * 10))
-            expect("some of ten transactions with 60,000 reads get a response", max(sizes)[0] > 60_000)
+            expect("some of ten transactions with many reads get a response", max(sizes)[0] > len(operations))
 
 
 def test_kept_values(lab: Lab) -> None:

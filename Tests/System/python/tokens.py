@@ -16,7 +16,18 @@ from dataclasses import dataclass, field
 from unittest import mock
 
 from client import TTL, command, connect, raises
-from holdfast_client import AsyncClient, Client, Hold, InvalidRequest, LockLost, Outcome, Partition, Settings, Unavailable, _scopes
+from holdfast_client import (
+    AsyncClient,
+    Client,
+    Hold,
+    InvalidRequest,
+    LockLost,
+    Outcome,
+    Partition,
+    Settings,
+    Unavailable,
+    _scopes,
+)
 from holdfast_client._blocks import Block, Caller, OpenBlocks
 from holdfast_client._calls import Call
 from holdfast_client._threads import run_blocking
@@ -293,7 +304,8 @@ def test_partition_tokens(lab: Lab) -> None:
     with ThreadPoolExecutor(2) as pool, mock.patch("holdfast_client._wire.escape", return_value="composed"):
         try:
             for name, count in [("a", 2), ("b", 1)]:
-                pool.submit(holdfast.join, group, name, lambda one: (begun.put(one), one.stopped.wait()), stop=stop, ttl=TTL)
+                pool.submit(holdfast.join, group, name, lambda one: (begun.put(one), one.stopped.wait()),
+                            stop=stop, ttl=TTL)
                 for partition in [begun.get(timeout=DEADLINE_SECONDS) for _ in range(count)]:
                     found = member.call("/holdfast/v1/partitions/find", group=group, partitions=[partition.number])
                     expect(f"worker {name} has the member's text", partition.fence, found["places"][0]["fence"])

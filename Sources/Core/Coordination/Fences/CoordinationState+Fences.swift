@@ -44,7 +44,10 @@ extension CoordinationState {
             #endif
             return view.get(mark).map { unlessBroken($0.lease, $0.modified.number) } ?? 0
         case .claim(let name):
-            guard let claim = view.get(name.claimKey).flatMap(Claim.init), !claim.record.isOver(at: time) else {
+            // The claims of a removed namespace are stored until they are swept.
+            guard let claim = view.get(name.claimKey).flatMap(Claim.init), !claim.record.isOver(at: time),
+                view.get(ClaimName.namespaceKey(name.namespace)) != nil
+            else {
                 return 0
             }
             return unlessBroken(claim.record.lease, claim.record.token.number)

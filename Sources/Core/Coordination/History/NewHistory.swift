@@ -62,7 +62,7 @@ extension CoordinationState {
         goingOnFrom view: StoreView, at revision: Revision, ending leased: LeasedKeys, adding added: [PutOperation],
         time: UInt64
     ) -> VersionedStore {
-        let keys = leased.leases.flatMap(leased.keys(of:)).sorted(by: KeyRange.precedes)
+        let keys = leased.leases.flatMap { leased.keys(of: $0) }.sorted(by: KeyRange.precedes)
         let before = VersionedStore(goingOnFrom: view, at: Revision(revision.number - 1), deleting: []).view
         let table = LockTable(in: before, leased, movedAt: history.inheritsLocksThrough)
         var puts = registryView(of: before, table, time: time).aftermath(of: keys.filter(SystemKeyspace.contains))

@@ -4,7 +4,7 @@ extension CoordinationState {
     /// Below ``OldFeature/takeoverHistory``.
     mutating func takeOverAtLevel4(_ whole: StoreView, _ complete: Revision) {
         let leased = whole.leasedKeys()
-        let ended = leased.leases.flatMap(leased.keys(of:)).sorted(by: KeyRange.precedes)
+        let ended = leased.leases.flatMap { leased.keys(of: $0) }.sorted(by: KeyRange.precedes)
         let raised = Revision(complete.number + Self.restoreRaiseMin)
         replaceStore(with: VersionedStore(goingOnFrom: whole, at: raised, deleting: ended).view)
         // The source's counters are not mirrored. They rise more slowly than by 2⁴⁰, and each restore has raised them with the revision.

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 public import MVCC
 
 /// What the registry of unique names leaves to a ``Sweep``.
@@ -32,7 +36,11 @@ extension RegistryView {
 extension ClaimName {
     /// Whether keys of a removed namespace are still stored. A new namespace of that name would take them for its own.
     public static func hasRemains(of namespace: [UInt8], in store: StoreView) -> Bool {
-        contents(of: namespace).contains { HiddenKeys(below: $0, in: store) != nil }
+        guard contents(of: namespace).contains(where: { HiddenKeys(below: $0, in: store) != nil }) else { return false }
+        #if Mutations
+            if hasMutation(.namespaceBeginsDuringSweep) { return false }
+        #endif
+        return true
     }
 
     /// Whether many claims and blocks have ended, and no sweep deletes them yet.

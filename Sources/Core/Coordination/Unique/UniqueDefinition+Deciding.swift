@@ -1,7 +1,3 @@
-#if Mutations
-    internal import Mutations
-#endif
-
 internal import MVCC
 
 extension UniqueDefinition {
@@ -31,7 +27,7 @@ extension UniqueDefinition {
                 conversion = PolicyConversion(formerSteps: old.policy.steps)
             } else if namespace.version != 0 {
                 throw RegistryError(.notFound, "there is no such namespace")
-            } else if waitsForSweep(in: registry.store) {
+            } else if ClaimName.hasRemains(of: name, in: registry.store) {
                 throw RegistryError(.busy, "the names of the removed namespace are still being deleted")
             } else {
                 // A request that was prepared for a namespace of this name that has been removed must not fit the new one.
@@ -45,14 +41,6 @@ extension UniqueDefinition {
         } catch {
             return .rejected(error)
         }
-    }
-
-    private func waitsForSweep(in store: StoreView) -> Bool {
-        guard ClaimName.hasRemains(of: name, in: store) else { return false }
-        #if Mutations
-            if hasMutation(.namespaceBeginsDuringSweep) { return false }
-        #endif
-        return true
     }
 }
 

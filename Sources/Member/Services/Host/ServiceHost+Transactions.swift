@@ -15,7 +15,7 @@ extension ServiceHost {
         return transaction
     }
 
-    /// Validates a transaction, and checks that the store has room for it.
+    /// Validates a transaction.
     func check(_ transaction: Transaction, of call: Call?) throws(RequestError) {
         do throws(StoreError) {
             try transaction.validate(storeLimits, by: .client)
@@ -25,15 +25,11 @@ extension ServiceHost {
             }
             try checked { () throws(StoreError) in try validateReadSet(of: transaction) }
         }
-        let bytes = StoreQuota.cost(of: transaction)
-        if bytes > 0, !hasRoom(for: bytes) {
-            try checkRoom(for: bytes, of: call, usesReserve: freesSpace(.transaction(transaction)))
-        }
     }
 
     private static let readSetField = Array(ReadSet.field.utf8)
 
-    /// Comparisons have a higher limit of their own here. Each takes one step of an entry's budget.
+    /// Comparisons have a higher limit of their own here. The `EntryBudget` limits their work.
     private func validateReadSet(of transaction: Transaction) throws(StoreError) {
         var count = 0
         try transaction.withoutComparisons(counting: &count).validate(storeLimits, by: .client)

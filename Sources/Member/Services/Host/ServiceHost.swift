@@ -82,7 +82,8 @@ public final class ServiceHost {
         (id, self.clusterID, self.node) = (node.id, clusterID, node)
         (pending, revisionWaits) = (IntegerMap(seed: setup.seeds.requests), IntegerMap(seed: setup.seeds.revisionWaits))
         condition = MemberCondition(node, entries: entries, isInitialMember: isInitialMember)
-        deferred = DeferredCalls(bytesMax: min(32 << 20, setup.memory.parts.clients) + 2 * setup.settings.requestBytesMax)
+        deferred = DeferredCalls(
+            bytesMax: min(32 << 20, setup.memory.parts.clients) + 2 * setup.settings.requestBytesMax)
         quota = StoreQuota(bytesMax: setup.settings.quotaBytes)
         autoCompaction = AutoCompaction(setup.settings.autoCompaction)
         readFlags()

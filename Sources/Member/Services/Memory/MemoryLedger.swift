@@ -114,12 +114,18 @@ public final class MemoryLedger {
     @inline(__always)
     func room(for use: MemoryUse, without own: Int = 0) -> Int {
         let free = room &- taken.total &+ own
-        return (taken[use] &- own) / 2 < free ? free : 0
+        return max((taken[use] &- own) / 2 < free ? free : 0, least(for: use) &- taken[use] &+ own)
     }
+
+    /// Requests cannot wait, and end by themselves. So they do not fail for an overdraft of the other uses.
+    @inline(__always)
+    private func least(for use: MemoryUse) -> Int { use == .requests ? parts.clients : 0 }
 
     /// How many more bytes a use may take in small pieces.
     @inline(__always)
-    public func growth(of use: MemoryUse) -> Int { max(0, (room &- taken.total &+ taken[use]) / 3 &* 2 &- taken[use]) }
+    public func growth(of use: MemoryUse) -> Int {
+        max(0, max((room &- taken.total &+ taken[use]) / 3 &* 2, least(for: use)) &- taken[use])
+    }
 
     var roomForResponses: Int { room(for: .responses) }
 

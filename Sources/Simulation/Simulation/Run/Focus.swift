@@ -34,6 +34,8 @@ package enum RunFeature: String, CaseIterable, Sendable {
     case restrictedUser = "restricted-user"
     /// Pages, batches and the work of a turn have a few items.
     case smallSlices = "small-slices"
+    /// Registries delete a few keys in an entry, and place groups of a few members later.
+    case smallSweeps = "small-sweeps"
     case fewClientIDs = "few-client-ids"
     /// A `--max-request-bytes` that workloads can reach.
     case smallRequests = "small-requests"
@@ -50,6 +52,8 @@ package enum RunFeature: String, CaseIterable, Sendable {
     case slowResponses = "slow-responses"
     /// Links between members often close because of a damaged frame, which loses what is on its way. Only with a focus.
     case damagedFrames = "damaged-frames"
+    /// While the process is short of memory, clients have so little that their accounts are closed. Only with a focus.
+    case littleMemory = "little-memory"
     case replacedMember = "replaced-member"
     /// `--force-new-cluster`, in runs with a backup or a mirror.
     case forcedCluster = "forced-cluster"
@@ -61,13 +65,13 @@ package enum RunFeature: String, CaseIterable, Sendable {
     fileprivate var percent: Int {
         switch self {
         case .aimedFaults: 65
-        case .shortTokens, .smallSlices, .orderlyStops, .encryptedBackups: 50
+        case .shortTokens, .smallSlices, .smallSweeps, .orderlyStops, .encryptedBackups: 50
         case .smallRequests, .outage, .slowResponses, .forcedCluster, .busyFirstCopy, .lastResort: 33
         case .authentication, .fewClientIDs: 25
         case .restrictedUser: 15
         case .replacedMember: 10
         case .unequalLimits: 5
-        case .damagedFrames: 0
+        case .damagedFrames, .littleMemory: 0
         }
     }
 }

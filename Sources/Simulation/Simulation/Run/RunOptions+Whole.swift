@@ -39,6 +39,9 @@ extension RunOptions {
             let shortage = FaultKind.memoryShortage(random.pick([.leader, .all]), percent: random.pick([82, 87, 97]))
             add([.burst(requests: random.within(10...300)), shortage, .missedElection], seconds: 1...6, &random)
         }
+        if has(.littleMemory) {
+            add([.memoryShortage(.all, percent: random.pick([82, 82, 97]))], seconds: 9...12, for: .littleMemory)
+        }
         if has(.slowResponses) {
             add([.delayClients(.anyone), .delayClients(.half)], seconds: 8...10, for: .slowResponses)
         }

@@ -190,7 +190,7 @@ extension Window {
         return history.moments[moments].map { moment in
             if moment.revision != revision {
                 revision = moment.revision
-                stored = history.keys.list(.prefix(ClaimName.claims(in: Array(namespace.utf8))), at: revision)
+                stored = history.keys.kept(.prefix(ClaimName.claims(in: Array(namespace.utf8))), at: revision)
                     .compactMap(Coordination.Claim.init)
             }
             return stored.filter { !$0.record.isOver(at: moment.time) }

@@ -76,7 +76,7 @@ extension CommandWorkload {
             Self.write(to: name, words, isMeant)
         }
         let keys = worker.beginWindow().history?.keys
-        let offsets = keys.map { $0.list(topic.messages, at: $0.last).map { TopicMessage($0, of: topic).offset } } ?? []
+        let offsets = keys.map { $0.kept(topic.messages, at: $0.last).map { TopicMessage($0, of: topic).offset } } ?? []
         switch worker.draw(below: 8) {
         case 0:
             let (count, age) = (worker.pick([0, 2, 20]), worker.pick([nil, 0, 2_500]))
@@ -91,7 +91,7 @@ extension CommandWorkload {
             )
             return CommandLineCall(["topic", "reset", name, "reader", "--to", "\(offset)"], changesData: true) {
                 window in
-                guard !window.lacks(key), !window.lacks(topic.key(of: offset)) else { return nil }
+                guard !window.lacks(key), !window.lacksMessage(topic.key(of: offset)) else { return nil }
                 return window.revisions.contains { window.history?.keys[key, at: $0]?.consumerOffset == offset }
                     ? [.done()] : []
             }
@@ -136,7 +136,7 @@ extension CommandWorkload {
         ) { window in
             guard let keys = window.history?.keys, case let first = window.revisions.lowerBound else { return nil }
             guard !window.lacks(topic.recordKey) else { return nil }
-            let (stored, position) = (keys.list(topic.messages, at: first), keys[consumer, at: first]?.consumerOffset)
+            let (stored, position) = (keys.kept(topic.messages, at: first), keys[consumer, at: first]?.consumerOffset)
             let lateCommits = window.outputs {
                 if case .topic(.commit(let commit)) = $0 {
                     commit.topic == topic && (commit.change == .reset || commit.offset <= position ?? 0)
@@ -144,7 +144,7 @@ extension CommandWorkload {
                     false
                 }
             }
-            guard stored == keys.list(topic.messages, at: keys.last), lateCommits.isEmpty, let newest = stored.last,
+            guard stored == keys.kept(topic.messages, at: keys.last), lateCommits.isEmpty, let newest = stored.last,
                 newest.modified.number > keys.first
             else { return nil }
             let messages = stored.map { TopicMessage($0, of: topic) }

@@ -21,6 +21,8 @@ extension RecipeCallWorkload {
             var request = RemoveNamespaceRequest()
             (request.name, request.force) = (names.namespace, true)
             _ = try await observed.client.change(.uniqueRemove, request)
+            // Its claims may still be stored.
+            if worker.happens(oneIn: 2) { try await define(names, observed) }
         case 1:
             let listed = try await observed.client.namespaces()
             for name in Self.namespaces { check(listed.first { $0.name == name }, of: name, observed, since: start) }

@@ -1,4 +1,4 @@
-internal import Coordination
+package import Coordination
 internal import Determinism
 internal import Replica
 package import Server
@@ -11,6 +11,7 @@ package struct MemberFeatures: Sendable {
     /// `--quota-backend-bytes`; nil for its default.
     package var quotaBytes: Int?
     package var clientIDsMax = ClientRequestLimits.clientsMax
+    package var registryBounds = RegistryBounds()
     /// For a member with the previous release, the level at which it keeps its cluster; nil for this release.
     package var olderLevel: UInt32?
     /// The most items in a page, and in the part of a job that one turn does.
@@ -19,12 +20,13 @@ package struct MemberFeatures: Sendable {
     /// `--leader-priority` of the first members; the others have the default.
     package private(set) var priorities: [Int] = []
     private let storage: StorageOptions
+    private let hasLittleMemory: Bool
     private var snapshotEntries: UInt64 = 0
     private var retainedEntries: UInt64 = 0
 
     /// Draws what clients cannot observe, except by its timing. Files are small, so that a run has many segments and snapshots.
     package init(_ options: RunOptions, seed: UInt64) {
-        storage = options.storage
+        (storage, hasLittleMemory) = (options.storage, options.has(.littleMemory))
         var random = SplitMix64.stream(.features, of: seed)
         flags.append("--connection-threads=\(random.pick([0, 0, 1, 2]))")
         if random.draw(below: 4) == 0 { flags.append("--log-verify-interval=20s") }
@@ -47,10 +49,11 @@ package struct MemberFeatures: Sendable {
     package var limits: MemberLimits {
         var limits = MemberLimits()
         limits.sliceMax = sliceMax
+        if hasLittleMemory { limits.clientBytesMax = 2 << 10 }
         limits.replica = { [self] replica in
             (replica.snapshotEntriesMin, replica.snapshotBytesMin) = (snapshotEntries, 1)
             (replica.retainedEntriesMax, replica.snapshotChunkBytes) = (retainedEntries, 16_384)
-            replica.clientIDsMax = clientIDsMax
+            (replica.clientIDsMax, replica.registryBounds) = (clientIDsMax, registryBounds)
             if sliceMax < .max { (replica.applyBudget, replica.keyBytesKept) = (4 * sliceMax, 100 * sliceMax) }
             if let olderLevel {
                 replica.commandSet = .earlier(level: Command.featureLevel - 1, clusterLevel: olderLevel)

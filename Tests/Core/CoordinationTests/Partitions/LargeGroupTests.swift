@@ -95,6 +95,13 @@ import Testing
         }
     }
 
+    @Test("the bound by which rendezvous hashing skips members is never above their time")
+    func rendezvousBound() {
+        let values = (0..<64).flatMap { (shift: UInt64) -> [UInt64] in [.max >> shift, ~(.max >> shift), ~(1 << shift)]
+        }
+        #expect(values.allSatisfy { RendezvousHash.bound($0) <= RendezvousHash.logarithm($0) })
+    }
+
     @Test("an expiry places a limited number of small groups, and sweeps place the others")
     func manyGroups() throws {
         var log = try log(1, members: 0)

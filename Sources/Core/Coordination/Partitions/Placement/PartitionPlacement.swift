@@ -255,13 +255,8 @@ struct RendezvousHash {
         return (UInt64(zeros + 1) << 40) - (logarithm << (40 - fractionBits))
     }
 
-    /// A lower bound of ``logarithm(_:)``: for x between 1 and 2, log₂ x is at most x − 1 + 0.0861.
-    private static func bound(_ value: UInt64) -> UInt64 {
-        let zeros = (value | 1).leadingZeroBitCount
-        let fraction = ((value | 1) << UInt64(zeros) & (1 << 63 - 1)) >> 23
-        let (whole, part) = (UInt64(zeros + 1) << 40, fraction + (88 << 40) / 1_000)
-        return whole - min(whole, part)
-    }
+    /// A lower bound of ``logarithm(_:)`` that is close for the shortest times: for x up to 1, −log₂ x is at least 1 − x.
+    static func bound(_ value: UInt64) -> UInt64 { ~value >> 24 }
 
     private static let fractionBits: UInt64 = 20
 }

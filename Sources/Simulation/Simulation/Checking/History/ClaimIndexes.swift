@@ -4,10 +4,12 @@ internal import MVCC
 /// S20: the index keys of the registry of unique names are exactly those of its claims and blocks.
 enum ClaimIndexes {
     static let root = SystemKeyspace.prefix + "unique/".utf8
+    /// What follows the root in the keys of claims, blocks and their indexes.
+    static let kinds = ["c/", "o/", "k/", "b/", "d/"]
 
     /// Returns what is wrong.
     static func check(_ keys: KeyVersions) -> String? {
-        func list(_ kind: String) -> [KeyValue] { keys.list(.prefix(root + kind.utf8), at: keys.last) }
+        func list(_ kind: String) -> [KeyValue] { keys.kept(.prefix(root + kind.utf8), at: keys.last) }
         let claims = list("c/").compactMap(Claim.init)
         var expected: [[UInt8]: LeaseID] = [:]
         for claim in claims {

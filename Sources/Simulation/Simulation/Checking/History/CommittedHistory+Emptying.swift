@@ -34,6 +34,10 @@ extension CommittedHistory {
             let name = Array(key[groups.count...].dropLast("/settings".utf8.count))
             if let command = PartitionCommand(name, .remove) { run(.registry(.partitions(command), nil)) }
         }
+        // Each piece deletes a key at least.
+        for _ in 0..<state.view.count(.prefix(SystemKeyspace.prefix)) {
+            for sweep in state.nextSweeps() { run(.registry(.deadline(.due(sweep)), nil), isOfMember: true) }
+        }
         for table in Reclaim.Table.allCases { run(.policy(.reclaim(.clear(table, of: nil)))) }
         run(.policy(.reclaim(.registryHistory(before: state.revision.next))), isOfMember: true)
         run(.policy(.reclaim(.clear(.registryHistory, of: nil))))

@@ -106,8 +106,13 @@ struct ClaimModel {
         case .remove(let name, let isForced):
             let isRight =
                 namespaces[name].map { isForced || $0.model.claims.isEmpty && $0.model.blocks.isEmpty } ?? false
+            // It has too many blocks to read, which have ended.
+            if outcome.rejection?.code == .busy, !isForced, context.view.count(.prefix(ClaimName.blocks(in: name))) > 1
+            {
+                break
+            }
             read(name, context)
-            let isLeft = !context.view.list(.prefix(ClaimName.claims(in: name))).isEmpty || namespaces[name] != nil
+            let isLeft = !context.view.kept(.prefix(ClaimName.claims(in: name))).isEmpty || namespaces[name] != nil
             if isDone != isRight || isDone && isLeft {
                 return (.u3, "has the wrong result for the removal of \(name.text)")
             }
@@ -135,6 +140,11 @@ struct ClaimModel {
     private mutating func check(_ definition: UniqueDefinition, _ context: Context) -> RegistryModel.Finding? {
         let (name, next) = (definition.name, definition.namespace)
         defer { versions[name] = namespaces[name]?.stored.version }
+        for kind in ClaimIndexes.kinds where namespaces[name] == nil {
+            let prefix = "unique/\(kind)\(String(decoding: name, as: UTF8.self))/"
+            guard let key = context.view.list(registry: prefix).first?.key else { continue }
+            return (.u3, "creates \(name.text) with \(key.text) of a removed namespace")
+        }
         if next.policy.steps.contains(.email) || namespaces[name] == nil { read(name, context) }
         do {
             try namespaces[name]?.model.change(to: NameModel.Rules(next))
@@ -202,6 +212,15 @@ struct ClaimModel {
             claim.token == token && claim.end > time
                 && (try? namespace.stored.policy.normalised(claim.name)) == name.value
         }
+    }
+
+    /// U4: a sweep deletes only what has ended.
+    mutating func compareAll(_ context: Context) -> RegistryModel.Finding? {
+        for name in namespaces.keys.sorted(by: KeyRange.precedes) {
+            namespaces[name]?.model.pass(to: context.time)
+            if let finding = compare(name, context, .u4) { return finding }
+        }
+        return nil
     }
 
     /// U4: claims end with their leases.

@@ -3,7 +3,16 @@ internal import MVCC
 
 /// Checks a group of partitions after each committed entry: no member gets a partition that another one has, and few partitions move.
 struct PartitionChecker {
+    /// A group that waits for its placement.
+    private struct Pending {
+        /// The group when it was placed last; nil if more than one entry has changed it since.
+        var placed: PartitionGroup?
+        /// The successor that is to get each partition.
+        var heirs: [Int: Revision] = [:]
+    }
+
     private var groups: [[UInt8]: PartitionGroup] = [:]
+    private var pending: [[UInt8]: Pending] = [:]
 
     init() {}
 
@@ -11,6 +20,7 @@ struct PartitionChecker {
         for stored in view.list(.prefix(PartitionGroup.prefix)) {
             let name = Array(stored.key.dropFirst(PartitionGroup.prefix.count).prefix { $0 != UInt8(ascii: "/") })
             if groups[name] == nil { groups[name] = PartitionGroup(name, in: view) }
+            if view.awaitsPlacement(of: name) { pending[name] = Pending() }
         }
     }
 
@@ -19,7 +29,11 @@ struct PartitionChecker {
         .Finding?
     {
         let (last, group) = (groups[name], PartitionGroup(name, in: view))
+        let waited = pending.removeValue(forKey: name)
         groups[name] = group
+        if let last, let group, view.awaitsPlacement(of: name) {
+            pending[name] = Self.pending(after: waited, last, group, hasAction: action != nil)
+        }
         guard let last else { return nil }
         guard let group else {
             return last.members.allSatisfy(\.isAway) ? nil : (.a3, "deletes a group that has members")
@@ -28,8 +42,45 @@ struct PartitionChecker {
             return group.partitions.allSatisfy { $0.owner == .zero }
                 ? nil : (.l13, "assigns a partition during a recovery")
         }
-        return checkOwners(last, group, action) ?? checkRecalls(last, group) ?? checkSuccessors(last, group)
-            ?? checkAway(last, group, action) ?? checkPlacement(last, group) ?? checkReplacement(last, group)
+        if let finding = checkOwners(last, group, action) ?? checkRecalls(last, group) { return finding }
+        guard pending[name] == nil else { return nil }
+        if group.assignsAll, let index = group.partitions.firstIndex(where: { $0.owner == .zero }) {
+            return (.a4, "leaves partition \(index) without an owner")
+        }
+        guard let waited else { return checkMoves(last, group, action) }
+        for (index, heir) in waited.heirs.sorted(by: { $0.key < $1.key })
+        where group.members.contains(where: { $0.number == heir && !$0.isAway })
+            && group.partitions[index].owner != heir
+        {
+            return (.a5, "does not give member \(heir.number) partition \(index) of the one that had its name")
+        }
+        if action == nil, let placed = waited.placed { return checkMoves(placed, group, nil) }
+        let isUneven = group.isEven && group.away.isEmpty && !group.isBalanced
+        return isUneven ? (.a6, "divides partitions as \(group.counts.sorted())") : checkMoves(group, group, nil)
+    }
+
+    private func checkMoves(_ last: PartitionGroup, _ group: PartitionGroup, _ action: PartitionCommand.Action?)
+        -> RegistryModel.Finding?
+    {
+        checkSuccessors(last, group) ?? checkAway(last, group, action) ?? checkPlacement(last, group)
+            ?? checkReplacement(last, group)
+    }
+
+    private static func pending(after known: Pending?, _ last: PartitionGroup, _ group: PartitionGroup, hasAction: Bool)
+        -> Pending
+    {
+        var pending = known ?? Pending(placed: last)
+        if known != nil, hasAction || last.members != group.members { pending.placed = nil }
+        for old in last.members {
+            guard let new = group.members.first(where: { $0.name == old.name }), new.number != old.number else {
+                continue
+            }
+            for (index, partition) in last.partitions.enumerated()
+            where partition.owner == old.number && !partition.isRecalled || pending.heirs[index] == old.number {
+                pending.heirs[index] = new.number
+            }
+        }
+        return pending
     }
 
     /// After the end of leases.
@@ -59,16 +110,13 @@ struct PartitionChecker {
         return isTooMany ? (.a5, "recalls \(count) partitions against its settings") : nil
     }
 
-    /// Checks A1 to A4.
+    /// Checks A1 to A3.
     private func checkOwners(
         _ last: PartitionGroup, _ group: PartitionGroup, _ action: PartitionCommand.Action?
     ) -> RegistryModel.Finding? {
         let living = Set(group.members.map(\.number))
         let away = last.away
         for (index, (old, new)) in zip(last.partitions, group.partitions).enumerated() {
-            if new.owner == .zero, group.assignsAll {
-                return (.a4, "leaves partition \(index) without an owner")
-            }
             guard new.owner != old.owner || new.epoch != old.epoch else { continue }
             if new.owner != .zero, new.epoch == old.epoch { return (.a1, "gives partition \(index) away in its epoch") }
             if new.epoch < old.epoch { return (.a2, "takes the epoch of partition \(index) back") }

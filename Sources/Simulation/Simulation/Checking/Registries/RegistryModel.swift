@@ -160,6 +160,9 @@ struct RegistryModel {
         let view = context.view
         switch command {
         case .hold: return nil
+        case .deadline(.due(let deadline)) where deadline.kind == .sweep:
+            if let finding = topics.compareAll(view) { return (.b5, finding) }
+            return claims.compareAll(context) ?? partitions.lookAtAll(view)
         case .deadline(let command): return check(command, outcome, view)
         case .fence(let advance): return locks.record(advance, outcome)
         case .topic(let command):

@@ -21,7 +21,7 @@ struct TopicModel {
             guard let status = TopicStatus(of: topic, in: view) else { return nil }
             (retention, next, tolerated) = (status.retention, status.next, Int(status.messages))
             initial = status.initial
-            messages = view.list(topic.messages).map { TopicMessage($0, of: topic) }.map {
+            messages = view.kept(topic.messages).map { TopicMessage($0, of: topic) }.map {
                 ($0.offset, UInt64($0.payload.count), $0.milliseconds)
             }
             for (name, consumer) in TopicConsumer.all(of: topic, in: view) {
@@ -89,7 +89,7 @@ struct TopicModel {
         case .delete:
             deletedEnd = max(deletedEnd, topics.removeValue(forKey: topic)?.messages.last.map { $0.offset + 1 } ?? 1)
             expected = .deleted
-            guard view.list(topic.keys).isEmpty else { return "leaves keys of the deleted topic \(topic.text)" }
+            guard view.kept(topic.keys).isEmpty else { return "leaves keys of the deleted topic \(topic.text)" }
         }
         return result == expected ? compare(topic, view) : "has the result \(result), and the model \(expected)"
     }
@@ -101,6 +101,12 @@ struct TopicModel {
         if let finding = dropDeleted(of: topic, &state, view) { return finding }
         topics[topic] = state
         return compare(topic, view)
+    }
+
+    /// A sweep changes nothing that clients see.
+    func compareAll(_ view: StoreView) -> String? {
+        topics.keys.filter { !$0.isReserved }.sorted { KeyRange.precedes($0.name, $1.name) }
+            .compactMap { compare($0, view) }.first
     }
 
     /// A takeover sets the clock of messages back.
@@ -165,7 +171,7 @@ struct TopicModel {
 
     private func dropDeleted(of topic: Topic, _ state: inout State, _ view: StoreView) -> String? {
         let retention = state.retention
-        while let oldest = state.messages.first, view.get(topic.key(of: oldest.offset)) == nil {
+        while let oldest = state.messages.first, !view.keeps(topic.key(of: oldest.offset)) {
             let (bytes, age) = (
                 state.messages.reduce(0) { $0 + $1.bytes },
                 milliseconds - min(milliseconds, oldest.milliseconds)
