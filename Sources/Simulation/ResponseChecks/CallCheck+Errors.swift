@@ -136,15 +136,19 @@ extension CallCheck {
         let range = read.map { KeyRange(key: $0.key, end: $0.rangeEnd) } ?? .all
         return !history.hasAuthentication(for: call.user, in: window.moments)
             || window.moments.contains { !history.mayRead(range, as: call.user, at: $0) }
-            || call.user != "root" && (hidesOwners(in: range, history) || mayHaveNestedTopic(range))
+            || call.user != "root" && (hidesOwners(in: range, history) || mayHaveForeignTopic(range, history))
     }
 
-    /// Whether the range begins among the locks of consumers, and is not within that of a consumer of a topic without a slash.
-    private func mayHaveNestedTopic(_ range: KeyRange) -> Bool {
+    /// Whether the range begins among the locks of consumers, and is not within that of a consumer of a topic that the user may read.
+    private func mayHaveForeignTopic(_ range: KeyRange, _ history: CommittedHistory) -> Bool {
         let prefix = FencedLockQueue.places + "holdfast/consumers/".utf8
         guard range.key.starts(with: prefix) else { return false }
         let parts = range.key.dropFirst(prefix.count).split(separator: 0, omittingEmptySubsequences: false)
-        return parts.count == 1 || parts[0].count { $0 == UInt8(ascii: "/") } > 1
+        guard parts.count > 1 else { return true }
+        guard let topic = parts[0].lastIndex(of: UInt8(ascii: "/")).flatMap({ Topic(Array(parts[0][..<$0])) }) else {
+            return false
+        }
+        return window.moments.contains { !history.mayRead(KeyRange(key: topic.recordKey), as: call.user, at: $0) }
     }
 
     /// Whether the range begins among the claims of a namespace that hides its owners.

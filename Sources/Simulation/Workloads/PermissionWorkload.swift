@@ -10,9 +10,8 @@ package final class PermissionWorkload: Workload {
     private static let secret = "hunter2"
     /// The user may read these claims, but not their owner, which is the secret.
     private static let hiddenClaims = KeyRange.prefix("\0holdfast/unique/c/hidden/")
-    /// The user may use the consumers of the topic `open`. The range also has those of `open/nested`.
+    /// The user has this range, but neither of the topics `open` and `open/nested`.
     private static let consumerLocks = KeyRange.prefix("\0holdfast/lock/holdfast/consumers/open/")
-    private static let nestedLock = "holdfast/consumers/open/nested/reader"
     private let host: WorkloadHost
 
     package init(_ host: WorkloadHost) { self.host = host }
@@ -60,7 +59,7 @@ package final class PermissionWorkload: Workload {
         try await HoldfastClient.connected(with: configuration) { ann in
             try await worker.takeTurns(every: .milliseconds(300)) {
                 if worker.draw(below: 5) == 0 { return try await useSecret(worker.draw(below: 4), worker.client) }
-                if worker.draw(below: 10) == 0 { return try await readNestedLock(worker, as: ann) }
+                if worker.draw(below: 10) == 0 { return try await readConsumerLock(worker, as: ann) }
                 do {
                     let (what, response) = try await attempt(worker, as: ann)
                     if response.firstRange(of: Self.secret.utf8) != nil {
@@ -77,17 +76,18 @@ package final class PermissionWorkload: Workload {
         }
     }
 
-    private func readNestedLock(_ worker: Worker, as ann: HoldfastClient) async throws {
-        let range = worker.pick([Self.consumerLocks, .prefix(Key("\0holdfast/lock/\(Self.nestedLock)\0"))])
+    private func readConsumerLock(_ worker: Worker, as ann: HoldfastClient) async throws {
+        let lock = "holdfast/consumers/\(worker.pick(["open", "open/nested"]))/reader"
+        let range = worker.pick([Self.consumerLocks, .prefix(Key("\0holdfast/lock/\(lock)\0"))])
         let isListed = worker.happens(oneIn: 3)
-        try await worker.client.withLock(Self.nestedLock) { [host] _ in
+        try await worker.client.withLock(lock) { [host] _ in
             do throws(HoldfastError) {
                 let response =
                     isListed
                     ? (try await ann.ask(.inspectLocks, InspectRequest()) as LockListing).encoded()
                     : (try await ann.ask(.kvRange, RangeRequest(key: range.bounds.key, rangeEnd: range.bounds.end))
                         as RangeResponse).encoded()
-                if response.firstRange(of: Self.nestedLock.utf8) != nil {
+                if response.firstRange(of: lock.utf8) != nil {
                     host.violate(.permission, "ann has read the lock of a consumer of another topic")
                 }
             } catch {

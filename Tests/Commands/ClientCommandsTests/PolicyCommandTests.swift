@@ -72,7 +72,12 @@ extension ServedCommands {
                 #expect(page.contains("\nholdfast_quota_used_percent 100\n") && !page.contains("acme"))
                 #expect(page.contains("\nholdfast_quota_rejections_total 1\n"))
                 #expect(await run("role get acme").text.hasSuffix("KV Write:\n\ttenant acme/\n"))
-                #expect(await run("role revoke-permission acme --tenant acme/").code == 0)
+                for line in [
+                    "grant-permission acme read --namespace acme", "revoke-permission acme --tenant acme/",
+                    "revoke-permission acme --namespace acme",
+                ] {
+                    #expect(await run("role \(line)").code == 0, "\(line)")
+                }
                 #expect(
                     await run("role get acme").text == "Role acme\nKV Read:\n\ttopics with prefix acme/\nKV Write:\n")
                 for prefix in ["h", "holdfast/queues/", "$"] {

@@ -224,8 +224,8 @@ private struct PolicyLog {
         .hold(.acquire(FencedLockRequest(try #require(FencedLockQueue(bytes(name))), .exclusive, lease: LeaseID(1))))
     }
 
-    private func group(_ name: String) throws -> RegistryCommand {
-        let settings = try #require(PartitionSettings([0x08, 2]))
+    private func group(_ name: String, partitions: UInt8 = 2) throws -> RegistryCommand {
+        let settings = try #require(PartitionSettings([0x08, partitions]))
         return .partitions(try #require(PartitionCommand(bytes(name), .configure(settings))))
     }
 
@@ -261,6 +261,7 @@ private struct PolicyLog {
     @Test mutating func `above its quota a tenant can still consume, release and make room`() throws {
         try log.add(.raiseFeatureLevel(Feature.tenants.level))
         try add(.topic(.publish(topic, [[1], [2], [3]])))
+        try add(group("acme"))
         try add(acquire("acme/job"))
         let (queue, token) = (try #require(FencedLockQueue(bytes("acme/job"))), log.state.revision.number)
         try log.limit("acme/", keys: 1, bytes: 1)
@@ -270,7 +271,7 @@ private struct PolicyLog {
         for command in [
             try acquire("holdfast/consumers/acme/events/mailer"), try commit("mailer"),
             .hold(.keep(queue, token: token, milliseconds: 5_000)), .hold(.release(queue, token: token)),
-            .topic(.configure(topic, TopicRetention(messages: 1, bytes: 1 << 40))),
+            .topic(.configure(topic, TopicRetention(messages: 1, bytes: 1 << 40))), try group("acme", partitions: 100),
         ] {
             #expect(try add(command) == nil)
         }

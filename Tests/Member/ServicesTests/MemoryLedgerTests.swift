@@ -2,6 +2,7 @@ import Coordination
 import Determinism
 import EtcdAPI
 import GRPC
+import MVCC
 import Testing
 
 @testable import Services
@@ -83,6 +84,14 @@ import Testing
         withExtendedLifetime(held) {}
     }
 
+    @Test("calls that keep all of their share are closed, and not a larger response")
+    func shareOfCalls() {
+        let held = [50, 40].map { reserve(mebibytes: $0, for: .calls) } + [reserve(mebibytes: 60)]
+        #expect(ledger.growth(of: .calls) == 0 && ledger.taken.total < ledger.room)
+        #expect(closed(after: .zero) == [] && closed(after: .seconds(5)) == ["50"] && closed(after: .seconds(6)) == [])
+        withExtendedLifetime(held) {}
+    }
+
     @Test("an overdraft that has ended is forgotten")
     func shortOverdraft() {
         let held = reserve(mebibytes: 190)
@@ -100,6 +109,20 @@ import Testing
         held[0].bytes = 0
         ledger.trimmed(to: 255 << 20)
         #expect(ledger.isCritical && closed(after: .seconds(60)) == [])
+    }
+
+    @Test("a long read gives up its view when the process is near its limit", arguments: [100, 250])
+    func longRead(residentMebibytes: Int) throws {
+        let member = try MemberInMemory(flags: ["--memory-limit=256MiB"])
+        let puts = (0..<5_000).map { MVCC.Operation.put(PutOperation(key: Array("k\($0)".utf8), value: [])) }
+        try member.apply(.transaction(Transaction(success: puts)))
+        var request = RangeRequest(key: [1], rangeEnd: [0xFF])
+        (request.serializable, request.sortOrder, request.limit) = (true, .descend, 1)
+        let read = try member.request(.kvRange, request)
+        member.host.measureMemory(resident: residentMebibytes << 20)
+        member.host.everySecond()
+        member.finish(read)
+        #expect(read.status == (residentMebibytes > 230 ? .unavailable : .ok))
     }
 
     @Test("a large request is reserved until its call ends, and refused without room")

@@ -102,6 +102,27 @@ import Testing
         #expect(!hasAlarm(member))
     }
 
+    @Test func `a disk that others fill deletes no history that is small beside the live data`() throws {
+        let member = try member(.disk)
+        for (key, percent) in [(1, 45), (2, 45), (3, 45), (4, 5), (4, 5)] {
+            #expect(try put(key, percent, of: .disk, on: member) == nil)
+        }
+        member.host.enqueue(notice: .diskMeasured(bytes: 1_000))
+        try member.run(seconds: 2)
+        #expect(member.host.room.disk.limit < 100_000 && member.host.node.state.view.compacted <= .initial)
+    }
+
+    @Test func `a write without permission deletes no history`() throws {
+        let member = try member(.quota)
+        for _ in 1...2 { #expect(try put(1, 30, of: .quota, on: member) == nil) }
+        let (user, role) = (UserName("root"), RoleName("root"))
+        for command in [AuthCommand.addUser(user, .password(hash: [1])), .grantRole(role, to: user), .enable] {
+            try member.apply(.auth(command))
+        }
+        #expect(try put(2, 50, of: .quota, on: member) == RequestError(EtcdError.userEmpty))
+        #expect(member.host.node.state.view.compacted <= .initial)
+    }
+
     @Test func `the tombstones of the last revision give way too`() throws {
         let member = try member(.quota)
         for key in 1...40 as ClosedRange<UInt8> {
@@ -149,13 +170,13 @@ import Testing
     }
 
     @Test func `a transaction needs its larger branch, with what is nested in it and the values that it keeps`() {
-        let size = WriteSize { _ in 1_000 }
+        func size(_ command: Command) -> Int { WriteSize.bytes(of: command, encoded: 0) { _ in 1_000 } }
         var put = PutOperation(key: [1, 2], value: [3, 4, 5])
-        #expect(size.bytes(of: .put(put), encoded: 0) == 261)
+        #expect(size(.put(put)) == 261)
         let nested = Transaction(success: [.put(put), .put(put)], failure: [.put(put)])
         let transaction = Transaction(success: [.put(put)], failure: [.transaction(nested), .range(RangeQuery(.all))])
-        #expect(size.bytes(of: .transaction(transaction), encoded: 0) == 522)
+        #expect(size(.transaction(transaction)) == 522)
         put.ignoresValue = true
-        #expect(size.bytes(of: .put(put), encoded: 0) == 1_258)
+        #expect(size(.put(put)) == 1_258)
     }
 }

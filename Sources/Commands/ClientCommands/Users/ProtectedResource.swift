@@ -52,7 +52,13 @@ struct ProtectedResource: Hashable, Sendable {
         }
         let lock = "\0holdfast/lock/"
         return switch kind {
-        case .tenant: rangesOfTenant.map { allow($0) }
+        // No range is one of another kind, whose grant or revocation would replace it.
+        case .tenant:
+            [allow(.key(key("\0holdfast/tenant/")))]
+                + rangesOfTenant.map { allow($0) }.flatMap { whole in
+                    whole.rangeEnd.isEmpty
+                        ? [Permission(kind: access, key: whole.key, rangeEnd: whole.key + [0, 0])] : parts(of: whole)
+                }
         case .topic:
             [allow(.prefix(key("\0holdfast/topic/", "\0"))), allow(.prefix(key(lock + "holdfast/consumers/", "/")))]
         // No range is one of `.topic`, whose grant would replace it. No consumer's name begins with a zero byte.
@@ -82,11 +88,11 @@ struct ProtectedResource: Hashable, Sendable {
         }
     }
 
-    /// All that counts for the quota of the prefix `name`, and that a client reads or writes. The first key only identifies the grant.
+    /// All that counts for the quota of the prefix `name`, and that a client reads or writes.
     private var rangesOfTenant: [KeyRange] {
         func key(_ area: String, _ name: some Sequence<UInt8>) -> Key { Key(Array("\0holdfast/\(area)/".utf8) + name) }
         let areas = ["topic", "lock", "lock/holdfast/consumers", "lock/holdfast/queues", "fence"]
-        var ranges: [KeyRange] = [.key(key("tenant", name)), .prefix(Key(name))] + areas.map { .prefix(key($0, name)) }
+        var ranges: [KeyRange] = [.prefix(Key(name))] + areas.map { .prefix(key($0, name)) }
         // The names of namespaces, sequences and groups have no slash, and count as `NAME/`.
         let slash = name.firstIndex(of: UInt8(ascii: "/"))
         guard slash == nil || slash == name.count - 1 else { return ranges }

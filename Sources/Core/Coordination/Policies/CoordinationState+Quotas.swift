@@ -41,8 +41,12 @@ extension CoordinationState {
         var whole = transaction ?? Transaction()
         whole.success += changes
         return quotas.rejection(ofRegistry: whole, in: view) { [view] growth in
+            switch command {
             // A renewed claim can be a byte longer, because it ends later.
-            if case .unique(.change) = command { growth.keys <= 0 } else { command.isOfConsumer(in: view) }
+            case .unique(.change): growth.keys <= 0
+            case .partitions(let command): view.get(PartitionKeys(command.group).settings) != nil
+            default: command.isOfConsumer(in: view)
+            }
         }
     }
 }

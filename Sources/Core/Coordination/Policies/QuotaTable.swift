@@ -8,7 +8,7 @@ internal import MVCC
 /// The quotas of tenants, and how much each prefix uses. A key counts for every quota whose prefix it has.
 public struct QuotaTable: Hashable, Sendable {
     public static let countMax = 4_096
-    /// How far above its quota a tenant can still renew names and run the consumers of its topics.
+    /// How far above its quota a tenant can still renew names, run the consumers of its topics, and operate its groups.
     public static let reserve = QuotaUsage(keys: 1_000, bytes: 1_000_000)
 
     /// Those of prefixes in ascending order, then those of users.

@@ -76,5 +76,6 @@ public struct RangeQuery: Hashable, Sendable {
     public var isInKeyOrder: Bool { target == .key && order != .descending }
 
     /// Whether it reads the current version of one key, and nothing else.
+    @inline(__always)
     public var isLookup: Bool { range.isSingleKey && revision <= .zero && isInKeyOrder && !hasFilters && !countOnly }
 }

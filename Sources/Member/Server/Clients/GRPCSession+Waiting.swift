@@ -125,10 +125,8 @@ extension GRPCSession {
 
     /// Everything that was overwritten since such a stream began stays in memory for it.
     private func endStreamsThatKeepState() {
-        let text =
-            "holdfast: this member is short of memory, and cannot keep the state that this call reads; retry later"
         for call in streams.keys.sorted() where streams[call]?.keepsState == true {
-            endStream(call, RequestError(.unavailable, text))
+            endStream(call, .cannotKeepState)
         }
     }
 

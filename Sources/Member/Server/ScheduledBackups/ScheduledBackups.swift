@@ -270,8 +270,9 @@ final class ScheduledBackups {
         }
         (full.unixNanoseconds, full.clusterTime) = (time, node.clusterTime(at: member.loop.readClock()))
         let bytes = chunkBytes + 4_096
-        guard backlog.bytes < min(Self.backlogBytesMax, member.host.memory.parts.clients), bytes < LogChunk.bodyBytesMax
-        else {
+        // This account cannot be closed, so it must never be the one that overdraws the room.
+        let backlogMax = min(Self.backlogBytesMax, member.host.memory.parts.clients / 2)
+        guard backlog.bytes < backlogMax, bytes < LogChunk.bodyBytesMax else {
             return noteGap("the backup directory is too slow")
         }
         let beginsFile = self.beginsFile

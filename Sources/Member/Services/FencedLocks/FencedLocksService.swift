@@ -131,7 +131,7 @@ final class FencedLocksService: Service {
     private func breakLease(_ request: BreakRequest, _ call: Call) throws(RequestError) {
         guard request.lease != 0 else { throw RequestError(EtcdError.leaseNotFound) }
         let lease = LeaseID(request.lease)
-        try member.requireNestedTopics(of: lease, call)
+        try member.requireTopicsOfConsumers(of: lease, call)
         try member.write(.breakLease(lease), call) { [unowned member] outcome throws(RequestError) in
             var response = BreakResponse()
             response.header = member.header(outcome.revision)
@@ -170,7 +170,7 @@ final class FencedLocksService: Service {
                 "holdfast: a lock name must have 1 to \(FencedLockLimits.nameBytesMax) bytes, none of them zero"
             )
         }
-        try member.requirePermission(call) { $0.nestedTopicError(queue.range, $1) }
+        try member.requirePermission(call) { $0.consumerLockError(queue.range, $1) }
         return queue
     }
 

@@ -4,10 +4,10 @@ internal import Replica
 
 extension ServiceHost {
     /// The end of a lease releases its locks.
-    func requireNestedTopics(of lease: LeaseID, _ call: Call) throws(RequestError) {
+    func requireTopicsOfConsumers(of lease: LeaseID, _ call: Call) throws(RequestError) {
         guard isAuthEnabled else { return }
         for key in node.state.leases.attached.keys(of: lease, in: .prefix(FencedLockQueue.places)) {
-            try requirePermission(call) { $0.nestedTopicError(KeyRange(key: key), $1) }
+            try requirePermission(call) { $0.consumerLockError(KeyRange(key: key), $1) }
         }
     }
 }

@@ -5,12 +5,12 @@ internal import GRPC
 internal import MVCC
 internal import Replica
 
-/// Keys for which a permission for their range is not enough: the claims of a namespace that hides its owners, and the locks of the
-/// consumers of a nested topic.
+/// Keys for which a permission for their range is not enough: the claims of a namespace that hides its owners, and the locks of
+/// consumers.
 extension ServiceHost {
     func hiddenKeysError(_ range: KeyRange, _ principal: Principal?) -> RequestError? {
         guard SystemKeyspace.contains(range.key) else { return nil }
-        if let denial = node.state.auth.nestedTopicError(range, principal) { return RequestError(denial) }
+        if let denial = node.state.auth.consumerLockError(range, principal) { return RequestError(denial) }
         guard let name = node.state.namespaceHidingOwners(in: range, from: principal) else { return nil }
         let key = ClaimName.namespaceKey(name).map { String(0x100 + Int($0), radix: 16).dropFirst() }.joined()
         return RequestError(

@@ -47,7 +47,7 @@ extension ServiceHost {
         case .auth(.changePassword) where isMigrating: break
         case .transaction, .registry:
             try checkReliable()
-            try requireVisibleKeys(in: command, call)
+            if isAuthEnabled { try requireVisibleKeys(in: command, call) }
         default: try checkReliable()
         }
         if flags.hasQuotas, try !services.quotas.admits(command, call) { return }

@@ -89,12 +89,9 @@ extension ServiceHost {
         if case .put(let put) = command, !put.ignoresValue {
             return WriteSize.putOverheadBytes &+ put.key.count &+ put.value.count
         }
-        return command.needsRoom ? writeSize.bytes(of: command, encoded: bytes) : 0
-    }
-
-    /// A put that keeps its value is a small entry, so the limits of the log do not see what it adds. All members may admit such puts at once.
-    private var writeSize: WriteSize {
-        WriteSize { [unowned self] key in
+        guard command.needsRoom else { return 0 }
+        // A put that keeps its value is a small entry, so the limits of the log do not see what it adds. All members may admit such puts at once.
+        return WriteSize.bytes(of: command, encoded: bytes) { key in
             (node.state.view.get(key)?.value.count ?? 0) * max(node.raft.configuration.members.count, 1)
         }
     }
@@ -118,6 +115,8 @@ extension ServiceHost {
             try body()
         case .admitted where roomWork.waiting.isEmpty: try body()
         case .admitted, .waits:
+            // No history is deleted for a write that its entry is going to deny.
+            guard (try? requirePermission(call) { $0.keyError(of: command, $1) }) != nil else { return try body() }
             try call.hold(bytes + Self.waitingWriteBytes)
             let write = RoomWork.Waiting(
                 id: call.requestID, need: need, usesReserve: usesReserve, deadline: deadline(of: call))
@@ -204,11 +203,12 @@ extension ServiceHost {
             } else {
                 .policy(.reclaim(.registryHistory(before: view.middle(after: floor))))
             }
-        (roomWork.isCompacting, roomWork.compactedFor) = (true, space.kind)
+        roomWork.isCompacting = true
         if space.kind == .memory { metrics.compactionsForMemory &+= 1 }
         let before = revisionsOfCompaction
         submit(.write(command: command.encode()), usesReserve: true) { [unowned self] _ in
             (roomWork.isCompacting, roomWork.isPaused) = (false, revisionsOfCompaction == before)
+            if !roomWork.isPaused { roomWork.compactedFor = space.kind }
         }
     }
 

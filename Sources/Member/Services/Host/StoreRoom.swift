@@ -38,7 +38,10 @@ struct StoreRoom {
         var isFull: Bool { live >= limit / 10 * 9 }
 
         /// A little history stays until a write needs its room, so that watchers can continue in a store that is nearly full.
-        fileprivate var wantsCompaction: Bool { used >= limit / 5 * 4 && used - live > limit / 32 }
+        /// The limit of the disk shrinks when other programs fill it, and a little history does not help against that.
+        fileprivate var wantsCompaction: Bool {
+            used >= limit / 5 * 4 && used - live > max(limit / 32, kind == .disk ? live / 8 : 0)
+        }
     }
 
     enum Admission: Equatable {

@@ -2,7 +2,7 @@ internal import Coordination
 internal import MVCC
 
 /// About what a write adds to the store, before it is applied.
-struct WriteSize {
+enum WriteSize {
     /// Bytes that a put counts in addition to its key and value, as in etcd.
     static let putOverheadBytes = 256
     static let leaseBytes = 64
@@ -10,37 +10,37 @@ struct WriteSize {
     private static let itemBytes = 64
 
     /// The bytes that a put adds which keeps the value of this key.
-    let keptValueBytes: ([UInt8]) -> Int
+    typealias KeptBytes = ([UInt8]) -> Int
 
     /// - Parameter encoded: the length of the command.
-    func bytes(of command: Command, encoded: Int) -> Int {
+    static func bytes(of command: Command, encoded: Int, _ kept: KeptBytes) -> Int {
         switch command {
-        case .put(let put): bytes(of: put)
-        case .transaction(let transaction): bytes(of: transaction)
-        case .grantLease: Self.leaseBytes
+        case .put(let put): bytes(of: put, kept)
+        case .transaction(let transaction): bytes(of: transaction, kept)
+        case .grantLease: leaseBytes
         case .registry(let registry, let transaction):
-            max(encoded, transaction.map(bytes(of:)) ?? 0) + Self.putOverheadBytes + Self.itemBytes
-                * Self.items(of: registry)
+            max(encoded, transaction.map { bytes(of: $0, kept) } ?? 0) + putOverheadBytes + itemBytes
+                * items(of: registry)
         case .conditional(_, let inner), .authorised(_, let inner), .attributed(_, let inner):
-            bytes(of: inner, encoded: encoded)
+            bytes(of: inner, encoded: encoded, kept)
         default: 0
         }
     }
 
-    private func bytes(of put: PutOperation) -> Int {
-        Self.putOverheadBytes + put.key.count + (put.ignoresValue ? keptValueBytes(put.key) : put.value.count)
+    private static func bytes(of put: PutOperation, _ kept: KeptBytes) -> Int {
+        putOverheadBytes + put.key.count + (put.ignoresValue ? kept(put.key) : put.value.count)
     }
 
     /// The larger of the two branches counts.
-    private func bytes(of transaction: Transaction) -> Int {
-        max(bytes(of: transaction.success), bytes(of: transaction.failure))
+    private static func bytes(of transaction: Transaction, _ kept: KeptBytes) -> Int {
+        max(bytes(of: transaction.success, kept), bytes(of: transaction.failure, kept))
     }
 
-    private func bytes(of operations: [MVCC.Operation]) -> Int {
+    private static func bytes(of operations: [MVCC.Operation], _ kept: KeptBytes) -> Int {
         operations.reduce(0) { sum, operation in
             switch operation {
-            case .put(let put): sum + bytes(of: put)
-            case .transaction(let nested): sum + bytes(of: nested)
+            case .put(let put): sum + bytes(of: put, kept)
+            case .transaction(let nested): sum + bytes(of: nested, kept)
             case .range, .deleteRange: sum
             }
         }

@@ -35,7 +35,7 @@ struct Listings {
     }
 
     func mayRead(_ range: KeyRange) -> Bool {
-        state.auth.readError(range, principal) == nil && state.auth.nestedTopicError(range, principal) == nil
+        state.auth.readError(range, principal) == nil && state.auth.consumerLockError(range, principal) == nil
     }
 
     func first(in range: KeyRange) -> MVCC.KeyValue? { try? view.range(RangeQuery(range, limit: 1)).keyValues.first }

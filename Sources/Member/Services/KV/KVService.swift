@@ -235,6 +235,14 @@ final class KVService: Service {
         if !longReads.isEmpty { member.loop.requestTurn() }
     }
 
+    /// Each long read keeps its view, and with it what compactions have deleted since.
+    func everySecond() {
+        guard member.memory.isCritical else { return }
+        let ended = longReads
+        longReads = []
+        for read in ended { read.call.fail(.cannotKeepState) }
+    }
+
     private func rangeStream(_ request: RangeRequest, _ call: Call) throws(RequestError) {
         let query = try RangeQuery(request)
         try member.checked { () throws(StoreError) in try query.validate() }

@@ -83,7 +83,7 @@ final class LeaseService: Service {
         guard request.id != 0 else { throw RequestError(EtcdError.leaseNotFound) }
         let lease = LeaseID(request.id)
         guard let renewer = renewerWithoutLogin(of: lease, call) else {
-            try member.requireNestedTopics(of: lease, call)
+            try member.requireTopicsOfConsumers(of: lease, call)
             return try member.write(.revokeLease(lease), call)
         }
         try member.checkReliable()

@@ -137,7 +137,8 @@ public final class MemoryLedger {
 
     // MARK: Closing
 
-    private var isOverdrawn: Bool { taken.total >= room }
+    /// Open calls last until their clients end them. So those that have all of their share would keep the calls of others out for ever.
+    private var isOverdrawn: Bool { taken.total >= room || growth(of: .calls) < Self.smallBytes }
 
     /// The accounts that have to be closed now, the largest first. Call this after each measurement.
     public func takeAccountsToClose(at now: Instant) -> [MemoryAccount] {
@@ -146,18 +147,20 @@ public final class MemoryLedger {
         #if Mutations
             if hasLasted, hasMutation(.overdraftLasts) { hasLasted = false }
         #endif
-        // An eighth of the room becomes free, so that those who have waited find some.
-        var overdraft = hasLasted ? taken.total - room / 8 * 7 : 0
+        let isOfCalls = taken.total < room && !isCritical
+        func size(_ amounts: MemoryAmounts) -> Int { isOfCalls ? amounts[.calls] : amounts.total }
+        // An eighth becomes free, so that those who have waited find some.
+        var overdraft = hasLasted ? size(taken) - min(size(taken), room) / 8 * 7 : 0
         // Connections count too here, and only the clients' own part is safe.
         var excess = isCritical ? min(used - parts.program - parts.store, taken.total + deposits - parts.clients) : 0
         guard overdraft > 0 || excess > 0 else { return [] }
         func rank(_ account: MemoryAccount) -> (Int, Int, UInt64) {
-            (account.isClosed ? 1 : 0, account.taken.total, account.number)
+            (account.isClosed ? 1 : 0, size(account.taken), account.number)
         }
         var chosen: [MemoryAccount] = []
         for account in allAccounts.sorted(by: { rank($0) > rank($1) }) where account.isClosed || account.close != nil {
-            guard excess > 0 || overdraft > 0 && (account.isClosed || account.taken.total > 0) else { break }
-            overdraft -= account.taken.total
+            guard excess > 0 || overdraft > 0 && (account.isClosed || size(account.taken) > 0) else { break }
+            overdraft -= size(account.taken)
             excess -= account.taken.total + account.deposit
             if !account.isClosed { chosen.append(account) }
             account.isClosed = true
@@ -169,7 +172,8 @@ public final class MemoryLedger {
 
     /// Whether the accounts that could be closed take all the room.
     package var hasOverdraft: Bool {
-        isOverdrawn && allAccounts.reduce(0) { $1.isClosed || $1.close == nil ? $0 : $0 + $1.taken.total } >= room
+        taken.total >= room
+            && allAccounts.reduce(0) { $1.isClosed || $1.close == nil ? $0 : $0 + $1.taken.total } >= room
     }
 
     /// What does not add up; nil if everything does.

@@ -45,6 +45,12 @@ extension ServiceHost {
     }
 }
 
+extension RequestError {
+    public static let cannotKeepState = RequestError(
+        .unavailable,
+        "holdfast: this member is short of memory, and cannot keep the state that this call reads; retry later")
+}
+
 extension Call {
     /// Makes sure that so much memory is reserved until the call has ended.
     @inline(never)

@@ -64,8 +64,8 @@ extension UniqueNamespace {
 extension ClaimChange {
     /// Rejects values beyond the limits that apply with every policy.
     fileprivate func check() throws(RequestError) {
-        func require(_ condition: Bool, _ rule: String) throws(RequestError) {
-            if !condition { throw RequestError(.invalidArgument, "holdfast: \(rule)") }
+        func require(_ condition: Bool, _ rule: @autoclosure () -> String) throws(RequestError) {
+            if !condition { throw RequestError(.invalidArgument, "holdfast: \(rule())") }
         }
         func isOwner(_ text: String) -> Bool {
             (1...UniqueLimits.ownerBytesMax).contains(text.utf8.count) && !text.utf8.contains(0)

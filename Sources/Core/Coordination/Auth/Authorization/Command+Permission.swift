@@ -72,11 +72,16 @@ extension Command {
 }
 
 extension AuthStore {
+    /// The error if the user may not run the command, whatever keys its leases have.
+    public func keyError(of command: Command, _ principal: Principal?) -> AuthError? {
+        rejection(of: command, by: principal) { _, _ in true }
+    }
+
     /// The error if the principal may not read what these fences belong to.
     public func readError(_ fences: [Fence], _ principal: Principal?) -> AuthError? {
         // Every user may grant a lease, so only the fences count.
         let command = Command.conditional(Conditions(fences: fences), .grantLease(.none, TimeToLive(seconds: 1)))
-        return rejection(of: command, by: principal) { _, _ in true }
+        return keyError(of: command, principal)
     }
 }
 

@@ -47,7 +47,7 @@ struct QuotaModel {
             let after = before + Self.size(of: puts) - Self.size(of: own.compactMap(\.previous))
             let counted = after - Self.size(of: puts.filter { Self.isMark($0.key) } + standIns(below: quota.name, keys))
             let isRenewal = demand?.mayRenew == true && after.keys <= before.keys
-            let reserve = isRenewal || demand?.isOfConsumer == true ? QuotaTable.reserve : .zero
+            let reserve = isRenewal || demand?.mayUseReserve == true ? QuotaTable.reserve : .zero
             if (quota.keys > 0 && counted.keys > max(before.keys, Int(quota.keys) + reserve.keys))
                 || (quota.bytes > 0 && counted.bytes > max(before.bytes, Int(quota.bytes) + reserve.bytes))
             {
@@ -150,8 +150,7 @@ private struct RegistryDemand {
     /// It adds no more than this.
     private(set) var most = QuotaUsage.zero
     private(set) var isCommit = false
-    /// Whether it may be one of those that can use the reserve.
-    private(set) var isOfConsumer = false
+    private(set) var mayUseReserve = false
     private(set) var mayRenew = false
 
     /// Nil unless a quota limits what the registry adds.
@@ -162,19 +161,20 @@ private struct RegistryDemand {
         case .hold(.keep): return nil
         case .hold(let hold):
             most.keys = hold.names.count
-            isOfConsumer = hold.names.allSatisfy { $0.bytes.starts(with: "holdfast/consumers/".utf8) }
+            mayUseReserve = hold.names.allSatisfy { $0.bytes.starts(with: "holdfast/consumers/".utf8) }
         case .topic(.configure(let topic, _)), .topic(.update(let topic, _)):
             if keys[topic.recordKey, at: keys.last].map({ $0.version > 1 || $0.modified.number < keys.last }) == true {
                 return nil
             }
             most.keys = 1
         case .topic(.publish(_, let messages)): most.keys = messages.count
-        case .topic(.commit): (most.keys, isCommit, isOfConsumer) = (1, true, true)
+        case .topic(.commit): (most.keys, isCommit, mayUseReserve) = (1, true, true)
         case .unique(.change(let steps)): (most.keys, mayRenew) = (8 * steps.count, true)
         case .unique(.submit(let steps, _)): most.keys = 8 * steps.count + 1
         case .partitions(let command):
             if case .propose = command.action { return nil }
-            if case .join(let member, _) = command.action { isOfConsumer = member.name.starts(with: "consumer-".utf8) }
+            let settings = keys[PartitionGroup.prefix + command.group + "/settings".utf8, at: keys.last]
+            mayUseReserve = settings.map { $0.version > 1 || $0.modified.number < keys.last } == true
         default: break
         }
         most.bytes = 4 * whole.encode().count + 100 * most.keys
