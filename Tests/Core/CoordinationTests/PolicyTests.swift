@@ -224,8 +224,8 @@ private struct PolicyLog {
         .hold(.acquire(FencedLockRequest(try #require(FencedLockQueue(bytes(name))), .exclusive, lease: LeaseID(1))))
     }
 
-    private func group(_ name: String, partitions: UInt8 = 2) throws -> RegistryCommand {
-        let settings = try #require(PartitionSettings([0x08, partitions]))
+    private func group(_ name: String, standbys: UInt8 = 0) throws -> RegistryCommand {
+        let settings = try #require(PartitionSettings([0x08, 2, 0x50, standbys]))
         return .partitions(try #require(PartitionCommand(bytes(name), .configure(settings))))
     }
 
@@ -271,7 +271,7 @@ private struct PolicyLog {
         for command in [
             try acquire("holdfast/consumers/acme/events/mailer"), try commit("mailer"),
             .hold(.keep(queue, token: token, milliseconds: 5_000)), .hold(.release(queue, token: token)),
-            .topic(.configure(topic, TopicRetention(messages: 1, bytes: 1 << 40))), try group("acme", partitions: 100),
+            .topic(.configure(topic, TopicRetention(messages: 1, bytes: 1 << 40))), try group("acme", standbys: 1),
         ] {
             #expect(try add(command) == nil)
         }

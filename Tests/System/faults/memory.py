@@ -278,9 +278,9 @@ def test_reads_between_writes(lab: Lab) -> None:
 def test_many_operations(lab: Lab) -> None:
     with limited(lab) as cluster:
         cluster[0].put("k", "v")
-        reads: list[dict[str, object]] = [{"range": {"key": b"k"}}] * 60_000
-        # The budget of an entry has room for half of them.
-        for operations in [reads, [*reads[:30_000], {"put": {"key": b"x"}}]]:
+        # Nested transactions go through the log, and these take nearly all of an entry's budget.
+        reads: list[dict[str, object]] = [{"range": {"key": b"k"}}] * 30_000
+        for operations in [reads, [*reads, {"put": {"key": b"x"}}]]:
             with ThreadPoolExecutor(10) as pool:
                 sizes = list(pool.map(partial(transact, cluster[0]), [[nested(operations, 60)]] * 10))
             expect("some of ten transactions with many reads get a response", max(sizes)[0] > len(operations))

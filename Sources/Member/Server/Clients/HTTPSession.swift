@@ -144,7 +144,7 @@ final class HTTPSession: ConnectionHandler, JSONClient {
 
     func checkDeadlines(now: Instant) {
         if case .connection(let connection) = carrier {
-            stall.note(pendingBytes: connection.pendingOutputBytes)
+            stall.note(pendingBytes: pendingBytes)
             if stall.isStalled, member.host.responsesWaitForMemory || member.host.memory.isCritical {
                 return connection.close()
             }
@@ -187,6 +187,9 @@ final class HTTPSession: ConnectionHandler, JSONClient {
     }
 
     // MARK: Responses
+
+    /// What waits for the socket, if the session has one of its own.
+    var pendingBytes: Int { if case .connection(let connection) = carrier { connection.pendingOutputBytes } else { 0 } }
 
     var isCongested: Bool {
         switch carrier {

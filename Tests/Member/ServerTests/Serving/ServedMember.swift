@@ -143,10 +143,8 @@ final class ServedMember {
         try ask { ServiceTable.find(TopicsService.self, in: $0.host.services.all).subscriptions.ordered.count }
     }
 
-    /// Pending output for HTTP/1.1 clients, by their accounts.
-    func webPendingBytes() throws -> Int {
-        try ask { $0.sessions.web.values.reduce(0) { $0 + $1.account.taken[.responses] - $1.link.pendingBytes } }
-    }
+    /// Pending output for HTTP/1.1 clients.
+    func webPendingBytes() throws -> Int { try ask { $0.sessions.web.values.reduce(0) { $0 + $1.pendingBytes } } }
 
     func backlogBytes() throws -> Int { try ask { $0.backlog.bytes } }
 
