@@ -437,6 +437,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case quotaCountsUnreadKeyTwice = 824
     case reservationNeverReturns = 830
     case overdraftLasts = 831
+    case streamsStayBehind = 840
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

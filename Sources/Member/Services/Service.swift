@@ -34,6 +34,9 @@ protocol Service: AnyObject, SendableMetatype {
     /// There has been no leader for too long: ends the open calls of clients that require one.
     func endCallsThatRequireLeader()
 
+    /// Ends the calls that would last until their clients end them. Clients continue these at another member.
+    func endStreams(_ error: RequestError)
+
     /// Users or roles have changed, and authentication is on: ends the open calls whose users may no longer read their keys.
     /// Called before ``endTurn()``.
     func endCallsWithoutPermission(in auth: AuthStore)
@@ -50,6 +53,7 @@ extension Service {
     func endTurn() {}
     func everySecond() {}
     func endCallsThatRequireLeader() {}
+    func endStreams(_ error: RequestError) {}
     func endCallsWithoutPermission(in auth: AuthStore) {}
     func endWaitingCalls(of user: UserName?, _ error: RequestError) {}
 }

@@ -271,6 +271,8 @@
                 )
             case .sickMemberDeclinesNothing:
                 Row("a sick member does not send clients to the others", minority: "cut-links", seeds: 40)
+            case .streamsStayBehind:
+                Row("streams stay at a member whose disk hangs", minority: "stalled-disk", seeds: 40)
             case .unhealthyLeaderStays:
                 Row("a leader that is slow or misses a voter does not hand over", minority: "slow,cut-links", seeds: 40)
             case .slowLeaderLeavesForEqual:

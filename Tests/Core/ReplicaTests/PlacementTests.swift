@@ -73,6 +73,20 @@ import Testing
         #expect(cluster.leader == leader && cluster[leader]?.raft.term == term)
     }
 
+    @Test(arguments: [(400, false), (60_000, true)] as [(UInt64, Bool)])
+    mutating func `a follower is left behind if its disk hangs, and not if it is slow`(flush: UInt64, hangs: Bool) {
+        setFlush(of: far, milliseconds: flush)
+        keepWriting(seconds: 3)
+        #expect(cluster.ids.filter { cluster[$0]?.isLeftBehind == true } == (hangs ? [far] : []))
+    }
+
+    @Test mutating func `nobody is left behind while the disks of a quorum hang`() {
+        setFlush(of: near, far, milliseconds: 60_000)
+        cluster.put("k", at: leader)
+        cluster.run(milliseconds: 5_000)
+        #expect(cluster.ids.allSatisfy { cluster[$0]?.isLeftBehind == false })
+    }
+
     @Test mutating func `the member that reaches both others leads`() {
         cluster.partition([leader], from: [far])
         cluster.run(milliseconds: 5_000)

@@ -20,14 +20,18 @@ public struct MemberRequirements: OptionSet, Hashable, Sendable {
     /// The same, but an operator's alarm for all members does not count: it only stops the writes before a move.
     @inlinable public static var intactData: Self { Self(rawValue: 64) }
     /// A linearizable read precedes each call. For changes whose permission is not checked when they are applied.
-    @inlinable public static var currentState: Self { Self(rawValue: 128) }
+    @inlinable public static var readFirst: Self { Self(rawValue: 128 | 512) }
     /// The cluster has at least feature level 6. Calls wait for this, unless members of older releases hold the level back.
     @inlinable public static var floor: Self { Self(rawValue: 256) }
+    /// The member stores what the cluster commits: its disk is not full, and does not hang. Open streams end when it loses this.
+    ///
+    /// Every linearizable read needs it too, so a method that can also respond from the member's own state leaves it out.
+    @inlinable public static var current: Self { Self(rawValue: 512) }
 
     /// For the methods with which operators inspect and repair a cluster.
     public static let administration: Self = [.joined, .permissions, .voter]
     /// For changes that go through the log.
-    public static let write: Self = administration.union([.noMigration, .noCorruptAlarm, .floor])
+    public static let write: Self = administration.union([.noMigration, .noCorruptAlarm, .floor, .current])
     /// For responses from the member's state.
     public static let read: Self = write.union(.localData)
 }

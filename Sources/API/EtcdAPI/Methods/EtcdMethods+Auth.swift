@@ -17,7 +17,7 @@ extension AnyMethod {
         access: .everybody, effect: .read, needs: [.joined, .voter])
     public static let authenticate = Method<AuthenticateRequest, AuthenticateResponse>(
         "/etcdserverpb.Auth/Authenticate", .unary, json: .etcd(["/v3/auth/authenticate"]), page: .call,
-        access: .everybody, effect: .login, needs: .joined)
+        access: .everybody, effect: .login, needs: [.joined, .current])
     public static let userAdd = Method<AuthUserAddRequest, AuthUserAddResponse>(
         "/etcdserverpb.Auth/UserAdd", .unary, json: .etcd(["/v3/auth/user/add"]), page: .none,
         access: .byContents, effect: .plainWrite, needs: .write)

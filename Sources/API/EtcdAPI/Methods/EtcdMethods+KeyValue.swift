@@ -5,10 +5,10 @@ extension AnyMethod {
     /// A learner serves only serializable ranges, as in etcd.
     public static let kvRange = Method<RangeRequest, RangeResponse>(
         "/etcdserverpb.KV/Range", .unary, json: .etcd(["/v3/kv/range"]), page: .call,
-        access: .byContents, effect: .read, needs: .read.subtracting(.voter))
+        access: .byContents, effect: .read, needs: .read.subtracting([.voter, .current]))
     public static let kvRangeStream = Method<RangeRequest, RangeStreamResponse>(
         "/etcdserverpb.KV/RangeStream", .serverStreaming, json: .none, page: .none,
-        access: .byContents, effect: .read, needs: .read)
+        access: .byContents, effect: .read, needs: .read.subtracting(.current))
     public static let kvPut = Method<PutRequest, PutResponse>(
         "/etcdserverpb.KV/Put", .unary, json: .etcd(["/v3/kv/put"]), page: .none,
         access: .byContents, effect: .conditionalWrite, needs: .write)
@@ -31,7 +31,7 @@ extension AnyMethod {
     public static let watch = Method<WatchRequest, WatchResponse>(
         "/etcdserverpb.Watch/Watch", .bidirectional, json: .etcd(["/v3/watch"]), page: .none,
         access: .byContents, effect: .read,
-        needs: [.joined, .localData, .permissions, .noMigration, .intactData, .floor])
+        needs: [.joined, .localData, .permissions, .noMigration, .intactData, .floor, .current])
 }
 
 /// etcdserverpb.Lease.

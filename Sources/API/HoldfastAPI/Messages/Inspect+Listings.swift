@@ -288,23 +288,23 @@ extension AnyMethod {
     /// This list and the following ones leave out what the user may not read.
     public static let inspectKeys = Method<InspectRequest, KeyListing>(
         "/holdfast.v1.Inspect/Keys", .unary, json: .standard, page: .events,
-        access: .anyUser, effect: .read, needs: .read.subtracting(.voter))
+        access: .anyUser, effect: .read, needs: .read.subtracting([.voter, .current]))
     public static let inspectHistory = Method<InspectRequest, KeyHistory>(
         "/holdfast.v1.Inspect/History", .unary, json: .standard, page: .events,
-        access: .anyUser, effect: .read, needs: .read.subtracting(.voter))
+        access: .anyUser, effect: .read, needs: .read.subtracting([.voter, .current]))
     public static let inspectLocks = Method<InspectRequest, LockListing>(
         "/holdfast.v1.Inspect/Locks", .unary, json: .standard, page: .events,
-        access: .anyUser, effect: .read, needs: .read.subtracting(.voter))
+        access: .anyUser, effect: .read, needs: .read.subtracting([.voter, .current]))
     public static let inspectLeases = Method<InspectRequest, LeaseListing>(
         "/holdfast.v1.Inspect/Leases", .unary, json: .standard, page: .events,
-        access: .anyUser, effect: .read, needs: .read.subtracting(.voter))
+        access: .anyUser, effect: .read, needs: .read.subtracting([.voter, .current]))
     public static let inspectGroups = Method<InspectRequest, GroupListing>(
         "/holdfast.v1.Inspect/Groups", .unary, json: .standard, page: .events,
-        access: .anyUser, effect: .read, needs: .read.subtracting(.voter))
+        access: .anyUser, effect: .read, needs: .read.subtracting([.voter, .current]))
     public static let inspectQueues = Method<InspectRequest, QueueListing>(
         "/holdfast.v1.Inspect/Queues", .unary, json: .standard, page: .events,
-        access: .anyUser, effect: .read, needs: .read.subtracting(.voter))
+        access: .anyUser, effect: .read, needs: .read.subtracting([.voter, .current]))
     public static let inspectMessages = Method<InspectRequest, MessageListing>(
         "/holdfast.v1.Inspect/Messages", .unary, json: .standard, page: .events,
-        access: .anyUser, effect: .read, needs: .read.subtracting(.voter))
+        access: .anyUser, effect: .read, needs: .read.subtracting([.voter, .current]))
 }

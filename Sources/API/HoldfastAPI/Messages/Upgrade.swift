@@ -47,5 +47,5 @@ extension AnyMethod {
         access: .anyUser, effect: .read, needs: .administration)
     public static let upgradeFinish = Method<UpgradeRequest, UpgradeResponse>(
         "/holdfast.v1.Upgrade/Finish", .unary, json: .standard, page: .none,
-        access: .root, effect: .plainWrite, needs: .administration.union(.currentState))
+        access: .root, effect: .plainWrite, needs: .administration.union(.readFirst))
 }

@@ -10,6 +10,14 @@ extension ReplicaNode {
         raft.facts.leader == nil ? .noLeader : isDiskFull ? .diskFull : health.impairment
     }
 
+    /// Whether the others have committed entries that this member cannot store, because its disk is full or hangs.
+    ///
+    /// One that only lags still makes progress, and may be all that its clients have.
+    @inline(__always)
+    public var isLeftBehind: Bool {
+        (health.isStuck || isDiskFull && raft.commitIndex > appliedIndex) && !raft.facts.isLeader
+    }
+
     /// What is slow at this member: compared with another voter, or a flush that takes a quarter of an election timeout, as it may on all.
     public var slowness: Impairment? {
         guard !isDiskFull else { return nil }
@@ -58,6 +66,8 @@ extension ReplicaNode {
         let (ranking, voters) = (ranking, raft.configuration.voters)
         health.placement.observe(ranking, voters: voters, leader: leader, at: now)
         health.impairment = ownImpairment(ranking, leaderReport)
+        health.isStuck =
+            health.monitor.isBehind && gate.oldestRequested.map { $0 + health.monitor.election <= now } == true
         health.isWriteOutage = raft.facts.isLeader ? lacksWriteQuorum : leaderReport?.isWriteOutage ?? false
         sendHealth(to: peers.connected, &effects)
         chooseSuccessor()

@@ -9,6 +9,8 @@ struct HealthState: Sendable {
     /// As of the last round of reports.
     var impairment: Impairment?
     var isWriteOutage = false
+    /// It lags, and waits for a flush that has taken an election timeout.
+    var isStuck = false
     /// The latest transfer that this member has begun or was told of, until it succeeds or is too old.
     var announced: (move: LeaderMove, until: Instant)?
     /// The last one that has succeeded.

@@ -5,6 +5,7 @@
 internal import Coordination
 public import EtcdAPI
 internal import GRPC
+internal import HoldfastAPI
 internal import Raft
 internal import Replica
 
@@ -52,10 +53,12 @@ public struct MemberCondition {
 
     /// Call this after each change of the replica. It takes no node, because that would be copied.
     @inline(__always)
-    mutating func update(isMigrating: Bool, isBelowFloor: Bool, alarms: AlarmTable, of id: MemberID) {
+    mutating func update(isMigrating: Bool, isBelowFloor: Bool, isLeftBehind: Bool, alarms: AlarmTable, of id: MemberID)
+    {
         unmet.formIntersection([.joined, .localData, .permissions])
         if isLearner { unmet.insert(.voter) }
         if isMigrating { unmet.insert(.noMigration) }
+        if isLeftBehind { unmet.insert(.current) }
         if isBelowFloor { unmet.insert(.floor) }
         #if Mutations
             if isBelowFloor, hasMutation(.servesBelowFloor) { unmet.remove(.floor) }
@@ -66,7 +69,7 @@ public struct MemberCondition {
         }
     }
 
-    /// Updates the requirements that stay met for the rest of the process, once they are met. Call ``update(isMigrating:isBelowFloor:alarms:of:)`` next.
+    /// Updates the requirements that stay met for the rest of the process, once they are met. Call ``update(isMigrating:isBelowFloor:isLeftBehind:alarms:of:)`` next.
     mutating func followStart(_ node: ReplicaNode) {
         // The entry that records this directory was committed after the directory was created.
         if node.state.members[node.id.rawValue]?.incarnation.storeID == node.storeID { isConfirmed = true }
@@ -91,6 +94,8 @@ extension RequestError {
     init?(unmet: MemberRequirements) {
         if unmet.contains(.voter) {
             self.init(.notSupportedForLearner)
+        } else if unmet.contains(.current) {
+            self = .memberIsLeftBehind
         } else if unmet.contains(.permissions) {
             self = .memberIsStarting
         } else if !unmet.isDisjoint(with: [.joined, .localData, .floor]) {
@@ -108,6 +113,10 @@ extension RequestError {
     /// Clients continue a stream at another member after this code.
     static let corruptData = RequestError(
         .unavailable, "holdfast: this member has a CORRUPT alarm, so its data may be wrong; use another member")
+
+    static let memberIsLeftBehind = RequestError(
+        .unavailable, Failover.unablePrefix + "it falls behind the others, because its disk is full or hangs",
+        .memberUnable)
 
     static let memberIsJoining = RequestError(
         .unavailable, "holdfast: \(MemberCondition.joiningText); retry later, or use another member")

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Bytes
 internal import Coordination
 internal import Determinism
@@ -31,12 +35,11 @@ extension ServiceHost {
     {
         if !hasRead { try checkFailover(call) }
         let method = services.rules[index]
-        if flags.isLeftBehind, let message, [.conditionalWrite, .plainWrite, .login].contains(method.effect) {
-            try divertWrite(message, call)
-        }
         let unmet = condition.unmet.intersection(method.needs)
         if !unmet.isEmpty {
-            if unmet.contains(.noCorruptAlarm) { try divertFromOwnAlarm(method.effect == .read ? nil : message, call) }
+            let write = method.effect == .read ? nil : message
+            if unmet.contains(.current) { try divertWhileLeftBehind(write, call) }
+            if unmet.contains(.noCorruptAlarm) { try divertFromOwnAlarm(write, call) }
             if let error = RequestError(unmet: unmet) { throw error }
             try deferUntilRead(index, message, call)
             return .deferred
@@ -60,7 +63,7 @@ extension ServiceHost {
         }
         if let message, message.count > MemoryLedger.smallBytes { try call.hold(message.count) }
         if call.hasConditions, try !admitConditions(index, message, call, hasRead: hasRead) { return .deferred }
-        if !hasRead, method.needs.contains(.currentState) {
+        if !hasRead, method.needs.contains(.readFirst) {
             try deferUntilRead(index, message, call)
             return .deferred
         }
@@ -124,7 +127,7 @@ extension ServiceHost {
 
     @inline(never)
     func deferUntilRead(_ index: Int, _ message: UnsafeRawBufferPointer?, _ call: Call) throws(RequestError) {
-        if flags.isLeftBehind { throw .memberIsLeftBehind }
+        if isLeftBehind { throw .memberIsLeftBehind }
         try keep(index, message, call)
         var deadline = deadline(of: call)
         // Clients repeat a login anywhere, and would otherwise report a member that does not respond.
@@ -171,12 +174,27 @@ extension ServiceHost {
         return entry
     }
 
+    private func endStreamsWhileLeftBehind() {
+        #if Mutations
+            if openStreamCount > 0, hasMutation(.streamsStayBehind) { return }
+        #endif
+        for service in services.all { service.endStreams(.memberIsLeftBehind) }
+    }
+
+    /// For the simulation: the calls that last until their clients end them.
+    package var openStreamCount: Int {
+        services.watch.writer.ordered.count + services.lease.keepAlives.ordered.count
+            + services.topics.subscriptions.ordered.count + services.etcdLocks.observers.count
+    }
+
     /// Acts on changes of the ``condition``. Call this in each turn, before the services end theirs.
     func followCondition() {
         let (before, now) = (unmetAtLastTurn, condition.unmet)
         guard before != now else { return }
         unmetAtLastTurn = now
-        if now.subtracting(before).contains(.intactData) { services.watch.endAll(.corruptData) }
+        let lost = now.subtracting(before)
+        if lost.contains(.intactData) { services.watch.endStreams(.corruptData) }
+        if lost.contains(.current) { endStreamsWhileLeftBehind() }
         // A member without a leader completes no read, but it may have replayed its log.
         let gained = before.subtracting(now).intersection([.joined, .localData, .floor])
         guard !gained.isEmpty else { return }

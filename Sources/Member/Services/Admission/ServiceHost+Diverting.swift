@@ -2,12 +2,11 @@ internal import Bytes
 internal import Coordination
 internal import Determinism
 internal import GRPC
-internal import HoldfastAPI
 internal import Raft
 internal import Reactor
 internal import Replica
 
-/// Sends etcd's Go client to the other members. It expects that a member with a full disk has ended, and that an alarm stops all of them.
+/// Sends etcd's Go client to the other members. It expects that a member whose disk fails has ended, and that an alarm stops all of them.
 extension ServiceHost {
     /// etcd's Go client repeats a write only after `UNAVAILABLE` with this text (`isSafeRetryMutableRPC`), and takes its endpoints in turn.
     /// For its version 3.4 a login is a write too.
@@ -28,21 +27,21 @@ extension ServiceHost {
         try divertWrite(write, call)
     }
 
+    /// - Parameter write: nil for a read or a stream.
     @inline(never)
-    func divertWrite(_ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
+    func divertWhileLeftBehind(_ write: UnsafeRawBufferPointer?, _ call: Call) throws(RequestError) {
+        guard let write else { return }
+        try divertWrite(write, call)
+        if node.isOutOfSpace { throw RequestError(RequestFailureReason.diskFull) }
+    }
+
+    private func divertWrite(_ message: UnsafeRawBufferPointer, _ call: Call) throws(RequestError) {
         guard call.isOfEtcdGoClient else { return }
         var digest = StableHash()
         digest.add(Array(message))
         if divertedWrites.divert(digest.value &+ UInt64(call.connectionNumber), at: loop.now) {
             throw RequestError(.unavailable, Self.retryText)
         }
-    }
-}
-
-extension RequestError {
-    /// For a read that could only time out.
-    static var memberIsLeftBehind: RequestError {
-        RequestError(.unavailable, Failover.unablePrefix + Impairment.diskFull.text, .memberUnable)
     }
 }
 

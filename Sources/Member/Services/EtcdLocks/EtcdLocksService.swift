@@ -194,11 +194,12 @@ final class EtcdLocksService: Service {
         }
     }
 
-    /// Only observers: their streams have no end of their own.
+    /// Their streams have no end of their own.
+    var observers: [QueueCall] { waiters.ordered.filter { if case .observe = $0.task { true } else { false } } }
+
     func endCallsThatRequireLeader() {
-        for waiting in waiters.ordered where waiting.requiresLeader {
-            guard case .observe = waiting.task else { continue }
-            end(waiting, RequestError(EtcdError.noLeader))
-        }
+        for waiting in observers where waiting.requiresLeader { end(waiting, RequestError(EtcdError.noLeader)) }
     }
+
+    func endStreams(_ error: RequestError) { for waiting in observers { end(waiting, error) } }
 }

@@ -12,8 +12,6 @@ struct ReplicaFlags {
     var isAudited = false
     /// Whether clients are better served by another member.
     var isImpaired = false
-    /// The disk is full, and the other members have committed entries that this one cannot store.
-    var isLeftBehind = false
     var appliedIndex: UInt64 = 0
     var term: UInt64 = 0
     /// The ID of the history; 0 in the first moments of a cluster.
@@ -25,7 +23,8 @@ extension ServiceHost {
     func readFlags() {
         if condition.isStarting { followStart() }
         condition.update(
-            isMigrating: node.state.isMigrating, isBelowFloor: node.isBelowFloor, alarms: node.state.alarms, of: id)
+            isMigrating: node.state.isMigrating, isBelowFloor: node.isBelowFloor, isLeftBehind: node.isLeftBehind,
+            alarms: node.state.alarms, of: id)
         flags = ReplicaFlags(
             isAuthEnabled: node.state.auth.isEnabled,
             mayBeBehindToken: node.state.auth.revision != .initial || !node.raft.isLeader,
@@ -33,7 +32,6 @@ extension ServiceHost {
             // No member can be faster than a slow leader.
             isImpaired: node.impairment.map { !$0.isOnlySlow || !node.raft.isLeader } == true
                 || !condition.unmet.isDisjoint(with: .ownData),
-            isLeftBehind: node.isOutOfSpace && !node.raft.isLeader && node.raft.commitIndex > node.appliedIndex,
             appliedIndex: node.state.appliedIndex, term: node.raft.term.number, history: node.state.history.id)
     }
 
@@ -41,6 +39,7 @@ extension ServiceHost {
     private func followStart() { condition.followStart(node) }
 
     var isMigrating: Bool { condition.unmet.contains(.noMigration) }
+    var isLeftBehind: Bool { condition.unmet.contains(.current) }
     var isLearner: Bool { condition.isLearner }
     var isAuthEnabled: Bool { flags.isAuthEnabled }
 }

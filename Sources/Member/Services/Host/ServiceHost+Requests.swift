@@ -117,7 +117,7 @@ extension ServiceHost {
 
     /// Runs `body` once the local state contains every write that was acknowledged before: a linearizable read.
     func read(_ call: Call, _ body: @escaping () throws(RequestError) -> Void) {
-        guard !flags.isLeftBehind else { return call.fail(.memberIsLeftBehind) }
+        guard !isLeftBehind else { return call.fail(.memberIsLeftBehind) }
         submit(.read, call, .read(body))
     }
 

@@ -117,7 +117,6 @@ public final class ServiceHost {
     /// Call this about once a second.
     public func everySecond() {
         endCallsThatRequireLeader()
-        if flags.isLeftBehind { services.watch.endStreamsOfEtcdGoClients(.memberIsLeftBehind) }
         maintainStore()
         expireRevisionWaits()
         largeResponses.endHopeless()

@@ -94,6 +94,13 @@ extension LeaseService {
         if let stream = keepAlives.stream(call) { keepAlives.close(stream) }
     }
 
+    func endStreams(_ error: RequestError) {
+        var error = error
+        // A renewal may be on its way to the leader.
+        error.outcome = .unknown
+        for stream in keepAlives.ordered { endKeepAlive(stream, error) }
+    }
+
     private func endKeepAlive(_ stream: LeaseStream, _ rejection: RequestError) {
         guard !stream.hasEnded else { return }
         keepAlives.close(stream)

@@ -187,6 +187,8 @@ struct KeepAliveStreams {
     /// When the loop checks the waiting keepalives next.
     var wakes: Instant?
 
+    var ordered: [LeaseStream] { streams.values.sorted { $0.id < $1.id } }
+
     func stream(_ call: Call) -> LeaseStream? {
         streams.isEmpty ? nil : streams[call.requestID]
     }

@@ -109,6 +109,8 @@ extension TopicsService {
         }
     }
 
+    func endStreams(_ error: RequestError) { endWaitingCalls(of: nil, error) }
+
     func endWaitingCalls(of user: UserName?, _ error: RequestError) {
         for subscription in subscriptions.ordered where user == nil || subscription.user == user {
             end(subscription, error)

@@ -38,7 +38,7 @@ extension WatchService {
         #if Mutations
             if hasMutation(.watchersKeepFoundingRevision) { return }
         #endif
-        endAll(.closedForMigration)
+        endStreams(.closedForMigration)
         watchers = WatchStreams(after: view, limits: watchers.limits)
     }
 
@@ -68,12 +68,7 @@ extension WatchService {
         watchers.reportProgressOfIdle(to: writer)
     }
 
-    func endAll(_ error: RequestError) { for stream in writer.ordered { endWatch(stream, error) } }
-
-    /// They resume the watch at their next endpoint.
-    func endStreamsOfEtcdGoClients(_ error: RequestError) {
-        for stream in writer.ordered where stream.call.isOfEtcdGoClient { endWatch(stream, error) }
-    }
+    func endStreams(_ error: RequestError) { for stream in writer.ordered { endWatch(stream, error) } }
 
     func endCallsThatRequireLeader() {
         for stream in writer.ordered where stream.requiresLeader {

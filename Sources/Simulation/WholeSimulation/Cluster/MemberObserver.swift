@@ -18,6 +18,7 @@ final class MemberObserver: @unchecked Sendable {
     private var isOutOfSpace = false
     /// Since when, and for how many turns, clients have had all their room.
     private var overdraft: (since: Duration, turns: Int)?
+    private var turnsWithStaleStreams = 0
     private var room = RoomChecker()
 
     init(of member: MemberService, _ process: SimulatedProcess) {
@@ -57,6 +58,11 @@ final class MemberObserver: @unchecked Sendable {
             member.kernel.violate(.l10, "\(name) lets a call wait for token \(token), which holds its lock or is gone")
         }
         if services.areWatchersAhead { member.kernel.violate(.w3, "the watchers of \(name) skip the next revisions") }
+        turnsWithStaleStreams =
+            services.node.isLeftBehind && services.openStreamCount > 0 ? turnsWithStaleStreams + 1 : 0
+        if turnsWithStaleStreams == 3 {
+            member.kernel.violate(.v11, "\(name) keeps streams open, although it cannot store what is committed")
+        }
         if let finding = room.finding(in: services) { member.kernel.violate(.k9, "\(name) \(finding)") }
         if isOutOfSpace != services.node.isOutOfSpace {
             isOutOfSpace.toggle()
