@@ -438,6 +438,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case reservationNeverReturns = 830
     case overdraftLasts = 831
     case streamsStayBehind = 840
+    case silentLeaderIsKept = 841
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

@@ -273,6 +273,8 @@
                 Row("a sick member does not send clients to the others", minority: "cut-links", seeds: 40)
             case .streamsStayBehind:
                 Row("streams stay at a member whose disk hangs", minority: "stalled-disk", seeds: 40)
+            case .silentLeaderIsKept:
+                Row("a frozen leader is replaced only after an election timeout", minority: "pause", seeds: 40)
             case .unhealthyLeaderStays:
                 Row("a leader that is slow or misses a voter does not hand over", minority: "slow,cut-links", seeds: 40)
             case .slowLeaderLeavesForEqual:

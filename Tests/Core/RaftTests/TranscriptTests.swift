@@ -84,7 +84,7 @@ struct TranscriptPlayer {
         case "crash": cluster.crash(id)
         case "start": cluster.start(id)
         case "compact": cluster.compact(id)
-        case "refused": cluster.step(id, .leaderConnectionRefused(MemberID(rest.first.flatMap { UInt64($0) } ?? 0)))
+        case "refused": cluster.step(id, .leaderIsGone(MemberID(rest.first.flatMap { UInt64($0) } ?? 0)))
         default: cluster.story?.append("? \(line)")
         }
     }

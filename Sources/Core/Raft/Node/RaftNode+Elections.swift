@@ -227,9 +227,9 @@ extension RaftNode {
 
     var isOwnVoteDurable: Bool { outstanding.durableTerm == term && outstanding.durableVote == id }
 
-    /// This member's own connection to the leader closed and a new one was refused, so the member stops being sticky to that leader. Reports of other
-    /// members about the leader never count. With leader leases this hint is ignored too: the leader may be disconnected and still serve reads.
-    mutating func leaderConnectionRefused(_ refused: MemberID, _ effects: inout Effects) {
+    /// The member stops being sticky to a leader that it has found gone itself. Reports of other members alone never count.
+    /// With leader leases this hint is ignored too: the leader may be disconnected and still serve reads.
+    mutating func leaderIsGone(_ refused: MemberID, _ effects: inout Effects) {
         guard case .follower(let leader) = state, leader == refused, lease.voteHoldTicks == 0 else { return }
         becomeFollower(in: term, leader: nil, &effects)
         ticksUntilElection = Int.random(in: options.refusedConnectionTicks, using: &randomness)

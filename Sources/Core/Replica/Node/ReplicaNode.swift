@@ -133,7 +133,8 @@ public struct ReplicaNode: Sendable {
             peers.disconnect(member)
             health.monitor.forget(member)
             setBackGuard.stopWaiting(for: member)
-            consensus(.leaderConnectionRefused(member), &effects)
+            consensus(.leaderIsGone(member), &effects)
+        case .leaderIsSilent(let member): consensus(.leaderIsGone(member), &effects)
         case .proceed: break
         case .stoodStill(let duration):
             clock.skip(duration, at: now)
@@ -157,7 +158,7 @@ public struct ReplicaNode: Sendable {
             expireRequests(&effects)
             if isDiskFull { record(storage.step(.retry), &effects) }
         case .received, .rejectedByPeer, .connected, .disconnected, .connectionRefused, .proceed, .stoodStill,
-            .timeOfDay, .stepDown, .diskMeasured,
+            .timeOfDay, .stepDown, .diskMeasured, .leaderIsSilent,
             .handOver, .close:
             break
         }

@@ -196,9 +196,11 @@ extension MemberServer: PeerLinksHandler {
     }
 
     func received(_ bytes: UnsafeRawBufferPointer, kind: FrameKind, group: UInt32, from sender: PeerIdentity) {
+        suspicion.heard(from: sender.member)
         if takeProbe(bytes, kind, from: sender.member) || reporter.takeReport(bytes, kind, from: sender.member) {
             return
         }
+        if kind == Self.suspicionFrame { return takeSuspicion(bytes, from: sender.member) }
         if kind == Self.loadFrame { return host.take(loadReport: bytes) }
         guard kind == Self.replicaFrame, group == Self.group, let message = PeerMessage(decoding: bytes) else {
             log.warn(

@@ -48,6 +48,7 @@ final class MemberServer {
     /// JSON links that received responses in this turn.
     var jsonLinksWithInput: [JSONLink] = []
     var metrics = MemberMetrics()
+    var suspicion: LeaderSuspicion
 
     private(set) lazy var ports = ClientPorts(self)
     private(set) lazy var reporter = ClusterReporter(self)
@@ -68,6 +69,7 @@ final class MemberServer {
         observeTurn = process.limitChanges.observeTurn
         process.limitChanges.observeStart?(host.node.state)
         links = Self.makeLinks(of: host.node, origin, process)
+        suspicion = LeaderSuspicion(of: origin.member, process.options.replica)
     }
 
     /// Starts the scheduled backups, and opens the ports.
@@ -101,6 +103,7 @@ final class MemberServer {
 
     func tick() {
         host.enqueueTick()
+        watchLeader()
         measureMemory()
     }
 

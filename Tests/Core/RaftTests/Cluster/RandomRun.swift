@@ -100,7 +100,7 @@ struct RandomRun {
         if dice < limit { return partition() }
         limit += profile.hints
         if dice < limit {
-            if let leader = cluster.node(id)?.leader { cluster.step(id, .leaderConnectionRefused(leader)) }
+            if let leader = cluster.node(id)?.leader { cluster.step(id, .leaderIsGone(leader)) }
             return
         }
         limit += profile.losses

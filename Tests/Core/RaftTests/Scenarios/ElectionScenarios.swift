@@ -244,13 +244,13 @@ import Testing
         var cluster = Cluster()
         cluster.elect(1)
         cluster.crash(MemberID(1))
-        cluster.step(MemberID(2), .leaderConnectionRefused(MemberID(1)))
+        cluster.step(MemberID(2), .leaderIsGone(MemberID(1)))
         cluster.tick(2, 3)
         cluster.settle()
         // 3 still follows 1, so it ignores what 2 reports about the leader.
         #expect(cluster.role(2) != .leader)
         #expect(cluster.term(2) == 1)
-        cluster.step(MemberID(3), .leaderConnectionRefused(MemberID(1)))
+        cluster.step(MemberID(3), .leaderIsGone(MemberID(1)))
         for _ in 0..<3 {
             cluster.tick(3)
             cluster.settle()
@@ -262,7 +262,7 @@ import Testing
     func refusedConnectionOfAnother() {
         var cluster = Cluster()
         cluster.elect(1)
-        cluster.step(MemberID(2), .leaderConnectionRefused(MemberID(3)))
+        cluster.step(MemberID(2), .leaderIsGone(MemberID(3)))
         #expect(cluster.node(MemberID(2))?.leader == MemberID(1))
     }
 }

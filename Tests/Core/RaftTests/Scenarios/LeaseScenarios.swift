@@ -120,7 +120,7 @@ import Testing
     @Test("a refused connection to the leader is ignored while votes are withheld")
     func refusedConnection() {
         var cluster = led()
-        cluster.step(MemberID(2), .leaderConnectionRefused(MemberID(1)))
+        cluster.step(MemberID(2), .leaderIsGone(MemberID(1)))
         #expect(cluster.node(MemberID(2))?.leader == MemberID(1))
     }
 

@@ -1,0 +1,111 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import Raft
+
+/// Notices a silent leader long before an election timeout.
+///
+/// A follower that has missed three usual gaps between the leader's messages tells the other members, and goes on following. It gives the
+/// leader up only when a quorum of voters misses it. So one bad link, or one lost packet, fails no request.
+///
+/// It counts ticks, which are not made up for. So a pause of this member does not count against the leader.
+struct LeaderSuspicion {
+    struct Leadership: Equatable {
+        var leader: MemberID
+        var term: UInt64
+    }
+
+    /// How often a member repeats that it misses the leader. The others believe it for twice as long.
+    static let repeatTicks = 5
+    /// After so many election timeouts without a false alarm, the threshold is halved.
+    static let calmTimeouts = 60
+    /// The unit of ``usualGap``.
+    private static let partsPerTick = 16
+
+    private let id: MemberID
+    private let ticksMin: Int
+    private let electionTicks: Int
+    private var now = 0
+    /// It stays while the term has no other leader, so that the peers learn of the suspicion.
+    private var watched: Leadership?
+    private var hasHeard = false
+    private(set) var silentTicks = 0
+    /// A moving average.
+    private var usualGap = 0
+    /// The tick at which this member began to miss the leader.
+    private var missesSince: Int?
+    /// If it is heard before that tick, an election timeout would not have replaced it: the alarm was false.
+    private var suspect: (member: MemberID, until: Int)?
+    private var doublings = 0
+    private var calmSince = 0
+    private var peers: [MemberID: (missed: Leadership, until: Int)] = [:]
+
+    /// - Parameter ticksMin: the least silence that counts.
+    init(of id: MemberID, ticksMin: Int, electionTicks: Int) {
+        (self.id, self.ticksMin, self.electionTicks) = (id, ticksMin, electionTicks)
+    }
+
+    /// The silence after which this member misses the leader.
+    var thresholdTicks: Int { min(max(ticksMin, 3 * usualGap / Self.partsPerTick) << doublings, electionTicks) }
+
+    /// Call this for each frame of a peer.
+    @inline(__always)
+    mutating func heard(from member: MemberID) {
+        if member == watched?.leader { (hasHeard, missesSince) = (true, nil) }
+        if member == suspect?.member { noteFalseAlarm() }
+    }
+
+    private mutating func noteFalseAlarm() {
+        if thresholdTicks < electionTicks { doublings += 1 }
+        (suspect, calmSince) = (nil, now)
+    }
+
+    /// Returns what this member must tell the others that it misses.
+    mutating func tick(leader: MemberID?, term: UInt64) -> Leadership? {
+        now += 1
+        if let known = suspect, known.until <= now { suspect = nil }
+        if doublings > 0, now - calmSince >= Self.calmTimeouts * electionTicks {
+            (doublings, calmSince) = (doublings - 1, now)
+        }
+        follow(leader.map { Leadership(leader: $0, term: term) } ?? (watched?.term == term ? watched : nil))
+        guard let watched else { return nil }
+        silentTicks += 1
+        if hasHeard {
+            // A silence that has raised an alarm is not usual.
+            if silentTicks < thresholdTicks { usualGap += (silentTicks * Self.partsPerTick - usualGap) / 5 }
+            (silentTicks, hasHeard) = (0, false)
+        }
+        // From then on the usual timeouts elect another leader.
+        guard (thresholdTicks..<electionTicks).contains(silentTicks) else {
+            missesSince = nil
+            return nil
+        }
+        let since = missesSince ?? now
+        if missesSince == nil { (missesSince, suspect) = (now, (watched.leader, now + electionTicks - silentTicks)) }
+        return (now - since) % Self.repeatTicks == 0 ? watched : nil
+    }
+
+    private mutating func follow(_ leadership: Leadership?) {
+        let other = leadership?.leader == id ? nil : leadership
+        guard other != watched else { return }
+        (watched, hasHeard, silentTicks, missesSince, peers) = (other, false, 0, nil, [:])
+    }
+
+    mutating func note(_ peer: MemberID, misses leadership: Leadership) {
+        peers[peer] = (leadership, now + 2 * Self.repeatTicks)
+    }
+
+    /// The leader, if this member and a quorum of the voters miss it.
+    func leaderToGiveUp(voters: [MemberID]) -> MemberID? {
+        guard missesSince != nil, let watched else { return nil }
+        let missing = voters.count { voter in
+            voter == id || peers[voter].map { $0.missed == watched && now < $0.until } == true
+        }
+        guard missing > voters.count / 2 else { return nil }
+        #if Mutations
+            if hasMutation(.silentLeaderIsKept) { return nil }
+        #endif
+        return watched.leader
+    }
+}
