@@ -36,11 +36,11 @@ FULL_SIZE = ["env", "HOLDFAST_RUNS=240", "HOLDFAST_RAFT_SEEDS=0..<120",
 PAGES = ["README.md", *sorted(f"Sources/Manual/{page.name}" for page in ROOT.glob("Sources/Manual/*.md"))]
 
 PARTS = [
-    # The gate has no part that needs `chaos`, and builds `simulate` later, beside `swift test`.
+    # The gate has no part that needs `chaos`, and builds `simulate` later, beside the tests.
     # It often has work for one processor only, and the debug build gets the other.
     Part("release-build", script("harness/build"), ON_DEMAND, minutes=60, short=["holdfast", "cluster"]),
     Part("debug-build", ["swift", "build", "--build-tests", *DEBUG], ON_DEMAND, COMPUTES, minutes=180),
-    Part("simulate-build", [*script("harness/build"), "simulate"], ON_DEMAND, COMPUTES, minutes=60),
+    Part("simulate-build", [*script("harness/build"), "simulate"], ON_DEMAND, COMPUTES, minutes=60, after=RELEASE),
     # It starts early, because it is the longest of those that get only the processor time that the other parts leave.
     Part("simulation", tests("faults/simulation.py"), load=COMPUTES, after=RELEASE, minutes=180),
     mutations_build("simulate"),
@@ -65,8 +65,10 @@ PARTS = [
     Part("chaos-programs", tests("faults/chaos_programs.py"), after=RELEASE, needs=["python", *ETCD]),
     Part("disks", tests("faults/disks.py"), GATE, after=RELEASE, short=["one_copy", "leader_set_back"]),
     Part("damage", tests("faults/damage.py"), GATE, after=RELEASE, short=["scrub"]),
-    Part("sick-members", tests("faults/sick_members.py"), load=ALONE, after=RELEASE, needs=["etcd-3.5", "ip", "strace"],
-         minutes=30),
+    Part("sick-members", tests("faults/sick_members.py"), load=ALONE, after=RELEASE, minutes=30,
+         needs=["etcd-3.5", *GO, "ip", "strace"]),
+    Part("balancer", tests("faults/balancer.py"), after=RELEASE, needs=["haproxy", "etcd-3.5", "ip"]),
+    Part("elections", tests("faults/elections.py"), ON_DEMAND, ALONE, after=RELEASE, minutes=180),
     Part("corrupt", tests("faults/corrupt.py"), after=["mutations-holdfast"], needs=["etcdctl"]),
     Part("memory", tests("faults/memory.py"), load=ALONE, after=RELEASE, minutes=60),
     Part("growth", tests("faults/growth.py"), load=ALONE, after=RELEASE, minutes=30),
