@@ -15,10 +15,6 @@ extension ClusterPlan {
     func configuration(of member: PlannedMember, in folder: String) -> String {
         func quoted(_ text: String) -> String { "'\(text.replacing("'", with: "''"))'" }
         func file(_ name: String) -> String { quoted("\(isInPlace ? folder : "/etc/holdfast")/\(name)") }
-        // A machine often resolves its own name to a loopback address.
-        func listening(_ url: Endpoint) -> String {
-            if case .name = url.host { "https://0.0.0.0:\(url.port)" } else { "\(url)" }
-        }
         let encryption = recipientSetting ?? recipient.map { "backup-recipient: \(quoted($0))" }
         return """
             # Settings of the Holdfast member \(member.name). Each flag of `holdfast serve --help` is a key.
@@ -27,8 +23,8 @@ extension ClusterPlan {
             name: \(quoted(member.name))
             data-dir: \(isInPlace ? file("data") : Self.dataDirectory)
 
-            listen-client-urls: \(listening(member.client))
-            listen-peer-urls: \(listening(member.peer))
+            listen-client-urls: \(member.listening(at: member.client.port))
+            listen-peer-urls: \(member.listening(at: member.peer.port))
             advertise-client-urls: \(member.client)
 
             # These count only while data-dir has no data. The member then joins the running cluster, unless it finds
@@ -53,6 +49,17 @@ extension ClusterPlan {
               key-file: \(file("peer.key"))
               trusted-ca-file: \(file("peer-ca.crt"))
               client-cert-auth: true
+            \(probeSetting(of: member))
+            """
+    }
+
+    /// The last lines of a configuration; empty without a port for probes.
+    func probeSetting(of member: PlannedMember) -> String {
+        guard let probePort else { return "" }
+        return """
+
+            # Probes and all metrics, without TLS and without a login. The metrics name topics, consumers and quotas.
+            \(Inventory.probeKey): \(member.probes(at: probePort))
 
             """
     }

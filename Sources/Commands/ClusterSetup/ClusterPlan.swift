@@ -11,6 +11,10 @@ struct ClusterPlan {
     private(set) var recipient: String?
     /// The lines that the present members have in place of that. They are not stored.
     var recipientSetting: String?
+    /// The port for probes that new configurations get. It is not stored either.
+    var probePort: UInt16?
+    /// The hosts under which clients reach any member.
+    var balancerNames: [String] = []
     /// Whether members run in their folders, and not from the package's paths.
     private(set) var isInPlace = false
     /// In the order in which they were added.
@@ -52,6 +56,23 @@ struct ClusterPlan {
         return Array(members[kept...])
     }
 
+    /// Throws if a member could not listen on the port for probes.
+    func checkProbePort() throws(SetupError) {
+        guard let probePort else { return }
+        for (place, member) in members.enumerated() {
+            if [member.client.port, member.peer.port].contains(probePort) {
+                throw SetupError(
+                    unchanged: "\(member.name) needs the port \(probePort) for clients or peers, not for probes.")
+            }
+            if let other = members[..<place].first(where: { $0.client.host == member.client.host }) {
+                throw SetupError(
+                    unchanged:
+                        "\(other.name) and \(member.name) share a host, so they cannot both have the port \(probePort) for probes. Give each its own \(Inventory.probeKey) in holdfast.yaml."
+                )
+            }
+        }
+    }
+
     /// The `--initial-cluster` of a member: the cluster as it is at the member's first start.
     func initialCluster(of member: PlannedMember) -> String {
         let listed = member.joins ? members.prefix { $0 != member } + [member] : members.prefix { !$0.joins }
@@ -62,6 +83,7 @@ struct ClusterPlan {
 
     var text: String {
         "token \(token)\nrecipient \(recipient ?? Self.noRecipient)\nin-place \(isInPlace)\n"
+            + balancerNames.map { "balancer \($0)\n" }.joined()
             + members.map { "\($0.joins ? "added" : "member") \($0.name)=\($0.client.place)\n" }.joined()
     }
 
@@ -72,6 +94,7 @@ struct ClusterPlan {
             case "token": token = String(words[1])
             case "recipient": recipient = String(words[1])
             case "in-place": isInPlace = words[1] == "true"
+            case "balancer": balancerNames.append(try Balancer.host(words[1]))
             case "member", "added":
                 members.append(try PlannedMember(words[1]))
                 members[members.count - 1].joins = words[0] == "added"

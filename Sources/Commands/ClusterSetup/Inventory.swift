@@ -49,9 +49,13 @@ struct Inventory {
         }
     }
 
+    func configuration(of member: PlannedMember) -> SetupFile {
+        SetupFile("\(path)/members/\(member.name)", "holdfast.yaml")
+    }
+
     /// The lines of a setting in a member's configuration, without comments; empty if it is missing.
     func setting(_ key: String, of member: PlannedMember) throws -> String {
-        let lines = try SetupFile("\(path)/members/\(member.name)", "holdfast.yaml").read().split(separator: "\n")
+        let lines = try configuration(of: member).read().split(separator: "\n")
             .filter { !$0.hasPrefix("#") }.map { $0.split(separator: " #", omittingEmptySubsequences: false)[0] }
             .drop { $0.prefix { $0 != ":" }.filter { !" '\"".contains($0) } != key }
         return
@@ -68,6 +72,26 @@ struct Inventory {
 
     func urls(_ key: String, of member: PlannedMember) throws -> [Endpoint] {
         Self.values(in: try setting(key, of: member)).compactMap { try? Endpoint.read($0[...], hosts: .anyName) }
+    }
+
+    /// The hosts of the member's address and of the URLs in a setting.
+    func hosts(_ key: String, of member: PlannedMember) throws -> Set<String> {
+        Set(try ([member.client] + urls(key, of: member)).map(\.address))
+    }
+
+    /// Throws if the member's certificate has got a name since `authority` was copied, and a renewal would drop it.
+    func check(namesOf member: PlannedMember, balancer: [String]) throws {
+        let file = SetupFile("\(path)/members/\(member.name)", "server.crt")
+        let (found, records) = (try file.certificates.first, try issued(to: "members/\(member.name)"))
+        guard let found, !records.contains(found) else { return }
+        let own = try hosts("advertise-client-urls", of: member).map { try Balancer.host($0) }
+        let known = own + balancer + Balancer.hosts(of: records.last { !$0.isForClients })
+        let names = Balancer.hosts(of: found).filter { !known.contains($0) }
+        guard !names.isEmpty else { return }
+        throw SetupError(
+            unchanged:
+                "\(file.path) is newer than authority, and is also for \(names.joined(separator: ", ")). Add --balancer with all names to keep, or --balancer '' for none."
+        )
     }
 
     /// Throws unless the member advertises the address that its certificates will have.

@@ -9,6 +9,15 @@ package struct PlannedMember: Equatable, Sendable {
 
     var peer: Endpoint { Endpoint(host: client.host, port: client.port + 1, isSecure: true) }
 
+    /// Where it listens on a port. A machine often resolves its own name to a loopback address.
+    func listening(at port: UInt16, isSecure: Bool = true) -> Endpoint {
+        let host: Endpoint.Host = if case .name = client.host { .ipv4(0) } else { client.host }
+        return Endpoint(host: host, port: port, isSecure: isSecure)
+    }
+
+    /// Without TLS, because a port with TLS asks for a client certificate.
+    func probes(at port: UInt16) -> Endpoint { listening(at: port, isSecure: false) }
+
     /// Parses `NAME=HOST[:PORT]`, separated by commas or blanks.
     package static func list(_ text: String) throws(SetupError) -> [PlannedMember] {
         try text.split { $0 == "," || $0.isWhitespace }.map { item throws(SetupError) in try PlannedMember(item) }

@@ -36,13 +36,13 @@ package struct SetupDirectory {
     /// - Parameter recovers: accepts folders that are newer than `authority`. `members` is then the whole list.
     /// - Parameter rebuilds: lets the present members found a new, empty cluster.
     package static func run(
-        _ path: String, members: [PlannedMember], removing: [String], days: Int64?, isInPlace: Bool,
+        _ path: String, members: [PlannedMember], removing: [String], balancer: Balancer, days: Int64?, isInPlace: Bool,
         hasPlainBackups: Bool, recovers: Bool, rebuilds: Bool
     ) throws -> String {
         let isNew = try Set(SetupFile.names(in: path)).isDisjoint(with: ["authority", "members", "operator", "users"])
         if isNew, !recovers, !rebuilds {
             try create(
-                path, members: members, removing: removing, isInPlace: isInPlace,
+                path, members: members, removing: removing, probePort: balancer.probePort, isInPlace: isInPlace,
                 key: hasPlainBackups ? nil : newBackupKey())
         }
         let lock = try DirectoryLock(Directory.open(path), name: ".lock")
@@ -54,6 +54,7 @@ package struct SetupDirectory {
                     "\(path) was made without --plain-backups. Remove backup-recipient from each holdfast.yaml, or use a new directory."
             )
         }
+        directory.plan.probePort = try directory.inventory.probePort(of: directory.plan.members)
         let (changes, listed) = (try directory.changedSettings(), directory.plan.members.map(\.name))
         var added: [PlannedMember] = []
         if recovers {
@@ -63,8 +64,10 @@ package struct SetupDirectory {
             if !isNew { try directory.inventory.check(members: listed, optional: removing) }
         }
         if !isNew { try directory.followConfigurations(adding: added) }
+        let opened = try directory.follow(balancer, adding: added, recovers: recovers)
         let founding = isNew ? FoundingFile(token: directory.plan.token) : rebuilds ? try directory.rebuilding() : nil
-        let notes = try directory.renew(removing: removing, days: days, recovers: recovers)
+        var notes = try directory.renew(removing: removing, days: days, recovers: recovers)
+        notes += try directory.openProbePort(of: opened)
         if let founding { try directory.write(founding) }
         _ = consume lock
         return SetupReport(
@@ -163,11 +166,14 @@ package struct SetupDirectory {
 
     /// - Parameter key: of the backups; nil if they are not encrypted.
     private static func create(
-        _ path: String, members: [PlannedMember], removing: [String], isInPlace: Bool, key: AgeIdentity?
+        _ path: String, members: [PlannedMember], removing: [String], probePort: UInt16?, isInPlace: Bool,
+        key: AgeIdentity?
     ) throws {
         let token = newToken()
         var plan = ClusterPlan(token: token, recipient: key.map { "\($0.recipient)" }, isInPlace: isInPlace)
         _ = try plan.change(adding: members, removing: removing)
+        plan.probePort = probePort
+        try plan.checkProbePort()
         let temporary = "\(path)/.\(token)"
         for name in ["client-ca", "peer-ca"] { try Authority.create(name, of: token, in: temporary) }
         if let key { try SetupFile(temporary, "backup.key").write(key.fileText) }
@@ -196,7 +202,9 @@ package struct SetupDirectory {
     }
 
     private mutating func recover(_ members: [PlannedMember]) throws {
+        let names = plan.balancerNames
         plan = ClusterPlan(token: plan.token, recipient: plan.recipient, isInPlace: plan.isInPlace)
+        plan.balancerNames = names
         _ = try plan.change(adding: members, removing: [])
         try inventory.check(members: members.map(\.name), optional: [])
     }
@@ -212,6 +220,36 @@ package struct SetupDirectory {
                 unchanged: "the members differ in backup-recipient. Give all the setting that a new member is to get.")
         }
         plan.recipientSetting = settings.min()
+    }
+
+    /// Returns the present members whose configurations get the port for probes.
+    private mutating func follow(_ balancer: Balancer, adding added: [PlannedMember], recovers: Bool) throws
+        -> [PlannedMember]
+    {
+        if let names = balancer.names {
+            plan.balancerNames = names
+        } else if recovers {
+            for member in plan.members { try inventory.check(namesOf: member, balancer: plan.balancerNames) }
+        }
+        plan.probePort = balancer.probePort ?? (added.isEmpty ? nil : plan.probePort)
+        try plan.checkProbePort()
+        let present = plan.members.filter { !added.contains($0) }
+        return try plan.probePort.map { try inventory.lacking(probePort: $0, among: present) } ?? []
+    }
+
+    /// Returns notes for the operator.
+    private func openProbePort(of members: [PlannedMember]) throws -> [String] {
+        guard let port = plan.probePort else { return [] }
+        for member in members {
+            let file = inventory.configuration(of: member)
+            try file.write(file.read() + plan.probeSetting(of: member))
+        }
+        let names = members.map(\.name).joined(separator: ", ")
+        return [
+            "The port \(port) shows all metrics without a login. Let only the balancer and your monitoring reach it."
+        ]
+            + (members.isEmpty
+                ? [] : ["It opens at the next start of \(names). Restart them one by one with their new folders."])
     }
 
     /// Returns notes for the operator.
@@ -248,14 +286,13 @@ package struct SetupDirectory {
             let settings = SetupFile(folder, "holdfast.yaml")
             _ = try Directory.create(folder)
             if try !settings.exists { try settings.write(plan.configuration(of: member, in: Self.absolute(folder))) }
-            func hosts(_ key: String) throws -> [String] {
-                Set(try ([member.client] + inventory.urls(key, of: member)).map(\.address)).sorted()
-            }
+            let hosts = try inventory.hosts("advertise-client-urls", of: member).union(plan.balancerNames)
             // It is not valid for clients, so a member's name gives it no user's permissions.
-            let server = CertificateRequest(member.name, .server, hosts: try hosts("advertise-client-urls"))
+            let server = CertificateRequest(member.name, .server, hosts: hosts.sorted())
             try clients.issue(server, as: "server", in: folder, days: days)
             let peer = CertificateRequest(
-                member.name, .serverAndClient, hosts: try hosts("initial-advertise-peer-urls"))
+                member.name, .serverAndClient,
+                hosts: try inventory.hosts("initial-advertise-peer-urls", of: member).sorted())
             try peers.issue(peer, as: "peer", in: folder, days: days)
         }
     }

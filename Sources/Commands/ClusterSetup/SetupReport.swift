@@ -15,6 +15,9 @@ struct SetupReport {
         var lines = [
             "\(isNew ? "Wrote" : "Renewed") the certificates in \(path). They expire on \(SetupTime.day(end))."
         ]
+        if !plan.balancerNames.isEmpty {
+            lines.append("Those of the members are also for \(plan.balancerNames.joined(separator: ", ")).")
+        }
         lines += notes
         if isNew || isRebuilt {
             lines += ["", isNew ? "Start the members:" : "Stop all members, move their data away, and start them:"]

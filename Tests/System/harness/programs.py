@@ -32,6 +32,10 @@ def from_conda(tool: str, name: str) -> str:
     return str(TOOLS / tool / "bin" / name)
 
 
+def haproxy() -> str:
+    return str(TOOLS / "haproxy/usr/sbin/haproxy")
+
+
 def go_environment() -> dict[str, str]:
     """Go builds against Debian's packages, without modules and without a network."""
     return {"GO111MODULE": "off", "GOPATH": str(GO_PACKAGES), "GOFLAGS": "", "GOCACHE": str(TOOLS / "go-cache")}

@@ -48,6 +48,17 @@ CONDA = {
 GUEST = TOOLS / "guest"
 GUEST_PACKAGES = "linux-image-cloud-amd64,containerd,runc,containernetworking-plugins,iptables,iproute2,kmod"
 
+# Unpacks a Debian package into a folder, and installs only what it depends on. Its own scripts would start a service.
+UNPACK = """
+apt() { DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=120 "$@"; }
+mkdir -p "$2"
+cd "$2"
+apt update
+apt download "$1"
+apt satisfy -y --no-remove --no-install-recommends "$(dpkg-deb --field ./*.deb Depends)"
+dpkg-deb --extract ./*.deb .
+"""
+
 
 def install(tools: Iterable[str]) -> dict[str, str]:
     """Installs those that are missing. Returns the reason for each that cannot be installed."""
@@ -91,6 +102,8 @@ def _install_other(tool: str) -> None:
     elif tool == "python":
         _install_once(VENV, REQUIREMENTS.read_text(), [sys.executable, "-m", "venv", str(VENV)],
                       [str(VENV / "bin/pip"), "install", "-q", "--disable-pip-version-check", "-r", str(REQUIREMENTS)])
+    elif tool == "haproxy":
+        _install_once(TOOLS / tool, tool, ["bash", "-ec", UNPACK, "-", tool, str(TOOLS / tool)])
     elif tool == "guest":
         # In namespaces, so that none of its mounts and processes outlast it.
         _install_once(GUEST, GUEST_PACKAGES,

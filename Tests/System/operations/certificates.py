@@ -208,6 +208,54 @@ def test_edited_files(lab: Lab) -> None:
     expect("env works through a link", attempt("bash", "-c", '. ./linked; test -e "$HOLDFAST_CERT"').returncode, 0)
 
 
+def test_balancer(lab: Lab) -> None:
+    def setup(*words: str) -> str:
+        return run(lab.holdfast, "setup", "prod", *words)
+
+    def expect_rejection(cause: str, *words: str) -> None:
+        before, done = contents("prod"), attempt(lab.holdfast, "setup", "prod", *words)
+        expect(f"{words}: {done.stderr}", (done.returncode != 0, cause in done.stderr, contents("prod") == before),
+               (True, True, True))
+
+    def having(text: str, file: str = "server.crt") -> str:
+        """The members that have the text in this file."""
+        return "".join(path.parent.name for path in sorted(Path("prod/members").glob(f"*/{file}")) if text in (
+            run(lab.holdfast, "cert", "show", path) if path.suffix == ".crt" else path.read_text()))
+
+    setup("--members=a=10.0.0.1,b=b.example")
+    shutil.copytree("prod/authority", "old")
+    for cause, flag in [("without a port", "--balancer=store:2379"), ("no host name", "--balancer=0.0.0.0"),
+                        ("for clients or peers", "--probe-port=2380")]:
+        expect_rejection(cause, flag)
+    setup("--balancer=Store.example.,fd00::9")
+    expect("a name opens no port", (having("DNS:store.example"), having("metrics", "holdfast.yaml")), ("ab", ""))
+    expect("peers do not get it", having("store.example", "peer.crt"), "")
+    expect("the port needs a restart", "next start of a, b" in setup("--probe-port=2381"))
+    expect("but only once", "next start" in setup("--probe-port=2381"), False)
+    expect_rejection("has listen-metrics-urls already", "--probe-port=2382")
+    expect_rejection("share a host", "--members=c=10.0.0.1:4001")
+    expect("the port is no setting to copy", "Other members have" in setup("--members=c=10.0.0.3"), False)
+    expect("each member listens at its own address",
+           [having(f"\nlisten-metrics-urls: http://{host}:2381\n", "holdfast.yaml")
+            for host in ["10.0.0.1", "0.0.0.0", "10.0.0.3"]], ["a", "b", "c"])
+    recover = ["--recover", "--members=a=10.0.0.1,b=b.example,c=10.0.0.3"]
+    for words in [[], recover]:
+        setup(*words)
+        expect(f"the names outlast {words}", (having("DNS:store.example"), having("fd00:")), ("abc", "abc"))
+
+    shutil.rmtree("prod/authority")
+    shutil.copytree("old", "prod/authority")
+    expect_rejection("is also for fd00::9, store.example", *recover)
+    setup(*recover, "--balancer=store.example")
+    expect("the flag replaces the names", (having("DNS:store.example"), having("fd00:")), ("abc", ""))
+    setup("--balancer", "")
+    expect("or removes them", having("store.example"), "")
+
+    shutil.rmtree("prod")
+    setup("--members=a=10.0.0.1", "--balancer=store.example", "--probe-port=2381")
+    expect("a new cluster gets both", (having("store.example"), having(":2381", "holdfast.yaml")), ("a", "a"))
+
+
 def test_shared_ca_and_its_expiry(lab: Lab) -> None:
     clients, peers = Authority(lab.folder, "clients"), Authority(lab.folder, "peers")
     own = clients.issue("member")

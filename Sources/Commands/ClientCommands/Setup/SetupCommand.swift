@@ -7,6 +7,13 @@ struct SetupCommand: LocalCommand {
         "members to add. PORT is for clients (default: 2379), and the next one for peers"
     ).repeatable
     private static let remove = Flag("remove", .list("NAME,…"), "members that have left the cluster").repeatable
+    private static let balancer = Flag(
+        "balancer", .text("HOST,…"),
+        "names or addresses under which clients reach any member, for the certificates; '' for none (default: as before)"
+    ).repeatable
+    private static let probePort = Flag<Int64>(
+        "probe-port", .number(in: 1...65_535),
+        "open this port at each member for the probes of a load balancer; it shows all metrics without a login")
     private static let inPlace = Flag(
         "in-place", "for a trial on this machine: members use the files in DIRECTORY, and keep their data there")
     private static let plainBackups = Flag(
@@ -29,10 +36,11 @@ struct SetupCommand: LocalCommand {
             the backup key or a configuration file. To correct a cluster that has never started, use a new DIRECTORY.
             --days is for members and for new users. Other users keep their days, which `cert issue --days` changes.
             """,
-        flags: [members, remove, days, inPlace, plainBackups, recover, rebuild],
+        flags: [members, remove, balancer, probePort, days, inPlace, plainBackups, recover, rebuild],
         examples: [
             .init("setup prod --members m1=10.0.0.1,m2=10.0.0.2,m3=10.0.0.3", "a new cluster"),
             .init("setup prod --members m4=10.0.0.4", "a further member"),
+            .init("setup prod --balancer store.example --probe-port 2381", "prepare for a load balancer"),
             .init("setup prod", "renew the certificates"),
         ]
     ) { given throws(UsageError) in try SetupCommand(given) }
@@ -40,6 +48,7 @@ struct SetupCommand: LocalCommand {
     private let path: String
     private let added: [PlannedMember]
     private let removed: [String]
+    private let balancing: Balancer
     private let validDays: Int64?
     private let isInPlace: Bool
     private let hasPlainBackups: Bool
@@ -55,6 +64,10 @@ struct SetupCommand: LocalCommand {
         do throws(SetupError) { added = try PlannedMember.list(list) } catch {
             throw given.problem("--members: \(error)")
         }
+        let (names, port) = (try given.value(of: Self.balancer), try given.value(of: Self.probePort))
+        do throws(SetupError) { balancing = try Balancer(names: names, probePort: port.map { UInt16($0) }) } catch {
+            throw given.problem("--balancer: \(error)")
+        }
         guard !recovers || (removed.isEmpty && !added.isEmpty) else {
             throw given.problem("--recover needs --members with all present members, and no --remove")
         }
@@ -65,7 +78,7 @@ struct SetupCommand: LocalCommand {
 
     func run() throws -> String {
         try SetupDirectory.run(
-            path, members: added, removing: removed, days: validDays, isInPlace: isInPlace,
+            path, members: added, removing: removed, balancer: balancing, days: validDays, isInPlace: isInPlace,
             hasPlainBackups: hasPlainBackups, recovers: recovers, rebuilds: rebuilds)
     }
 }
