@@ -1,173 +1,137 @@
-"""One of three members is sick, and clients must not notice. Prints the table of performance.md, with etcd beside.
+"""One of three members is sick, and clients must not notice. Prints the tables of performance.md, with etcd beside.
 
-Each member has a network namespace. From the moment of the fault, for ten seconds and with default settings:
-a `put` starts four times a second, a running Swift client writes, and twelve waiters take a lock in turn.
+`SICK_FAULTS` selects the faults by parts of their names, separated by commas, and `SICK_SERVERS` holdfast or etcd.
+Each gets `SICK_TRIALS` trials (10), of which `SICK_AT_A_TIME` (5) run side by side. sick_trial.py is one trial.
 """
 
 import contextlib
-import dataclasses
 import itertools
 import json
 import os
-import signal
 import statistics
+import sys
 import time
+from collections import Counter
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass
 from pathlib import Path
 
-from harness import Cluster, Lab, Member, Server, attempt, expect, programs, run, skip, wait_until
+from sick_history import Result, evaluate
+from sick_scene import FAULTS, start
+
+from harness import Cluster, Lab, attempt, expect, programs, run, skip, wait_until
 from harness.namespaces import Network, private_network
 
-SECONDS, PUTS_PER_SECOND, WAITERS = 10, 4, 12
-# Latency counts from here on.
-SETTLED_SECONDS = 6
+HERE = Path(__file__).parent
+CLIENTS = ["Swift", "Python", "Commands", "Go"]
+SERVERS = os.environ.get("SICK_SERVERS", "holdfast,etcd").split(",")
+TRIALS, AT_A_TIME = int(os.environ.get("SICK_TRIALS", "10")), int(os.environ.get("SICK_AT_A_TIME", "5"))
+# etcd's client cannot leave a frozen member within the TTL, and may be too late at one that is cut off.
+GO_LOSES_LOCKS = ("frozen", "cut off from its peers")
 
-
-@dataclass
-class Scene:
-    lab: Lab
-    network: Network
-    cluster: Cluster
-    leader: Member
-    follower: Member
-
-    def cut(self, one: Member, *others: Member) -> None:
-        for other in others or [member for member in self.cluster if member is not one]:
-            self.network.drop(one.host, other.host)
-            self.network.drop(other.host, one.host)
-
-    def slow_disk(self, member: Member) -> None:
-        pid = member.process.pid
-        self.lab.start("strace", "strace", "-f", "-qq", "-o", os.devnull, "-e", "trace=fsync,fdatasync",
-                       "-e", "inject=fsync,fdatasync:delay_enter=400000", "-p", pid)
-        wait_until("strace attaches", lambda: "TracerPid:\t0\n" not in Path(f"/proc/{pid}/status").read_text())
-
-    def fill_disk(self) -> None:
-        attempt("dd", "if=/dev/zero", f"of={self.follower.directory}/filler", "bs=1M")
-        # Log segments are allocated ahead.
-        for _ in range(400):
-            if not (self.follower.is_running() and self.follower.is_healthy()):
-                return
-            self.leader.put("large", "x" * 1_000_000)
-        expect("the disk fills", False)
-
-
-FAULTS: dict[str, Callable[[Scene], object]] = {
-    "leader killed": lambda scene: scene.leader.kill(),
-    "leader frozen": lambda scene: scene.leader.process.send_signal(signal.SIGSTOP),
-    "follower frozen": lambda scene: scene.follower.process.send_signal(signal.SIGSTOP),
-    "leader cut off from its peers": lambda scene: scene.cut(scene.leader),
-    "follower cut off from its peers": lambda scene: scene.cut(scene.follower),
-    "one link between leader and follower cut": lambda scene: scene.cut(scene.leader, scene.follower),
-    "leader's flush takes 400 ms": lambda scene: scene.slow_disk(scene.leader),
-    "follower's flush takes 400 ms": lambda scene: scene.slow_disk(scene.follower),
-    "follower's disk full": Scene.fill_disk,
-}
-
-
-@dataclass
-class Result:
-    healthy: float
-    failed_puts: int
-    median: float
-    failed_waiters: int
-    longest_handover: float
-    # Of the running Swift client, which only Holdfast has.
-    failed_calls: int
-    longest_call: float
-
-
-def timed_put(cluster: Cluster) -> tuple[bool, float]:
-    began = time.monotonic()
-    done = attempt(cluster.server.client, "put", "key", "value", "--endpoints", cluster.endpoints)
-    if done.returncode != 0 and not cluster.server.is_etcd:
-        print("   ", done.stderr.strip())
-    return done.returncode == 0, time.monotonic() - began
-
-
-def timed_puts(cluster: Cluster, seconds: int) -> list[tuple[bool, float]]:
-    began = time.monotonic()
-    with ThreadPoolExecutor(seconds * PUTS_PER_SECOND) as pool:
-        puts = []
-        for number in range(seconds * PUTS_PER_SECOND):
-            time.sleep(max(0, began + number / PUTS_PER_SECOND - time.monotonic()))
-            puts.append(pool.submit(timed_put, cluster))
-        return [put.result() for put in puts]
-
-
-def start(lab: Lab, network: Network, server: Server, disks: contextlib.ExitStack, is_full: bool) -> Scene:
-    cluster = lab.cluster(server=server)
-    for member in cluster:
-        member.host = member.listen_address = network.add_machine()
-        member.peer_url = f"http://{member.host}:{member.peer_port}"
-        member.server = dataclasses.replace(server, wrapper=network.inside(member.host))
-    follower, leader, _ = cluster
-    if is_full:
-        expect("a small disk is mounted", disks.enter_context(lab.small_disk(follower.directory.name, "200m")))
-    cluster.start()
-    identifier = leader.call("maintenance/status")["header"]["member_id"]
-    cluster.leader().call("maintenance/transfer-leadership", targetID=identifier)
-    wait_until("the second member leads", leader.is_leader)
-    return Scene(lab, network, cluster, leader, follower)
-
-
-def measure(network: Network, server: Server, fault: str) -> Result:
-    with Lab() as lab, contextlib.ExitStack() as disks:
-        scene = start(lab, network, server, disks, is_full=fault.endswith("full"))
-        at = ["--endpoints", scene.cluster.endpoints]
-        hold = "date +%s.%N >> times; while [ ! -e go ]; do sleep 0.05; done; sleep 0.8; date +%s.%N >> times"
-        waiters = [lab.start("waiter", server.client, "lock", *at, "job", "--", "sh", "-c", hold)
-                   for _ in range(WAITERS)]
-        healthy = statistics.median(seconds for _, seconds in timed_puts(scene.cluster, 3))
-        bench = None if server.is_etcd else lab.start(
-            "bench", lab.holdfast, "bench", "txn", "--rate", 20, "--time", "1h", "--json", *at)
-        time.sleep(1)
-        FAULTS[fault](scene)
-        Path("go").touch()
-        puts = timed_puts(scene.cluster, SECONDS)
-        if bench:
-            bench.stop(signal.SIGINT)
-        # A waiter that is stuck counts as failed.
-        end = time.monotonic() + 30
-        while time.monotonic() < end and any(waiter.is_running() for waiter in waiters):
-            time.sleep(0.1)
-        times = [float(line) for line in Path("times").read_text(encoding="ascii").split()]
-        handovers = [begun - ended for ended, begun in zip(times[1::2], times[2::2], strict=False)]
-        client = json.loads(bench.output().splitlines()[-1]) if bench else {"failed": 0, "latency_ms": {"max": 0}}
-        return Result(
-            healthy, sum(not is_done for is_done, _ in puts),
-            statistics.median(seconds for _, seconds in puts[SETTLED_SECONDS * PUTS_PER_SECOND:]),
-            sum(waiter.poll() != 0 for waiter in waiters), max(handovers, default=0),
-            client["failed"], client["latency_ms"]["max"] / 1000)
+# The results of all trials, by fault, server and client.
+Results = dict[tuple[str, str, str], list[Result]]
 
 
 def milliseconds(seconds: float) -> str:
     return f"{seconds * 1000:,.0f}"
 
 
-def test_clients_go_on(_: Lab) -> None:
+def run_trials(faults: list[str], folder: Path) -> Results:
+    go_program, began = programs.go_program(HERE / "sick_client"), time.monotonic()
+    # Each trial would compile the harness and the Python client again.
+    environment = {"TMPDIR": str(folder), "PYTHONDONTWRITEBYTECODE": "", "PYTHONPYCACHEPREFIX": str(folder / "cache")}
+
+    def trial(place: int, plan: tuple[int, str, str]) -> dict[str, Result]:
+        number, fault, server = plan
+        # The start of a trial needs most of its processor time, so the first ones do not start together.
+        time.sleep(2 * place if place < AT_A_TIME else 0)
+        done = attempt(sys.executable, HERE / "sick_trial.py", server, fault, number, go_program,
+                       environment=environment)
+        print(f"    {time.monotonic() - began:3.0f} s: {fault}, {server}, trial {number + 1}", flush=True)
+        if done.returncode != 0:
+            print(done.stdout, done.stderr)
+            return {}
+        return {client: Result(**fields) for client, fields in json.loads(done.stdout.splitlines()[-1]).items()}
+
+    plans, results = list(itertools.product(range(TRIALS), faults, SERVERS)), Results()
+    with ThreadPoolExecutor(AT_A_TIME) as pool:
+        for (_, fault, server), found in zip(plans, pool.map(trial, itertools.count(), plans), strict=True):
+            for client, result in found.items():
+                results.setdefault((fault, server, client), []).append(result)
+    return results
+
+
+def times(trials: list[Result], *kinds: str) -> str:
+    """The median and the worst. Without `kinds`, of all calls but backups, which take time in any case."""
+    longest = [max(trial.seconds.get(kind, 0) for kind in kinds or trial.seconds.keys() - {"backup"})
+               for trial in trials]
+    return f"{statistics.median(longest):.2f} / {max(longest):.2f}"
+
+
+def failures(trials: list[Result]) -> str:
+    calls, locks = sum(len(trial.failures) for trial in trials), sum(trial.lost_locks for trial in trials)
+    return f"{calls} / {locks}"
+
+
+def print_table(results: Results, columns: dict[str, tuple[str, Callable[[list[Result]], str]]]) -> None:
+    measured = {(server, client) for _, server, client in results}
+    shown = [(title, server, client, cell) for title, (client, cell) in columns.items() for server in SERVERS
+             if (server, client) in measured]
+    heads = [title if server == "holdfast" else "etcd" for title, server, _, _ in shown]
+    print("", "| " + " | ".join(["Fault", *heads]) + " |", "|---" * (len(heads) + 1) + "|", sep="\n")
+    for fault in dict.fromkeys(fault for fault, _, _ in results):
+        cells = [cell(trials) if (trials := results.get((fault, server, client))) else ""
+                 for _, server, client, cell in shown]
+        print("| " + " | ".join([fault, *cells]) + " |")
+
+
+def test_clients_go_on(lab: Lab) -> None:
     if not private_network():
         skip("sick-members: no network namespace can be made")
         return
-    network = Network()
-    wanted = [fault for fault in FAULTS if os.environ.get("SICK_FAULTS", "") in fault]
-    rows = {fault: [measure(network, server, fault) for server in [programs.holdfast(), programs.etcd_3_5()]]
-            for fault in wanted}
-    print("| Fault | Failed commands of 40 | etcd | Median after 6 s, ms | etcd | Failed waiters of 12 | etcd "
-          "| Longest handover, ms | Running client: failures | Its longest call, ms |\n" + "|---" * 10 + "|")
-    usual = [statistics.median(row[side].healthy for row in rows.values()) for side in (0, 1)]
-    print(f"| none | | | {milliseconds(usual[0])} | {milliseconds(usual[1])} | | | | | |")
-    for fault, (ours, etcd) in rows.items():
-        cells = [fault, ours.failed_puts, etcd.failed_puts, milliseconds(ours.median), milliseconds(etcd.median),
-                 ours.failed_waiters, etcd.failed_waiters, milliseconds(ours.longest_handover), ours.failed_calls,
-                 milliseconds(ours.longest_call)]
-        print("| " + " | ".join(map(str, cells)) + " |")
-    for fault, (ours, _etcd) in rows.items():
-        expect(f"{fault}: nothing fails", (ours.failed_puts, ours.failed_waiters, ours.failed_calls), (0, 0, 0))
-        # A slow member would add 400 ms, or a timeout.
-        expect(f"{fault}: commands are as fast as before", ours.median < 2 * ours.healthy + 0.1)
+    wanted = os.environ.get("SICK_FAULTS", "").split(",")
+    faults = [fault for fault in FAULTS if any(part in fault for part in wanted)]
+    expect("SICK_FAULTS selects a fault", bool(faults))
+    # In memory: on one disk, the flushes of a trial would wait for the new log files of the next.
+    with lab.small_disk("trials", "16g") as is_mounted:
+        expect("a file system is mounted", is_mounted)
+        results = run_trials(faults, lab.folder / "trials")
+    for (fault, server, client), trials in results.items():
+        kinds = sorted({kind for trial in trials for kind in trial.seconds})
+        print(f"{fault}, {server}, {client}:", ", ".join(f"{kind} {times(trials, kind)}" for kind in kinds))
+        for text, count in Counter(text for trial in trials for text in trial.failures).most_common(3):
+            print(f"    {count} times {text}")
+    print_table(results, {client: (client, times) for client in CLIENTS}
+                | {"Backup": ("Commands", lambda trials: times(trials, "backup"))})
+    print_table(results, {client: (client, failures) for client in CLIENTS})
+    print()
+
+    def having(has: Callable[[str, str, Result], object]) -> list[str]:
+        return [f"{fault}: {client}" for (fault, server, client), trials in results.items()
+                if server == "holdfast" and any(has(fault, client, trial) for trial in trials)]
+
+    expect("each trial has a result", [len(results.get((fault, server, "Go"), [])) for fault in faults
+                                       for server in SERVERS], [TRIALS] * len(faults) * len(SERVERS))
+    expect("no event is skipped or repeated", having(lambda _fault, _client, trial: trial.wrong_events), [])
+    expect("no lock is lost", having(lambda fault, client, trial: trial.lost_locks and not (
+        client == "Go" and fault.endswith(GO_LOSES_LOCKS))), [])
+    # etcd's client does not retry a write.
+    expect("nothing fails", having(lambda _fault, client, trial: client != "Go" and trial.failures), [])
+
+
+def test_histories_show_each_anomaly(_: Lab) -> None:
+    def result(lines: str) -> Result:
+        return evaluate(lines.split(";"), fault=0, last_call=4, end=9)
+
+    writes = "began write 1;done write 1 2;began write 3;done write 3 4;"
+    expect("none", result(writes + "event write 1 2;event write 3 5"), Result({"write": 1, "watch": 2}))
+    expect("a skipped event", result(writes + "event write 3 5").wrong_events, 1)
+    expect("a repeated event", result(writes + "event write 1 2;event write 1 3;event write 3 5").wrong_events, 1)
+    expect("a watch that hangs", result(writes + "event write 1 2").failures, ["watch: no response by the end"])
+    expect("after an error the next call counts", result("began read 1;failed read 1 2 no;began read 5;done read 5 6"),
+           Result({"read": 5}, ["read: no"]))
+    expect("a lost lock", result("lost lock 3").lost_locks, 1)
 
 
 def check(lab: Lab, cluster: Cluster, *flags: str) -> tuple[int, str]:
@@ -196,6 +160,7 @@ def test_check_names_the_cause(_: Lab) -> None:
             cluster, login = scene.cluster, ["--user", "root:secret"] if logs_in else []
             if fault == "outage":
                 scene.fill_disk()
+                wait_until("the follower's disk is full", lambda member=scene.follower: not member.is_healthy())
             for words in ["user add root:secret", "user grant-role root root", "auth enable"] if logs_in else []:
                 run(lab.holdfast, *words.split(), "--endpoints", scene.leader.endpoint)
             if fault == "link":

@@ -15,7 +15,10 @@ from harness import ROOT, Lab, expect, programs, skip
 from harness.namespaces import Network, private_network
 
 sys.path.append(str(ROOT / "Tests/System/faults"))
-from sick_members import FAULTS, SECONDS, SETTLED_SECONDS, WAITERS, milliseconds, start
+from sick_members import FAULTS, milliseconds, start
+
+# Latency counts from SETTLED_SECONDS on.
+SECONDS, SETTLED_SECONDS, WAITERS = 10, 6, 12
 
 
 def seconds_of(work: Callable[[], object], times: int = 300) -> float:
