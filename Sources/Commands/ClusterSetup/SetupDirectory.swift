@@ -240,10 +240,7 @@ package struct SetupDirectory {
     /// Returns notes for the operator.
     private func openProbePort(of members: [PlannedMember]) throws -> [String] {
         guard let port = plan.probePort else { return [] }
-        for member in members {
-            let file = inventory.configuration(of: member)
-            try file.write(file.read() + plan.probeSetting(of: member))
-        }
+        for member in members { try inventory.configuration(of: member).append(plan.probeSetting(of: member)) }
         let names = members.map(\.name).joined(separator: ", ")
         return [
             "The port \(port) shows all metrics without a login. Let only the balancer and your monitoring reach it."

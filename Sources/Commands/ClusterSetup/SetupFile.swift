@@ -49,8 +49,18 @@ struct SetupFile {
         try names(in: folder).flatMap { try SetupFile(folder, $0).certificates }
     }
 
-    func write(_ text: String) throws {
-        try Directory.create(folder).replace(name, with: Array(text.utf8), by: ".\(name).new", isDurable: true)
+    func write(_ text: String) throws { try replace(with: Array(text.utf8)) }
+
+    /// Keeps the present bytes as they are, which ``read()`` does not.
+    func append(_ text: String) throws {
+        guard let bytes = try File.contents(of: path, bytesMax: Self.bytesMax) else {
+            throw SetupError("\(path) is too large")
+        }
+        try replace(with: bytes + text.utf8)
+    }
+
+    private func replace(with bytes: [UInt8]) throws {
+        try Directory.create(folder).replace(name, with: bytes, by: ".\(name).new", isDurable: true)
     }
 
     func read() throws -> String {
