@@ -439,6 +439,11 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case overdraftLasts = 831
     case streamsStayBehind = 840
     case silentLeaderIsKept = 841
+    case asksNoOtherMemberForTerm = 850
+    case staysAtFormerLeader = 851
+    case neverConnectsAgain = 852
+    case keepsFirstAddresses = 853
+    case usesOneAddressOfName = 854
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

@@ -5,7 +5,7 @@
         var row: Row {
             guard
                 let row = coreRow ?? wholeRow ?? clientRow ?? lockRow ?? sweepRow ?? tenantRow ?? foundingRow
-                    ?? memoryRow
+                    ?? memoryRow ?? failoverRow
             else {
                 preconditionFailure("\(id) has no row")
             }

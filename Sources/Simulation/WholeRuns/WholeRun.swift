@@ -28,6 +28,7 @@ package final class WholeRun: WorkloadSite {
     /// From the moment at which clients begin to wait at points of their calls.
     private let areClientsHeld = Guarded(false)
     package let lastClearOfWaits: Guarded<Duration>? = Guarded(.zero)
+    package let sharedEndpoint: SharedEndpoint?
     private let stopping = Guarded(false)
     private let random: Guarded<SplitMix64>
 
@@ -53,7 +54,7 @@ package final class WholeRun: WorkloadSite {
     }
 
     private init(_ world: WholeWorld, _ composition: RunComposition, _ checker: ResponseChecker) {
-        self.checker = checker
+        (self.checker, sharedEndpoint) = (checker, Self.addSharedEndpoint(to: world))
         (self.world, self.composition, random) = (world, composition, Guarded(world.options.stream(named: "operator")))
     }
 

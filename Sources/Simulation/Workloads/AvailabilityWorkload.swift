@@ -17,6 +17,10 @@ package final class AvailabilityWorkload: Workload {
     private static let recoveryTime = Duration.seconds(2)
     /// For a single call: much less than one flush of a slow disk, and more than a retry at a change of leader.
     private static let latencyMax = Duration.milliseconds(150)
+    /// For any call while a frozen or cut-off leader is replaced.
+    private static let failoverTimeMax = Duration.milliseconds(400)
+    /// For a new client behind a load balancer, whose first connections may reach sick members.
+    private static let searchTimeMax = Duration.seconds(2)
     /// A median needs this many.
     private static let samplesMin = 20
     /// The default of the commands.
@@ -30,7 +34,22 @@ package final class AvailabilityWorkload: Workload {
 
     package init(_ host: WorkloadHost) { self.host = host }
 
+    /// Whether clients have a connection to each member, and can compare them.
+    private var knowsMembers: Bool { host.sharedEndpoint?.listsMembers ?? true }
+
     package func work(_ worker: Worker) async throws {
+        guard let endpoint = host.sharedEndpoint else { return try await runActivities(worker) }
+        var configuration = try HoldfastClient.Configuration(endpoints: [endpoint.text])
+        (configuration.user, configuration.hooks) = (
+            worker.client.configuration.user, worker.client.configuration.hooks
+        )
+        try await HoldfastClient.connected(with: configuration) { client in
+            let seed = UInt64(worker.draw(below: 1 << 30))
+            try await runActivities(Worker(worker.name, client, root: worker.root, seed: seed, host: worker.host))
+        }
+    }
+
+    private func runActivities(_ worker: Worker) async throws {
         try await together([
             { try await self.call(worker) }, { try await self.startClients(worker) }, { try await self.watch(worker) },
             { try await self.lock(worker) }, { try await self.subscribe(worker) },
@@ -178,11 +197,19 @@ package final class AvailabilityWorkload: Workload {
     /// Counts only the time within the phase in which it began, and after the time for adaptation.
     private func record(_ activity: Activity, since began: Duration) {
         host.log("\(activity.rawValue) took \(host.now - began)")
+        if knowsMembers, let since = host.leaderSilentSince, host.now - max(began, since) > Self.failoverTimeMax,
+            host.lastChangeOfUsers ?? .zero <= began
+        {
+            host.violate(
+                .available,
+                "\(activity.rawValue) took \(host.now - began), until \(host.now - since) after the leader fell silent")
+        }
         guard let phase = host.healthyPhase(at: began) else { return }
         let adapted = phase.lowerBound + Self.adaptationTime
         let latency = phase.upperBound - max(began, adapted)
         // Each change of users makes a call log in again, after a pause, also without a fault.
-        if latency > Self.latencyMax, host.lastChangeOfUsers ?? .zero <= began {
+        let limit = activity == .newClient && !knowsMembers ? Self.searchTimeMax : Self.latencyMax
+        if latency > limit, host.lastChangeOfUsers ?? .zero <= began {
             host.violate(
                 .available,
                 "\(activity.rawValue) took \(host.now - began), \(began - phase.lowerBound) after the last change")
@@ -196,7 +223,7 @@ package final class AvailabilityWorkload: Workload {
         for activity in Activity.allCases {
             let medians = (latencies.value[activity] ?? [:]).filter { $0.value.count >= Self.samplesMin }
                 .mapValues { $0.sorted()[$0.count / 2] }
-            guard let usual = medians[.zero], activity != .subscription else { continue }
+            guard let usual = medians[.zero], activity != .subscription, knowsMembers else { continue }
             for (phase, median) in medians.sorted(by: { $0.key < $1.key }) where median > usual * 2 {
                 host.violate(
                     .available, "\(activity.rawValue) takes \(median) in the phase from \(phase), usually \(usual)")

@@ -46,6 +46,10 @@ package protocol WorkloadSite: Sendable {
     func healthyPhase(at time: Duration) -> ClosedRange<Duration>?
     /// Whether the only fault now is the slow network of a minority.
     var hasOnlySlowNetwork: Bool { get }
+    /// The time since which a frozen or cut-off leader is being replaced; nil unless members and clients must do that early.
+    var leaderSilentSince: Duration? { get }
+    /// An endpoint that leads to all members; nil if clients have the address of each.
+    var sharedEndpoint: SharedEndpoint? { get }
     /// The seed of the random stream with this name.
     func seed(named name: String) -> UInt64
     func violate(_ promise: Promise, _ finding: String)
@@ -62,9 +66,20 @@ extension WorkloadSite {
     package var lastClearOfWaits: Guarded<Duration>? { nil }
     package var restrictedUser: HoldfastClient.Configuration.User? { nil }
     package var stress: Stress? { nil }
+    package var leaderSilentSince: Duration? { nil }
+    package var sharedEndpoint: SharedEndpoint? { nil }
     package var hasNewestLevel: Bool { false }
 
     package func keepsPromises(of type: any Workload.Type) -> Bool { true }
+}
+
+/// One endpoint for all members.
+package struct SharedEndpoint: Sendable {
+    let text: String
+    /// False if a client reaches one member at a time, as behind a load balancer.
+    let listsMembers: Bool
+
+    package init(_ text: String, listsMembers: Bool) { (self.text, self.listsMembers) = (text, listsMembers) }
 }
 
 /// The site as one workload sees it, with a random stream of its own.

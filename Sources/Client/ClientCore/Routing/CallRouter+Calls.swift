@@ -44,7 +44,8 @@ extension CallRouter {
             }
         }
         // A call that cannot be repeated would be lost at a member that has stopped since its last response.
-        guard !call.plan.isRepeatable, members.count > 1, health != .silent, heardAt + limits.probeTimeout < now,
+        if !call.plan.isRepeatable, failsOver, !hasSeveralLinks, health == .silent { return now + limits.checkInterval }
+        guard !call.plan.isRepeatable, hasSeveralLinks, health != .silent, heardAt + limits.probeTimeout < now,
             now + limits.probeTimeout < call.plan.deadline
         else { return nil }
         if members[endpoint.index].askedAt + limits.pollInterval <= now { ask(endpoint.index, now, &effects) }
@@ -59,7 +60,7 @@ extension CallRouter {
             return !isConfirmed && hasAlternative(to: endpoint) ? .failsOver : .waits
         }
         // Other calls can be moved when there is a better member.
-        return !call.plan.isRepeatable && members.count > 1 ? .requiresLeader : .waits
+        return !call.plan.isRepeatable && hasSeveralLinks ? .requiresLeader : .waits
     }
 
     /// Whether another member can serve, or may soon.
@@ -114,15 +115,18 @@ extension CallRouter {
         switch end {
         case .responded:
             (members[member.index].doubtedAt, members[member.index].heardAt) = (nil, now)
+            if call.plan.attemptFor == nil, !call.plan.isStream { members[member.index].lastCall = (call.sentAt, now) }
             (isRetried, call.mayBeApplied) = (false, false)
         case .declined(let health):
             members[member.index].setHealth(health, at: now)
             members[member.index].heardAt = now
             (isRetried, isImmediate) = (true, call.patience == .failsOver)
             if isImmediate { (call.attempts, call.member) = (call.attempts - 1, nil) }
+            connectAgain(now, &effects)
         case .unfit:
             members[member.index].setHealth(.unable, at: now)
-            isRetried = hasAlternative(to: member) && call.attempts <= members.count
+            connectAgain(now, &effects)
+            isRetried = hasAlternative(to: member) ? call.attempts <= linkCount : mayReachAnother(for: call, now)
         case .failed(let isPassing, let effect):
             if effect != .notApplied { call.mayBeApplied = effect == .unknown }
             isRetried = isPassing && (call.plan.isRepeatable || effect != .unknown)
@@ -142,7 +146,14 @@ extension CallRouter {
         if members[member.index].identity == leader, nextPollAt == nil { pollForLeader(now, &effects) }
         call.notBefore = isImmediate ? now : now + pause(limits.pause, limits.pauseMax, times: call.attempts)
         calls[ticket] = call
+        check(by: now + limits.urgentCheckInterval)
         send(ticket, now, &effects)
+    }
+
+    /// Whether the only link may soon reach another member. After a few new connections its error is the result.
+    private func mayReachAnother(for call: RoutedCall, _ now: Instant) -> Bool {
+        !hasSeveralLinks && max(reconnects.count, call.attempts - 1) < limits.reconnectsForCall
+            && now + limits.probeTimeout < call.plan.deadline
     }
 
     mutating func forget(_ ticket: RoutedCallID) {

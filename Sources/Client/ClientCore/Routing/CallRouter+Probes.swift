@@ -5,18 +5,16 @@ internal import Determinism
 #endif
 
 /// Finds members that are connected but sick, and moves calls away from them.
-///
-/// With one endpoint there is nowhere to go, so nothing of this happens.
 extension CallRouter {
-    /// When the member gets its next probe; nil if it gets none.
+    /// When the member gets its next probe; nil if it gets none. The only link is probed just while a call is late.
     func probeDue(_ member: MemberLink) -> Instant? {
-        guard members.count > 1, member.isReady else { return nil }
+        guard hasSeveralLinks, member.isReady else { return nil }
         let isWanted = member.callCount > 0 || member.wasUsed || (member.rank > 0 && !calls.isEmpty)
         return member.askedAt + (isWanted ? limits.probeInterval : limits.idleProbeInterval)
     }
 
     mutating func ask(_ index: Int, _ now: Instant, _ effects: inout [Effect]) {
-        (members[index].askedAt, members[index].wasUsed) = (now, false)
+        (members[index].askedAt, members[index].wasUsed, members[index].isProbed) = (now, false, true)
         effects.append(.ask(EndpointID(index: index)))
     }
 
@@ -28,8 +26,12 @@ extension CallRouter {
         #if Mutations
             if health == .silent, hasMutation(.staysAtSilentMember) { return }
         #endif
+        var health = health
+        if isFormerLeader(members[index]) { health = max(health, .unable) }
+        members[index].isProbed = false
         members[index].setHealth(health, at: now)
         if health != .serving { members[index].sickAt = now }
+        if members[index].rank > rank, !calls.isEmpty { check(by: now + limits.urgentCheckInterval) }
         if health != .silent {
             (members[index].confirmedAt, members[index].heardAt) = (askedAt, now)
             members[index].roundTrips = (members[index].roundTrips.last, now - askedAt)
@@ -52,7 +54,7 @@ extension CallRouter {
     mutating func heard(_ endpoint: EndpointID, askedAt: Instant, _ now: Instant, _ effects: inout [Effect]) {
         let member = members[endpoint.index]
         guard member.isReady else { return }
-        members[endpoint.index].heardAt = now
+        (members[endpoint.index].heardAt, members[endpoint.index].isProbed) = (now, false)
         // It may have recovered since it last declined.
         if member.health == .silent || max(member.sickAt, member.worsenedAt) + limits.probeTimeout <= now {
             members[endpoint.index].health = .serving
@@ -77,14 +79,19 @@ extension CallRouter {
         guard better.health < .unable else { return }
         for (index, member) in members.enumerated()
         where member.callCount > 0 && member.rank > better.rank && member.worsenedAt <= askedAt {
-            let moved = calls.filter { _, call in
-                call.isUnderWay && call.member?.index == index && !call.isAborted && call.plan.isRepeatable
-                    && call.sentAt + stay(of: call, at: member) <= now
-            }
-            for ticket in moved.keys.sorted() {
-                calls[ticket]?.isAborted = true
-                effects.append(.abort(ticket))
-            }
+            let router = self
+            abortCalls(at: index, &effects) { $0.sentAt + router.stay(of: $0, at: member) <= now }
+        }
+    }
+
+    /// A call that cannot be repeated stays where it is.
+    mutating func abortCalls(at index: Int, _ effects: inout [Effect], where isDue: (RoutedCall) -> Bool) {
+        let moved = calls.filter { _, call in
+            call.isUnderWay && call.member?.index == index && !call.isAborted && call.plan.isRepeatable && isDue(call)
+        }
+        for ticket in moved.keys.sorted() {
+            calls[ticket]?.isAborted = true
+            effects.append(.abort(ticket))
         }
     }
 

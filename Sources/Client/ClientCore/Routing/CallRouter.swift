@@ -1,3 +1,4 @@
+internal import Bytes
 public import Determinism
 
 /// Decides which member gets each call, when a call is retried, and when the client reconnects to a member.
@@ -9,7 +10,11 @@ public import Determinism
 /// The client keeps connections to all members. Writes go to the leader if it is known. All other calls go to the healthiest members in turn.
 public struct CallRouter: Sendable {
     public let limits: RouterLimits
+    /// False if the owner wants the member that it reaches first, whatever its health.
+    let failsOver: Bool
     var members: [MemberLink]
+    /// The number of links that are in use.
+    public private(set) var linkCount: Int
     var calls: [RoutedCallID: RoutedCall] = [:]
     /// Calls that are not in progress, in the order in which they were queued.
     var waiting: [RoutedCallID] = []
@@ -19,10 +24,13 @@ public struct CallRouter: Sendable {
     var term: UInt64 = 0
     var leader: UInt64 = 0
     var nextPollAt: Instant?
+    var nextCheckAt: Instant?
+    /// How often the router has recently connected again because no member served, and when it may do so next.
+    var reconnects = (count: 0, nextAt: Instant(nanoseconds: 0))
 
     /// - Parameter seed: randomizes delays, so that not all clients retry at the same time.
-    public init(endpoints: Int, limits: RouterLimits = RouterLimits(), seed: UInt64) {
-        self.limits = limits
+    public init(endpoints: Int, limits: RouterLimits = RouterLimits(), failsOver: Bool = true, seed: UInt64) {
+        (self.limits, self.failsOver, linkCount) = (limits, failsOver, endpoints)
         members = Array(repeating: MemberLink(), count: endpoints)
         random = SplitMix64(seed: seed)
     }
@@ -32,14 +40,19 @@ public struct CallRouter: Sendable {
         switch input {
         case .tick: tick(now, &effects)
         case .call(let ticket, let plan):
-            calls[ticket] = RoutedCall(plan: plan)
+            calls[ticket] = RoutedCall(plan: plan, beganAt: now)
+            check(by: now + limits.checkInterval)
             send(ticket, now, &effects)
         case .withdrawn(let ticket): forget(ticket)
         case .ended(let ticket, let end): ended(ticket, end, now, &effects)
         case .connected(let endpoint): connected(endpoint, now, &effects)
         case .disconnected(let endpoint, let reason): disconnected(endpoint, reason, now)
-        case .learned(let endpoint, let member, let leader, let term):
-            learned(endpoint, member, leader: leader, term: term, now)
+        case .added(let endpoint): add(endpoint, now, &effects)
+        case .removed(let endpoint): (members[endpoint.index].state, linkCount) = (.unused, linkCount - 1)
+        case .replaced(let endpoint): abortCalls(at: endpoint.index, &effects) { _ in true }
+        case .learned(let endpoint, let member, let leader, let term, let cluster):
+            learned(endpoint, member, leader: leader, term: term, cluster: cluster, now)
+            leaveFormerLeaders(now, &effects)
         case .probed(let endpoint, let health, let askedAt): probed(endpoint, health, askedAt: askedAt, now, &effects)
         case .heard(let endpoint, let askedAt): heard(endpoint, askedAt: askedAt, now, &effects)
         case .received(let term): if term > self.term, nextPollAt == nil { pollForLeader(now, &effects) }
@@ -51,6 +64,7 @@ public struct CallRouter: Sendable {
     public var nextDue: Instant? {
         var due = nextPollAt
         func consider(_ instant: Instant) { due = min(due ?? instant, instant) }
+        if let nextCheckAt { consider(nextCheckAt) }
         for member in members {
             if case .resting(let until) = member.state { consider(until) }
             if let probe = probeDue(member) { consider(probe) }
@@ -65,9 +79,12 @@ public struct CallRouter: Sendable {
     /// Whether there is a connection to any member.
     public var isReached: Bool { members.contains(where: \.isReady) }
 
+    public var hasSeveralLinks: Bool { linkCount > 1 }
+
     /// The members without a connection, each with the reason.
     public var problems: [(endpoint: EndpointID, reason: String)] {
         members.enumerated().compactMap { index, member in
+            guard member.state != .unused else { return nil }
             // A member that hangs still accepts TCP connections, so there may be no error yet.
             let reason = member.problem ?? (member.isConnecting ? "no response yet" : nil)
             return reason.map { (EndpointID(index: index), $0) }
@@ -96,6 +113,11 @@ public struct RouterLimits: Hashable, Sendable {
     /// How often a member is probed while it has calls, and otherwise.
     public var probeInterval: Duration = .milliseconds(500)
     public var idleProbeInterval: Duration = .seconds(2)
+    /// A call is late after this time. The router then asks another member for the term, equally often.
+    public var checkInterval: Duration = .milliseconds(100)
+    /// The same for a call that is unusually late, until it has this age. Members replace a silent leader within that time.
+    public var urgentCheckInterval: Duration = .milliseconds(20)
+    public var urgentFor: Duration = .milliseconds(500)
     /// How long a member may take to respond to a probe. For as long its response is trusted.
     public var probeTimeout: Duration = .seconds(1)
     /// How long a member is tried last after a failed call, although it responds to probes.
@@ -105,8 +127,10 @@ public struct RouterLimits: Hashable, Sendable {
     public var farFactor = 5
     /// How long a call or a stream stays at a member that is only slow.
     public var stayAtSlowMember: Duration = .seconds(2)
-    /// How long a call waits for a connection in progress, instead of going to a sick member.
+    /// How long a call waits for a connection in progress, instead of going to a sick member or connecting again.
     public var connectionGrace: Duration = .milliseconds(250)
+    /// For how many new connections of the only link a call waits, if its member has a full disk or a CORRUPT alarm.
+    public var reconnectsForCall = 5
 
     public init() {}
 }
@@ -123,8 +147,13 @@ extension CallRouter {
         case connected(EndpointID)
         /// A connection attempt failed, or a connection ended. The calls on it have each ended before.
         case disconnected(EndpointID, reason: String)
+        /// A name has a further address, or has none left for a link without a connection.
+        case added(EndpointID)
+        case removed(EndpointID)
+        /// The link has given up its connection for a better one, so its calls must move.
+        case replaced(EndpointID)
         /// A member reported its ID, the leader's ID (0 for none) and the term.
-        case learned(EndpointID, member: UInt64, leader: UInt64, term: UInt64)
+        case learned(EndpointID, member: UInt64, leader: UInt64, term: UInt64, cluster: UInt64 = 0)
         /// The result of a probe that was sent at this time.
         case probed(EndpointID, MemberHealth, askedAt: Instant)
         /// A probe got a response that says only that the member runs, such as an error about the login.
@@ -145,6 +174,8 @@ extension CallRouter {
     /// An action that the router requests. Execute the actions in order.
     public enum Effect: Hashable, Sendable {
         case connect(EndpointID)
+        /// Open another connection beside the link's present one, probe it, and keep one: see ``CallRouter/prefers(_:of:over:)``.
+        case connectAgain(EndpointID)
         /// Send the call. The caller must end the attempt after this time.
         case send(RoutedCallID, to: EndpointID, within: Duration, Patience)
         /// Cancel the attempt, and report that it has ended with an unknown effect.
@@ -170,6 +201,16 @@ extension CallRouter {
             ask(index, now, &effects)
         }
         sendWaiting(now, &effects)
+        if let due = nextCheckAt, due <= now { checkCalls(now, &effects) }
+    }
+
+    private mutating func add(_ endpoint: EndpointID, _ now: Instant, _ effects: inout [Effect]) {
+        if endpoint.index == members.count { members.append(MemberLink(state: .unused)) }
+        invariant(members[endpoint.index].state == .unused, "a new link has a free index")
+        members[endpoint.index] = MemberLink(
+            state: .connecting(since: now), callCount: members[endpoint.index].callCount)
+        linkCount += 1
+        effects.append(.connect(endpoint))
     }
 
     mutating func connected(_ endpoint: EndpointID, _ now: Instant, _ effects: inout [Effect]) {
@@ -189,8 +230,17 @@ extension CallRouter {
         if members[endpoint.index].identity == leader { leader = 0 }
     }
 
-    mutating func learned(_ endpoint: EndpointID, _ member: UInt64, leader: UInt64, term: UInt64, _ now: Instant) {
-        members[endpoint.index].identity = member
+    mutating func learned(
+        _ endpoint: EndpointID, _ member: UInt64, leader: UInt64, term: UInt64, cluster: UInt64, _ now: Instant
+    ) {
+        (members[endpoint.index].identity, members[endpoint.index].cluster) = (member, cluster)
+        // A member of etcd that is cut off raises its term without an election.
+        for (index, link) in members.enumerated()
+        where leader != 0 && (link.identity == member || link.identity == leader) && link.cluster == cluster
+            && link.term <= term
+        {
+            (members[index].term, members[index].leads) = (term, link.identity == leader)
+        }
         if member == leader { members[endpoint.index].ledAt = now }
         guard term >= self.term else { return }
         if leader != 0 || term > self.term { self.leader = leader }

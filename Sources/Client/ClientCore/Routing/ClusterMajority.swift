@@ -15,7 +15,7 @@ public struct ClusterMajority: Sendable {
         case reject(majority: UInt64)
     }
 
-    private enum State { case undecided, identified, disconnected }
+    private enum State { case undecided, identified, disconnected, unused }
 
     /// The cluster is the last one that the endpoint has named; nil for etcd, and for a cluster that serves no clients.
     private var endpoints: [(state: State, cluster: ClusterIdentity?)]
@@ -25,6 +25,15 @@ public struct ClusterMajority: Sendable {
         guard count >= 2 else { return nil }
         endpoints = Array(repeating: (.undecided, nil), count: count)
     }
+
+    private var count: Int { endpoints.count { $0.state != .unused } }
+
+    public mutating func add(_ endpoint: EndpointID) {
+        if endpoint.index == endpoints.count { endpoints.append((.unused, nil)) }
+        endpoints[endpoint.index] = (.undecided, nil)
+    }
+
+    public mutating func remove(_ endpoint: EndpointID) { endpoints[endpoint.index] = (.unused, nil) }
 
     public mutating func connected(_ endpoint: EndpointID) { endpoints[endpoint.index].state = .undecided }
 
@@ -72,12 +81,12 @@ public struct ClusterMajority: Sendable {
         if isMajority(doubters) { return .askAgain }
         mostVotes = max(mostVotes, doubters.count { $0.state != .undecided })
         if !hasCluster, undecided > 0, !hasMajority(cluster) { return .wait }
-        return undecided > 0 && mostVotes + undecided > endpoints.count / 2 ? .wait : .use
+        return undecided > 0 && mostVotes + undecided > count / 2 ? .wait : .use
     }
 
     /// A cluster that is gone as a whole may have been restored with fewer members.
     private func isMajority(_ voters: [(state: State, cluster: ClusterIdentity?)]) -> Bool {
-        voters.count > endpoints.count / 2 && voters.contains { $0.state == .identified }
+        voters.count > count / 2 && voters.contains { $0.state == .identified }
     }
 
     /// Whether the endpoint may know more now than in its last response.

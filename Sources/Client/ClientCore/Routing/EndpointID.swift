@@ -1,4 +1,4 @@
-/// Identifies one of the client's endpoints by its index.
+/// Identifies a link by its index: one of the client's endpoints, or one of the addresses of its name.
 public struct EndpointID: Hashable, Comparable, Sendable {
     public let index: Int
 

@@ -7,7 +7,7 @@ public enum MemberHealth: Hashable, Comparable, Sendable {
     case slow
     /// Calls would wait there: it has no leader, is far behind, or its disk is full.
     case unable
-    /// Nothing has arrived from it for ``RouterLimits/probeTimeout``.
+    /// Nothing has arrived from it for ``CallRouter/silenceTimeout(of:)``.
     case silent
 }
 
@@ -17,6 +17,8 @@ struct MemberLink: Sendable {
         case resting(until: Instant)
         case connecting(since: Instant)
         case ready
+        /// Its name no longer has an address for it.
+        case unused
     }
 
     var state = State.resting(until: Instant(nanoseconds: 0))
@@ -28,6 +30,10 @@ struct MemberLink: Sendable {
     var doubtedAt: Instant?
     /// The member ID, once the member has reported it.
     var identity: UInt64?
+    var cluster: UInt64 = 0
+    /// The latest term that the member is known to have reached, and whether it leads in that term.
+    var term: UInt64 = 0
+    var leads = false
 
     var health = MemberHealth.serving
     /// When the member last became worse.
@@ -38,6 +44,8 @@ struct MemberLink: Sendable {
     var ledAt: Instant?
     /// When the last probe was sent.
     var askedAt = Instant(nanoseconds: 0)
+    /// Whether the last probe has no result yet.
+    var isProbed = false
     /// When the last probe was sent that the member has responded to.
     var confirmedAt: Instant?
     /// When the member last showed that it is running.
@@ -48,12 +56,15 @@ struct MemberLink: Sendable {
     var isFar = false
     /// The number of calls that it executes now.
     var callCount = 0
+    /// When the last ordinary call that it completed was sent, and when it ended.
+    var lastCall = (sentAt: Instant(nanoseconds: 0), endedAt: Instant(nanoseconds: 0))
     /// Whether it got a call since the last probe.
     var wasUsed = false
 
     var isReady: Bool { state == .ready }
     var isConnecting: Bool { if case .connecting = state { true } else { false } }
     var isDoubted: Bool { doubtedAt != nil }
+    var lastLatency: Duration { lastCall.endedAt - lastCall.sentAt }
     var roundTrip: Duration { min(roundTrips.earlier, roundTrips.last) }
 
     /// Lower is better. A member that calls itself slow is better than a distant one: it is probably slow only because its leader is distant too.

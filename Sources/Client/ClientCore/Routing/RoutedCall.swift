@@ -3,6 +3,7 @@ internal import Determinism
 /// The router's state of one call.
 struct RoutedCall: Sendable {
     var plan: CallPolicy
+    var beganAt: Instant
     /// The member that executes the call now, or that got the last attempt.
     var member: EndpointID?
     var attempts = 0

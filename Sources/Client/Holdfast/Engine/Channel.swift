@@ -38,10 +38,12 @@ final class Channel: ConnectionHandler {
     /// Whether the member was of a second site, or of the target of a migration, when it was last asked.
     private var isOfCopy = false
     var peer: SocketAddress { connection.peer }
-    /// Whether it is a second connection to the only endpoint, and has no calls yet.
-    var isSpare = false
-    /// Whether a renewal was late here, and the member has not said since then that it serves.
-    var isSuspect = false
+    /// Whether it may replace the connection of its link, and gets no calls until then.
+    var isCandidate = false
+    /// The member's ID, once a probe has returned it.
+    var member: UInt64?
+    /// The first probe since the last bytes arrived, and when the member counts as silent.
+    private var silence: (askedAt: Instant, endsAt: Instant)?
     private var closesWhenIdle = false
     private var isDirty = false
     /// When the last bytes were received, in nanoseconds.
@@ -138,13 +140,14 @@ final class Channel: ConnectionHandler {
         let message = StatusRequest().encoded()
         var metadata = Metadata()
         if let token = engine.login.token { metadata.append("token", token, isSensitive: true) }
-        if engine.channels.count > 1 || isSpare || isSuspect { metadata.append(Failover.field, "1") }
+        if engine.configuration.retries { metadata.append(Failover.field, "1") }
         let now = engine.loop.readClock()
         let id = grpc.call(
             method(.status), message, metadata: metadata,
             timeoutNanoseconds: engine.router.limits.probeTimeout.nanoseconds, now: now.nanoseconds)
         guard let id else { return }
         owners[id] = .probe(sentAt: now, found: .serving)
+        if silence == nil { silence = (now, now + engine.router.silenceTimeout(of: endpoint)) }
         markDirty()
     }
 
@@ -224,8 +227,8 @@ final class Channel: ConnectionHandler {
 
     /// The next time at which ``checkDeadlines()`` must be called.
     var nextDeadline: UInt64? {
-        guard let quiet = quietUntil else { return grpc.nextDeadline }
-        return min(quiet, grpc.nextDeadline ?? quiet)
+        guard let own = silence?.endsAt.nanoseconds ?? quietUntil else { return grpc.nextDeadline }
+        return min(own, grpc.nextDeadline ?? own)
     }
 
     /// When an idle connection sends a status request, to check that the member still responds.
@@ -238,6 +241,10 @@ final class Channel: ConnectionHandler {
     }
 
     func checkDeadlines() {
+        if let (askedAt, endsAt) = silence, endsAt <= engine.now {
+            (silence, sickness) = (nil, "it does not respond")
+            if isInUse { engine.feed(.probed(endpoint, .silent, askedAt: askedAt)) }
+        }
         if let quiet = quietUntil, quiet <= engine.now.nanoseconds { ask() }
         grpc.checkDeadlines(now: engine.now.nanoseconds)
         poll(UnsafeRawBufferPointer(start: nil, count: 0))
@@ -245,7 +252,7 @@ final class Channel: ConnectionHandler {
     }
 
     func received(_ bytes: UnsafeRawBufferPointer, on connection: Reactor.Connection) {
-        (lastContactAt, hasReportedTerm) = (engine.now.nanoseconds, false)
+        (lastContactAt, hasReportedTerm, silence) = (engine.now.nanoseconds, false, nil)
         poll(bytes)
         markDirty()
     }
@@ -275,7 +282,7 @@ final class Channel: ConnectionHandler {
             switch event {
             case .ready:
                 isReady = true
-                if isSpare { ask() } else { engine.beginAdmission(of: self) }
+                if isCandidate { ask() } else { engine.beginAdmission(of: self) }
             case .message(let id, let message): take(message, of: id)
             case .finished(let id, let status, let reach): finished(id, status, reach)
             case .closed(let closure): retire(closure.reason)
@@ -296,7 +303,7 @@ final class Channel: ConnectionHandler {
     private func take(_ message: UnsafeRawBufferPointer, of id: CallID) {
         switch owners[id] {
         case nil: return
-        case .probe(let sentAt, _): owners[id] = .probe(sentAt: sentAt, found: engine.learn(from: message, endpoint))
+        case .probe(let sentAt, _): owners[id] = .probe(sentAt: sentAt, found: engine.learn(from: message, self))
         case .cluster:
             owners[id] = .cluster(found: try? MigrationResponse(decoding: message, limits: .response))
         case .batch(let batch): batch.take(message, end)
@@ -325,24 +332,21 @@ final class Channel: ConnectionHandler {
         }
     }
 
+    private var isInUse: Bool { closure == nil && !closesWhenIdle && !isCandidate }
+
     private func finishedProbe(sentAt: Instant, _ found: MemberHealth, _ status: Status) {
         guard closure == nil, !closesWhenIdle else { return }
-        // An error about the login says nothing against the member.
-        let serves = found == .serving && status.code != .deadlineExceeded && status.code != .unavailable
-        guard !isSpare else { return engine.spareWasProbed(self, serves: serves) }
-        if serves { isSuspect = false }
-        guard status.code == .deadlineExceeded else {
-            let declined = ErrorMeaning(status, trailers: grpc.received).declinedHealth
-            sickness = declined != nil ? status.message : found == .unable ? "it cannot serve now" : nil
-            guard status.code == .ok || declined != nil else {
-                return engine.feed(.heard(endpoint, askedAt: sentAt))
-            }
-            return engine.feed(.probed(endpoint, declined ?? found, askedAt: sentAt))
+        let declined = ErrorMeaning(status, trailers: grpc.received).declinedHealth
+        guard !isCandidate else {
+            // An error about the login says nothing against the member.
+            let hasFailed = status.code == .deadlineExceeded || status.code == .unavailable
+            return engine.decide(on: self, declined ?? (hasFailed ? .unable : found))
         }
-        // Otherwise the response waits behind others.
-        guard lastContactAt <= sentAt.nanoseconds else { return }
-        sickness = "it does not respond"
-        engine.feed(.probed(endpoint, .silent, askedAt: sentAt))
+        // Either the member was reported as silent, or the response waits behind others.
+        guard status.code != .deadlineExceeded else { return }
+        sickness = declined != nil ? status.message : found == .unable ? "it cannot serve now" : nil
+        guard status.code == .ok || declined != nil else { return engine.feed(.heard(endpoint, askedAt: sentAt)) }
+        engine.feed(.probed(endpoint, declined ?? found, askedAt: sentAt))
     }
 
     private func finished(_ batch: CallBatch, _ status: Status, _ reach: ClientEvent.Reach) {
@@ -390,7 +394,7 @@ final class Channel: ConnectionHandler {
         if status.code == .failedPrecondition, ErrorMeaning(status, trailers: trailers).errorClass == .otherCluster {
             // The call fails only if no endpoint is left that may be of the client's cluster.
             engine.foreign.insert(endpoint)
-            if engine.foreign.count < engine.channels.count { end = .declined(.unable) }
+            if engine.foreign.count < engine.router.linkCount { end = .declined(.unable) }
         }
         // Such a member has users of its own, so the login belongs to the cluster that serves.
         if isOfCopy, call.request.method == .authenticate,

@@ -9,10 +9,13 @@ internal import Reactor
 
 /// A new connection gets calls only when ``ClusterMajority`` allows it.
 extension Engine {
-    /// Members that hang must not keep the client from the others for longer.
-    private var admissionTimeout: Duration { min(.milliseconds(500), configuration.requestTimeout / 4) }
+    /// Members that hang must not keep the client from the others for longer. One of two cannot outvote the other, so it gets less time.
+    private var admissionTimeout: Duration {
+        min(.milliseconds(router.linkCount > 2 ? 500 : 250), configuration.requestTimeout / 4)
+    }
 
     func beginAdmission(of channel: Channel) {
+        guard channels[channel.endpoint.index] === channel else { return }
         guard majority != nil else { return admit(channel) }
         majority?.connected(channel.endpoint)
         channel.askForCluster()
@@ -63,7 +66,7 @@ extension Engine {
         #endif
         var error = HoldfastError(
             .failedPrecondition, .notApplied,
-            "\(configuration.endpoints[one.index]) and \(configuration.endpoints[other.index]) belong to separate clusters: give the endpoints of one cluster, whose members were started with the same --initial-cluster"
+            "\(name(of: one)) and \(name(of: other)) belong to separate clusters: give the endpoints of one cluster, whose members were started with the same --initial-cluster"
         )
         error.errorClass = .otherCluster
         return error

@@ -212,10 +212,10 @@ extension Engine {
 
     func expire(_ ticket: RoutedCallID, mayBeApplied: Bool) {
         guard let call = calls[ticket] else { return }
-        var reasons = router.problems.map { "\(configuration.endpoints[$0.endpoint.index]): \($0.reason)" }
-        for case let channel? in channels where channels.count > 1 {
+        var reasons = router.problems.map { "\(name(of: $0.endpoint)): \($0.reason)" }
+        for case let channel? in channels where router.hasSeveralLinks {
             if let cause = channel.sickness {
-                reasons.append("\(configuration.endpoints[channel.endpoint.index]): \(cause)")
+                reasons.append("\(name(of: channel.endpoint)): \(cause)")
             }
         }
         if let last = call.end { reasons.append("last response: \(call.cause ?? last.status.message)") }

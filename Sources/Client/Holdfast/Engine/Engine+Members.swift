@@ -5,7 +5,6 @@ internal import HoldfastAPI
 internal import LinuxSystem
 internal import Protobuf
 internal import Reactor
-internal import TLS
 
 /// Connects to members, and executes the effects of the router.
 extension Engine {
@@ -24,7 +23,7 @@ extension Engine {
         isFeeding = false
     }
 
-    private func disconnected(_ endpoint: EndpointID, reason: String) {
+    func disconnected(_ endpoint: EndpointID, reason: String) {
         feed(.disconnected(endpoint, reason: reason))
         majority?.disconnected(endpoint)
         foreign.remove(endpoint)
@@ -36,12 +35,12 @@ extension Engine {
         switch input {
         case .connected(let endpoint):
             loggedProblems[endpoint] = nil
-            configuration.log(.info, "connected to a member", ["endpoint": configuration.endpoints[endpoint.index]])
+            configuration.log(.info, "connected to a member", ["endpoint": name(of: endpoint)])
         case .disconnected(let endpoint, let reason):
             guard !isClosed, loggedProblems.updateValue(reason, forKey: endpoint) != reason else { return }
             configuration.log(
                 .warning, "no connection to a member",
-                ["endpoint": configuration.endpoints[endpoint.index], "reason": reason])
+                ["endpoint": name(of: endpoint), "reason": reason])
         default: return
         }
     }
@@ -49,6 +48,7 @@ extension Engine {
     private func carryOut(_ effect: CallRouter.Effect) {
         switch effect {
         case .connect(let endpoint): connect(endpoint)
+        case .connectAgain(let endpoint): connect(endpoint, isCandidate: true)
         case .send(let ticket, let endpoint, let time, let patience): send(ticket, to: endpoint, within: time, patience)
         case .abort(let ticket): abort(ticket)
         case .ask(let endpoint): channels[endpoint.index]?.ask()
@@ -58,11 +58,17 @@ extension Engine {
     }
 
     /// Takes the response to a probe, and returns what it says about the member. etcd declines no probe.
-    func learn(from message: UnsafeRawBufferPointer, _ endpoint: EndpointID) -> MemberHealth {
-        guard let status = try? StatusResponse(decoding: message, limits: .response),
-            let member = status.header?.memberID
+    func learn(from message: UnsafeRawBufferPointer, _ channel: Channel) -> MemberHealth {
+        guard let status = try? StatusResponse(decoding: message, limits: .response), let header = status.header
         else { return .serving }
-        feed(.learned(endpoint, member: member, leader: status.leader, term: status.raftTerm))
+        let member = header.memberID
+        channel.member = member
+        if channels[channel.endpoint.index] === channel {
+            feed(
+                .learned(
+                    channel.endpoint, member: member, leader: status.leader, term: status.raftTerm,
+                    cluster: header.clusterID))
+        }
         let isCorrupt = status.errors.contains { $0.hasPrefix("memberID:\(member) alarm:CORRUPT") }
         let isFull = status.errors.contains { ErrorMeaning(reason: $0).errorClass == .diskFull }
         return status.leader == 0 || isCorrupt || isFull ? .unable : .serving
@@ -106,67 +112,6 @@ extension Engine {
                 }
                 left -= 1
                 if left == 0 { deliver(isAccepted) }
-            }
-        }
-    }
-
-    /// For a renewal without a response. The only endpoint may be a load balancer, where a second connection reaches another member.
-    func openSpareConnection() {
-        guard let channel = channels[0], channel.isReady, lastSpareAt + Self.spareInterval / 2 <= now else { return }
-        (lastSpareAt, channel.isSuspect) = (now, true)
-        channel.ask()
-        connect(channel.endpoint, isSpare: true)
-    }
-
-    static let spareInterval = Duration.milliseconds(500)
-
-    /// A spare connection replaces the other one if only its member says that it serves. Waits and streams move too: the session
-    /// would otherwise keep a lock of which it never hears.
-    func spareWasProbed(_ spare: Channel, serves: Bool) {
-        guard serves, let old = channels[0], old.isSuspect else { return spare.closeWhenIdle() }
-        (channels[0], spare.isSpare, spare.isAdmitted) = (spare, false, true)
-        retired = retired.filter { $0 !== spare } + [old]
-        old.closeWhenIdle()
-        feed(.connected(spare.endpoint))
-        let moved = calls.filter { $1.place?.channel === old && ($1.request.isRepeatable || $1.hasID) }
-        for ticket in moved.keys.sorted() { abort(ticket) }
-    }
-
-    /// Connects to the first address of the endpoint's host that accepts the connection. The name is resolved each time.
-    private func connect(_ endpoint: EndpointID, isSpare: Bool = false) {
-        let text = configuration.endpoints[endpoint.index]
-        guard let destination = Destination(endpoint: text) else {
-            return disconnected(endpoint, reason: "\(text) is not a valid endpoint: use host:port")
-        }
-        let name = configuration.certificateName(of: text)
-        // Use a renewed certificate for new connections. If it is not valid, the old one stays in use.
-        do {
-            _ = try tls?.refresh()
-        } catch {
-            configuration.log(
-                .warning, "cannot reload TLS certificates, still using the previous ones", ["error": "\(error)"])
-        }
-        let tls = configuration.isSecure(text) ? tls : nil
-        var options = DestinationAttempt.Options(within: configuration.connectTimeout)
-        options.makeSession = { tls?.connect(to: name) }
-        options.doubtful = doubtful[endpoint, default: []]
-        if isSpare, let peer = channels[endpoint.index]?.peer { options.doubtful.add(peer) }
-        // A load balancer may have chosen a member that is gone. TCP would repeat its SYN to that one; a new attempt gets another.
-        let timeouts = connectTimeouts.removeValue(forKey: endpoint) ?? 0
-        if configuration.retries { options.addressTimeout = .seconds(1 << min(timeouts / 2, 10)) }
-        loop.connect(to: destination, options) { [unowned self] result in
-            switch result {
-            case .success(let connection):
-                let channel = Channel(
-                    connection,
-                    authority: HoldfastClient.Configuration.socketPath(of: text) == nil ? text : "localhost",
-                    isSecure: tls != nil, to: endpoint, of: self)
-                channel.isSpare = isSpare
-                if isSpare { retired.append(channel) } else { channels[endpoint.index] = channel }
-            case .failure(let failure):
-                guard !isSpare else { return }
-                if failure.hasTimeout { connectTimeouts[endpoint] = timeouts + 1 }
-                disconnected(endpoint, reason: failure.isRefused ? "connection refused" : "\(failure)")
             }
         }
     }

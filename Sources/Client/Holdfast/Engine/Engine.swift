@@ -17,7 +17,8 @@ final class Engine {
     /// Nil if no endpoint uses TLS.
     let tls: TLSContext?
     var router: CallRouter
-    /// Nil with one endpoint.
+    var addresses: AddressBook<SocketAddress>
+    /// Nil until there are two links.
     var majority: ClusterMajority?
     var followed = FollowedCluster()
     /// The endpoints that have rejected this client as one of another cluster, since they were connected.
@@ -27,10 +28,12 @@ final class Engine {
     var doubtful: [EndpointID: DoubtfulAddresses] = [:]
     /// How many attempts to connect have timed out in a row.
     var connectTimeouts: [EndpointID: Int] = [:]
-    /// Connections that accept no new calls, until their open calls have ended.
+    /// Connections that get no new calls: former ones until their calls have ended, and candidates.
     var retired: [Channel] = []
-    /// When a second connection to the only endpoint was last begun.
-    var lastSpareAt = Instant(nanoseconds: 0)
+    /// The attempts of the links that have no connection yet.
+    var attempts: [EndpointID: DestinationAttempt] = [:]
+    /// The links that a lookup has just added, and that need no lookup of their own.
+    var newLinks: Set<EndpointID> = []
     var calls: [RoutedCallID: PendingCall] = [:]
     var inputs: [CallRouter.Input] = []
     var isFeeding = false
@@ -56,7 +59,9 @@ final class Engine {
             throw HoldfastError(.invalidArgument, .notApplied, "TLS cannot be used: \(error)")
         }
         login.hasCertificate = configuration.tls.certificateFile != nil
-        router = CallRouter(endpoints: configuration.endpoints.count, seed: SystemRandom.seed())
+        router = CallRouter(
+            endpoints: configuration.endpoints.count, failsOver: configuration.retries, seed: SystemRandom.seed())
+        addresses = AddressBook(endpoints: configuration.endpoints.count)
         majority = ClusterMajority(endpoints: configuration.endpoints.count)
         channels = Array(repeating: nil, count: configuration.endpoints.count)
         loop.onEndOfTurn { [unowned self] in endTurn() }

@@ -61,8 +61,7 @@ final class LeaseKeeper {
         suspendIfLate()
         dueAt = engine.configuration.time.now + timeLeft.nanoseconds
         send(attemptFor: session.timeToLive)
-        guard !calls.isEmpty else { return }
-        guard engine.channels.count > 1 else { return openSpareConnection(after: session.timeToLive / 6) }
+        guard !calls.isEmpty, engine.router.hasSeveralLinks else { return }
         #if Mutations
             if hasMutation(.renewalWaitsAtFollower) { return }
         #endif
@@ -98,13 +97,6 @@ final class LeaseKeeper {
         calls = []
         if let timer = timer.take() { engine.cancel(timer) }
         for ticket in tickets { engine.withdraw(ticket) }
-    }
-
-    private func openSpareConnection(after time: Duration) {
-        timer = engine.schedule(after: time) { [unowned self] in
-            engine.openSpareConnection()
-            openSpareConnection(after: max(Engine.spareInterval, session.timeToLive / 20))
-        }
     }
 
     private func responded(_ result: CallResult, to number: Int) {

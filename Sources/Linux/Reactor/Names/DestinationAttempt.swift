@@ -22,6 +22,8 @@ public final class DestinationAttempt {
         public var makeSession: () -> TLSSession? = { nil }
         /// The last known address of the host, used if the name cannot be resolved.
         public var lastKnown: SocketAddress?
+        /// Receives the result of a lookup, and returns the addresses to try.
+        public var choose: ([SocketAddress]) -> [SocketAddress] = { $0 }
         public var doubtful = DoubtfulAddresses()
 
         public init(within timeout: Duration) { self.timeout = timeout }
@@ -74,7 +76,7 @@ public final class DestinationAttempt {
             case .success([]): lookupFailed(ResolveError(name, "no address"))
             case .success(let hosts):
                 isLookingUp = false
-                connect(to: hosts.map { SocketAddress($0, port: port) })
+                connect(to: options.choose(hosts.map { SocketAddress($0, port: port) }))
             case .failure(let failure): lookupFailed(failure)
             }
         }

@@ -61,6 +61,10 @@ package enum RunFeature: String, CaseIterable, Sendable {
     case busyFirstCopy = "busy-first-copy"
     /// `--backup-recipient`, in runs with scheduled backups. It needs OpenSSL.
     case encryptedBackups = "encrypted-backups"
+    /// In minority runs, clients have one name for all members, a name that has only one member at first, or a load balancer.
+    case oneName = "one-name"
+    case changingName = "changing-name"
+    case balancer
 
     fileprivate var percent: Int {
         switch self {
@@ -68,7 +72,7 @@ package enum RunFeature: String, CaseIterable, Sendable {
         case .shortTokens, .smallSlices, .smallSweeps, .orderlyStops, .encryptedBackups: 50
         case .smallRequests, .outage, .slowResponses, .forcedCluster, .busyFirstCopy, .lastResort: 33
         case .authentication, .fewClientIDs: 25
-        case .restrictedUser: 15
+        case .restrictedUser, .oneName, .changingName, .balancer: 15
         case .replacedMember: 10
         case .unequalLimits: 5
         case .damagedFrames, .littleMemory: 0

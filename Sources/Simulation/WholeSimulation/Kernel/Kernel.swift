@@ -45,6 +45,11 @@ final class Kernel: @unchecked Sendable {
     /// Makes the tap for a connection to this port, if it needs one.
     var makeTap: (_ port: UInt16) -> (any StreamTap)? = { _ in nil }
 
+    /// The machines behind a name that is not that of a machine.
+    var names: [String: () -> [Machine]] = [:]
+    /// The machines that get the connections to an address that is not that of a machine, in turn and whatever their health.
+    var balancers: [UInt32: [Machine]] = [:]
+
     private var events = EventQueue<Event>()
     private var jobs: [ReadyJob] = []
     private var lastID = 0

@@ -22,6 +22,8 @@ final class Machine {
     var listeners: [UInt16: SimulatedSocket] = [:]
     /// Called before each call that changes the disk.
     var beforeDiskChange: ((_ isFlush: Bool) -> Void)?
+    /// How many connections it has made through a load balancer.
+    var balancedConnections = 0
     private var lastPort = ports.lowerBound
 
     /// For sockets that choose none.

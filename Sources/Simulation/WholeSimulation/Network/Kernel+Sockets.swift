@@ -19,9 +19,9 @@ extension Kernel {
         case .CLINUX_CALL_LISTEN: try socket().listen()
         case .CLINUX_CALL_CONNECT:
             let address = try Self.address(at: b)
-            let isLoopback = address.host >> 24 == 127
-            guard let target = isLoopback ? process.machine : machines.first(where: { $0.address == address.host })
-            else { throw CallFailure(.hostUnreachable) }
+            guard let target = machine(at: address.host, from: process.machine) else {
+                throw CallFailure(.hostUnreachable)
+            }
             try socket().connect(to: address, on: target)
             throw CallFailure(.inProgress)
         case .CLINUX_CALL_ACCEPT:
@@ -39,15 +39,26 @@ extension Kernel {
         case .CLINUX_CALL_SHUTDOWN: try socket().finishOutput()
         case .CLINUX_CALL_RESOLVE:
             let name = Self.text(at: a)
-            guard let machine = machines.first(where: { $0.name == name }) else {
+            let found = (names[name]?() ?? machines.filter { $0.name == name }.prefix(1).map { $0 }).prefix(c)
+            guard !found.isEmpty else {
                 Self.store(("Name or service not known" as StaticString).utf8Start, at: d)
                 throw CallFailure(.noSuchFile)
             }
-            Self.store(SimulatedSocket.Address(host: machine.address, port: 0), asAddressAt: b)
-            return 1
+            for (place, machine) in found.enumerated() {
+                let address = SimulatedSocket.Address(host: machine.address, port: 0)
+                Self.store(address, asAddressAt: b + place * MemoryLayout<clinux_address>.stride)
+            }
+            return found.count
         default: return nil
         }
         return 0
+    }
+
+    private func machine(at host: UInt32, from origin: Machine) -> Machine? {
+        guard host >> 24 != 127 else { return origin }
+        guard let targets = balancers[host] else { return machines.first { $0.address == host } }
+        origin.balancedConnections += 1
+        return targets[(origin.node.position + origin.balancedConnections) % targets.count]
     }
 
     private func set(_ option: Int, to value: Int, of socket: SimulatedSocket) {

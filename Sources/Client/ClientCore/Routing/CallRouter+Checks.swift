@@ -1,0 +1,127 @@
+internal import Determinism
+
+#if Mutations
+    internal import Mutations
+#endif
+
+/// Looks after calls that get no response: the others may have replaced their leader, or another connection may reach a better member.
+///
+/// A call that ends within ``RouterLimits/checkInterval`` causes nothing here.
+extension CallRouter {
+    mutating func check(by time: Instant) { nextCheckAt = min(nextCheckAt ?? time, time) }
+
+    mutating func checkCalls(_ now: Instant, _ effects: inout [Effect]) {
+        nextCheckAt = nil
+        guard failsOver, !calls.isEmpty else { return }
+        var (isAnyYoung, isAnyLate, needsTerm, isUrgent) = (false, false, false, false)
+        for call in calls.values {
+            let link = call.isUnderWay ? call.member.map { members[$0.index] } : nil
+            let (age, isOrdinary) = (now - call.beganAt, !call.plan.isStream && call.plan.attemptFor == nil)
+            let isRetry = call.attempts > 1 || (!call.isUnderWay && isReached)
+            guard age >= limits.checkInterval || isRetry else {
+                isAnyYoung = true
+                continue
+            }
+            isAnyLate = true
+            // Streams and waits are silent anyway, so only the term shows that their member has been replaced.
+            if isOrdinary || link?.leads == true { needsTerm = true }
+            // An overloaded member is always late, and must not get more probes for that.
+            if isOrdinary, age < limits.urgentFor, isRetry || age >= (link?.lastLatency ?? .zero) * 3 {
+                isUrgent = true
+            }
+        }
+        var interval = isAnyYoung ? limits.checkInterval : limits.probeInterval
+        if hasSeveralLinks {
+            if needsTerm { askForTerm(now, &effects) }
+            if needsTerm { interval = isUrgent ? limits.urgentCheckInterval : limits.checkInterval }
+        } else if isAnyLate, let only = members.firstIndex(where: \.isReady) {
+            if members[only].askedAt + limits.probeInterval <= now { ask(only, now, &effects) }
+            check(by: members[only].askedAt + limits.probeInterval)
+        }
+        if !isServed {
+            if isAnyLate { connectAgain(now, &effects) }
+            interval = min(interval, limits.checkInterval)
+        }
+        check(by: now + interval)
+    }
+
+    /// Asks the followers in turn. One that has yet to respond is left out, so that probes do not pile up.
+    private mutating func askForTerm(_ now: Instant, _ effects: inout [Effect]) {
+        #if Mutations
+            if hasMutation(.asksNoOtherMemberForTerm) { return }
+        #endif
+        let others = members.indices.filter { index in
+            let link = members[index]
+            return link.isReady && link.health != .silent && !link.isProbed && !(link.leads && link.callCount > 0)
+        }
+        if let index = others.min(by: { members[$0].askedAt < members[$1].askedAt }) { ask(index, now, &effects) }
+    }
+
+    // MARK: Former leaders
+
+    /// Whether the member led in a term that is over, and has not reported a later one.
+    func isFormerLeader(_ link: MemberLink) -> Bool {
+        link.leads && members.contains { $0.isReady && $0.cluster == link.cluster && $0.term > link.term }
+    }
+
+    /// A former leader gets no new calls. It keeps its open ones if it reports the new term before the next check, as after a transfer.
+    mutating func leaveFormerLeaders(_ now: Instant, _ effects: inout [Effect]) {
+        #if Mutations
+            if hasMutation(.staysAtFormerLeader) { return }
+        #endif
+        for index in members.indices
+        where members[index].isReady && members[index].health < .unable && isFormerLeader(members[index]) {
+            members[index].setHealth(.unable, at: now)
+            ask(index, now, &effects)
+            check(by: now + limits.urgentCheckInterval)
+        }
+    }
+
+    // MARK: Connecting again
+
+    private var isServed: Bool { members.contains { $0.isReady && $0.health == .serving } }
+
+    /// While no member serves, the router asks for new connections, one link after the other.
+    ///
+    /// The address may be that of a load balancer, and a name may have other addresses by now.
+    mutating func connectAgain(_ now: Instant, _ effects: inout [Effect]) {
+        guard failsOver, !isServed, reconnects.nextAt <= now else { return }
+        #if Mutations
+            if hasMutation(.neverConnectsAgain) { return }
+        #endif
+        // In an election all members are sick for a moment.
+        let grace = hasSeveralLinks ? limits.probeTimeout : .zero
+        let stuck = members.indices.filter { index in
+            switch members[index].state {
+            case .ready: members[index].worsenedAt + grace <= now
+            case .connecting(let since): since + limits.connectionGrace + grace <= now
+            case .resting, .unused: false
+            }
+        }
+        guard !stuck.isEmpty else { return }
+        if reconnects.nextAt + limits.doubtFor <= now { reconnects.count = 0 }
+        let index = stuck[reconnects.count % stuck.count]
+        reconnects.count += 1
+        let longest = members[index].health == .slow ? limits.restMax * 8 : limits.restMax
+        reconnects.nextAt = now + pause(limits.rest, longest, times: reconnects.count)
+        if members[index].isReady, !members[index].isProbed { ask(index, now, &effects) }
+        effects.append(.connectAgain(EndpointID(index: index)))
+    }
+
+    /// Whether a connection that ``Effect/connectAgain(_:)`` has opened shall replace the link's present one.
+    ///
+    /// - Parameter member: the ID in the response to its first probe, if there was one.
+    public func prefers(_ health: MemberHealth, of member: UInt64?, over endpoint: EndpointID) -> Bool {
+        let link = members[endpoint.index]
+        guard link.isReady else { return link.state != .unused }
+        // The same member is better only if the present connection is broken.
+        return health < min(link.health, .unable)
+            && (link.health == .silent || member == nil || member != link.identity)
+    }
+
+    /// For how long the member may send nothing after a probe. The only link is suspected sooner: that costs just a connection.
+    public func silenceTimeout(of endpoint: EndpointID) -> Duration {
+        guard failsOver, !hasSeveralLinks else { return limits.probeTimeout }
+        return min(max(limits.connectionGrace, members[endpoint.index].roundTrip * 4), limits.probeTimeout)
+    }
+}
