@@ -1,5 +1,6 @@
 internal import CLinux
 internal import LinuxSystem
+internal import Simulation
 
 /// The system calls for sockets and host names. There is only IPv4.
 extension Kernel {
