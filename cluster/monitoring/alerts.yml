@@ -2,6 +2,13 @@
 groups:
   - name: holdfast
     rules:
+      # The members compute the problems that `holdfast check` prints. The kinds that are left out here have their own rules below.
+      - alert: HoldfastProblem
+        expr: max by (job, kind, member, severity) (holdfast_problems{kind!~"leader|alarm|store|member"} or holdfast_problems{kind="member", severity="critical"})
+        for: 2m
+        annotations:
+          summary: "the cluster has a problem of the kind {{ $labels.kind }}{{ with $labels.member }}, at {{ . }}{{ end }}"
+          description: "Run `holdfast check`, which says what to do."
       - alert: HoldfastMemberDown
         expr: up == 0 and on (job, instance) present_over_time(holdfast_version[1d])
         for: 1m
@@ -11,7 +18,7 @@ groups:
           summary: "{{ $labels.instance }} does not respond"
           description: "Start the member, or replace it if its data is lost. One more failure may stop all writes."
       - alert: HoldfastNoLeader
-        expr: etcd_server_has_leader == 0 and on (job, instance) holdfast_version
+        expr: holdfast_problems{kind="leader"}
         for: 30s
         labels:
           severity: critical
@@ -42,19 +49,17 @@ groups:
           summary: "flushes at {{ $labels.instance }} take {{ $value | humanizeDuration }}"
           description: "Every write waits for them. Move the data directory to a local SSD that nothing else uses."
       - alert: HoldfastAlarm
-        expr: holdfast_alarms > 0
-        labels:
-          severity: critical
+        expr: max by (job, member, severity) (holdfast_problems{kind="alarm"})
         annotations:
-          summary: "{{ $labels.instance }} reports the alarm {{ $labels.alarm }}"
+          summary: "the cluster has a NOSPACE or CORRUPT alarm{{ with $labels.member }}, of {{ . }}{{ end }}"
           description: "Run `holdfast check`, which says how to clear it."
       - alert: HoldfastStoreNearlyFull
-        expr: etcd_mvcc_db_total_size_in_bytes / (etcd_server_quota_backend_bytes > 0) > 0.8 and on (job, instance) holdfast_version
+        expr: max by (job, member) (holdfast_problems{kind="store"})
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: "the store of {{ $labels.instance }} has {{ $value | humanizePercentage }} of its quota"
+          summary: "the store of {{ $labels.member }} has 80 % of its quota or more"
           description: "Writes fail at 100 %. `holdfast check` says what fills it. Delete that, or raise --quota-backend-bytes."
       - alert: HoldfastMemoryNearlyFull
         expr: holdfast_memory_store_bytes / holdfast_memory_store_limit_bytes > 0.85 or process_resident_memory_bytes / (holdfast_memory_limit_bytes > 0) > 0.85

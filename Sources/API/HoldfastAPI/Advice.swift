@@ -1,11 +1,11 @@
 /// What an operator does about a problem. `holdfast check`, `holdfast top` and the web page say the same.
 package enum Advice {
-    /// Begins the problems of certificates. They are not among the errors of `Status`, for which etcd's tools take a member as failed.
     package static let damagedFile = "a damaged file is being replaced. Keep the member running, and check its disk."
     package static let diskNearlyFull =
         "its disk is nearly full: it will soon reject writes, and may not start again. Free disk space."
+    /// Begins the problems of certificates. They are not among the errors of `Status`, for which etcd's tools take a member as failed.
     package static let tlsPrefix = "TLS: "
-    /// The same for a member whose recorded address is not its own.
+    /// Begins the problems of a member whose recorded address is not its own.
     package static let peerURLsPrefix = "peer URLs: "
     /// A member that is further behind than this many entries is reported.
     package static let entriesBehindMax: UInt64 = 1_000
@@ -56,6 +56,9 @@ package enum Advice {
         let state = members.compactMap(\.report).max { $0.applied < $1.applied }?.mirror ?? ""
         return state.isEmpty ? "" : "; a mirror that serves no clients, \(state)"
     }
+
+    static let noLeader =
+        "no leader: writes and linearizable reads fail. If this lasts for more than a few seconds, check the network between the members, and their disks."
 
     package static let writeOutage =
         "no write succeeds: the leader has no quorum that can store entries. Start the missing members, and free or repair the disks of the others."

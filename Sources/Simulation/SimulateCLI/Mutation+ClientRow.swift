@@ -43,6 +43,10 @@
                 Row("`queue work` ignores a low --attempts", whole: "commands", seeds: 100)
             case .statusHidesFailedMember:
                 Row("`endpoint status` exits with 0 although a member has not responded", whole: "commands", seeds: 100)
+            case .checkTrustsOldReports:
+                Row("`check` counts a member that has just stopped as healthy", whole: "commands", seeds: 200)
+            case .checkDoesNotWaitForReports:
+                Row("`check` blames a healthy member whose report is under way", whole: "commands", seeds: 100)
             case .tryLockHidesError:
                 Row("`tryLock` reports an outage as a lock that is taken", whole: "hold-calls,aimed-faults", seeds: 40)
             case .formerLeaderAnnounces:

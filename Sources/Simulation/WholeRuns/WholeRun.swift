@@ -149,6 +149,8 @@ package final class WholeRun: WorkloadSite {
 
     package var calmSince: Duration? { isRecovering || areClientsHeld.value ? nil : world.calmSince }
 
+    package var stoppedMembers: Set<String> { recovery.value.hasBegun ? [] : world.stoppedMembers }
+
     package var timeWithoutQuorum: Duration { world.timeWithoutQuorum }
 
     package var allowsCompaction: Bool { true }

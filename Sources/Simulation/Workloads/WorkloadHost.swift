@@ -15,6 +15,8 @@ package protocol WorkloadSite: Sendable {
     var now: Duration { get }
     /// When the last fault ended; nil during a fault.
     var calmSince: Duration? { get }
+    /// The members that are down or paused. An element stays the same until its member runs again.
+    var stoppedMembers: Set<String> { get }
     /// A lower bound for the time so far in which the cluster had no quorum, and knew it.
     var timeWithoutQuorum: Duration { get }
     /// Whether old revisions may be deleted.
@@ -68,6 +70,7 @@ extension WorkloadSite {
     package var stress: Stress? { nil }
     package var leaderSilentSince: Duration? { nil }
     package var sharedEndpoint: SharedEndpoint? { nil }
+    package var stoppedMembers: Set<String> { [] }
     package var hasNewestLevel: Bool { false }
 
     package func keepsPromises(of type: any Workload.Type) -> Bool { true }

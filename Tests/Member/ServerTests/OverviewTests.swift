@@ -1,4 +1,3 @@
-import Coordination
 import Determinism
 import GRPC
 import HoldfastAPI
@@ -9,43 +8,28 @@ import Testing
 @testable import Server
 
 @Suite struct OverviewTests {
-    private func overview(
-        leader: String? = "m1", alarms: [Alarm] = [], _ change: (inout [ClusterHealth.Member]) -> Void = { _ in }
-    ) -> ClusterOverview {
-        var members = (1...3).map { number in
-            var member = MemberOverview()
-            (member.id, member.name, member.version, member.report) = (
-                UInt64(number), "m\(number)", "1.0", MemberReport()
-            )
-            return ClusterHealth.Member(overview: member, isVoter: true, isReachable: true)
+    @Test func `a roll call counts only reports that were made after it began`() {
+        let call = RollCall(continuing: [], at: MemberID(1), now: Instant(nanoseconds: 100))
+        func counts(sentAt: UInt64 = 7, echo: UInt64, unheard: [UInt64] = [], arrival: UInt64) -> Bool {
+            var report = MemberReport()
+            (report.sentAt, report.echo, report.unheard) = (sentAt, echo, unheard)
+            return call.counts(report, arrivedAt: Instant(nanoseconds: arrival))
         }
-        change(&members)
-        var overview = ClusterOverview()
-        ClusterHealth(observer: "m1", members: members, leader: leader, alarms: alarms).describe(in: &overview)
-        return overview
+        #expect(counts(echo: 100, arrival: 101))
+        #expect(!counts(echo: 99, arrival: 101), "it was under way")
+        #expect(counts(echo: 0, unheard: [1], arrival: 101), "the request cannot arrive")
+        #expect(counts(sentAt: 0, echo: 0, arrival: 101) && !counts(sentAt: 0, echo: 0, arrival: 99), "0.3.0")
     }
 
-    @Test func `the summary names the worst finding's severity, and each finding its member`() {
-        #expect(overview().summary == "Healthy: 3 of 3 members run, and m1 leads." && overview().findings.isEmpty)
-        let warned = overview {
-            $0[1].overview.entriesBehind = 5_000
-            $0[1].overview.version = "1.1"
-            $0[0].overview.report?.storeBytes = 850
-            $0[0].overview.report?.quotaBytes = 1_000
-            $0[2].isReachable = false
+    @Test func `a roll call continues only at the member that began it`() {
+        var call = RollCall(continuing: [], at: MemberID(.max), now: Instant(nanoseconds: 100))
+        call.requiredIndex = 9
+        let later = Instant(nanoseconds: 200)
+        #expect(RollCall(continuing: call.encoded, at: MemberID(.max), now: later) == call)
+        for encoded in [call.encoded, [0xFF], Array("2 201 9".utf8), Array("2 -1 9".utf8)] {
+            let new = RollCall(continuing: encoded, at: MemberID(2), now: later)
+            #expect(new.began == later && new.requiredIndex == 0)
         }
-        #expect(warned.summary == "Working, but needs care: 2 of 3 members run, and m1 leads.")
-        #expect(
-            warned.findings.map { $0.text.prefix(24) } == [
-                "the store of m1 is 85 % ", "m2 is 5000 log entries b", "m1 cannot reach m3. Star",
-                "the members run differen",
-            ])
-        let alarmed = overview(alarms: [Alarm(member: 2, kind: .noSpace)]) { $0[0].isReachable = false }
-        #expect(alarmed.severity == .critical && alarmed.findings[0].text == Advice.noSpace(of: "m2"))
-        #expect(overview(leader: nil).findings[0].text.hasPrefix("an election"))
-        #expect(
-            overview(leader: nil) { for lost in [1, 2] { $0[lost].isReachable = false } }.findings[0].text.hasPrefix(
-                "no quorum"))
     }
 
     @Test func `traffic is the sum of the members' reports, until these are outdated`() {

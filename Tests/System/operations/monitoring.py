@@ -81,8 +81,9 @@ def check_dashboard(prometheus, path, member):
     for query in queries:
         expression = query.replace("$job", "store").replace("$__rate_interval", "1m")
         wait_until(f"the query {query} has a result", lambda expression=expression: try_put(member) or prometheus.query(expression))
-    # A busy machine can cause these three, and MemberDown when a scrape reaches its timeout.
-    alerts = prometheus.query('ALERTS{alertname!~"Holdfast(SlowDisk|NoLeader|WritesFailing)"} unless (ALERTS{alertname="HoldfastMemberDown"}'
+    wait_until("a healthy cluster has no problem", lambda: not prometheus.query('ALERTS{alertname="HoldfastProblem"}'))
+    # A busy machine can cause these four for a moment, and MemberDown when a scrape reaches its timeout.
+    alerts = prometheus.query('ALERTS{alertname!~"Holdfast(Problem|SlowDisk|NoLeader|WritesFailing)"} unless (ALERTS{alertname="HoldfastMemberDown"}'
                               ' and on (instance) max_over_time(scrape_duration_seconds[1m]) > 0.45)')
     expect(f"all {len(queries)} queries of the dashboard have results, and a healthy cluster has no alert", alerts, [])
 
@@ -114,6 +115,9 @@ def of_cluster(lab, prometheus, dashboard, cluster):
         member.put("key", f"entry {index:02} of the log")
     member.kill()
     prometheus.fires("MemberDown")
+    prometheus.fires("Problem")
+    labels = f'alertname="HoldfastProblem", kind="unreachable", member="{member.name}", severity="warning"'
+    wait_until("the problem has one alert, with its member", lambda: len(prometheus.query(f"ALERTS{{{labels}}}")) == 1)
     shutil.rmtree(member.directory)
     os.rename("earlier", member.directory)
     member.launch()

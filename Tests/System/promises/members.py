@@ -5,6 +5,7 @@ import dataclasses
 import json
 import os
 import shutil
+import signal
 import socket
 
 from holdfast_client import Client, Settings
@@ -250,6 +251,19 @@ def test_commands_through_one_address(lab: Lab) -> None:
     sh.variables["HOLDFAST_ENDPOINTS"] = f"127.0.0.1:{port}"
     sh.until("holdfast check")
     sh.until("for n in $(seq 18); do holdfast move-leader m$((n % 3)); done")
+
+
+def test_check_through_one_address(lab: Lab) -> None:
+    port = free_port()
+    cluster = lab.cluster(flags=["--advertise-client-urls", f"http://127.0.0.1:{port}"]).start()
+    sh = Shell(cluster[0])
+    sh.start("gateway", f"holdfast gateway start --listen-addr 127.0.0.1:{port} --endpoints {cluster.endpoints}")
+    sh.until(f"for n in 1 2 3; do holdfast check --endpoints 127.0.0.1:{port}; done")
+    # Its connections stay open, and its last report is new.
+    cluster[2].process.send_signal(signal.SIGSTOP)
+    output = sh(f"! holdfast check --endpoints {cluster[0].endpoint}")
+    cluster[2].process.send_signal(signal.SIGCONT)
+    expect("a member that has just stopped is missed", "m2 does not respond" in output)
 
 
 def test_backup_through_a_balancer(lab: Lab) -> None:

@@ -22,6 +22,7 @@ public struct InspectRequest: DescribedMessage {
     /// Where the list continues: the `next` of the previous response.
     public var from: [UInt8] = []
     /// For Locks: only the locks with exactly this name, with more of their queues.
+    /// For Cluster: asks all members for a new report, and counts only those.
     public var exact = false
     /// For Keys: all keys below the prefix, instead of folders.
     public var flat = false
@@ -58,6 +59,10 @@ public struct ClusterOverview: DescribedMessage {
     public var writeOutage = false
     /// Why leadership was transferred to the present leader; empty if it was elected without a transfer.
     public var leaderReason = ""
+    /// The member has followed `exact` of the request. Release 0.3.0 does not.
+    public var exact = false
+    /// With `exact`: not empty while a member has not reported or caught up, or knows no leader. Repeat the request with this as its `from`, for a few seconds.
+    public var next: [UInt8] = []
 
     public init() {}
 
@@ -67,11 +72,11 @@ public struct ClusterOverview: DescribedMessage {
         .string(3, "summary", \.summary), .messages(4, "findings", \.findings), .messages(5, "members", \.members),
         .messages(6, "traffic", \.traffic), .messages(7, "events", \.events), .string(8, "user", \.user),
         .uint64(9, "unix_seconds", \.unixSeconds), .bool(10, "write_outage", \.writeOutage),
-        .string(11, "leader_reason", \.leaderReason),
+        .string(11, "leader_reason", \.leaderReason), .bool(12, "exact", \.exact), .bytes(13, "next", \.next),
     ]
 }
 
-/// A problem, and what to do about it.
+/// A problem, and what to do about it. With the severity OK it is a note.
 public struct Finding: DescribedMessage {
     public var severity = Severity.ok
     public var text = ""
@@ -149,6 +154,12 @@ public struct MemberReport: DescribedMessage {
     public var peerURLs: [String] = []
     /// The peers that it reaches at a URL from before a member update: for each the ID in hexadecimal digits, a space and that URL.
     public var formerURLs: [String] = []
+    /// The sender's clock in nanoseconds; 0 from release 0.3.0.
+    public var sentAt: UInt64 = 0
+    /// The last `sent_at` that the sender has received from the receiver of this report.
+    public var echo: UInt64 = 0
+    /// Asks the receiver for its report at once.
+    public var wantsReport = false
 
     public init() {}
 
@@ -165,7 +176,8 @@ public struct MemberReport: DescribedMessage {
         .bool(16, "out_of_memory", \.outOfMemory), .uint64s(17, "unheard", \.unheard),
         .bool(18, "lists_unheard", \.listsUnheard), .string(19, "slowness", \.slowness), .string(20, "usage", \.usage),
         .string(21, "mirror", \.mirror), .strings(22, "peer_urls", \.peerURLs),
-        .strings(23, "former_urls", \.formerURLs),
+        .strings(23, "former_urls", \.formerURLs), .uint64(24, "sent_at", \.sentAt), .uint64(25, "echo", \.echo),
+        .bool(26, "wants_report", \.wantsReport),
     ]
 }
 

@@ -9,13 +9,13 @@ struct CheckCommand: CheckingCommand {
     static let entry = CommandEntry(
         "check", ["[perf|datascale]"], "find problems of a cluster, or test its performance",
         details: """
-            Queries every member of the cluster, at its client URLs and at --endpoints, and prints a line for each problem. The exit code is 0 without problems, 1 with warnings, and 2
+            Prints a line for each problem. The members at --endpoints ask all others for their state, so one address is enough. The exit code is 0 without problems, 1 with warnings, and 2
             with critical problems: the cluster rejects requests. `check perf` writes for a minute, as `etcdctl check perf` does, and fails if the cluster is too slow. `check datascale` writes
             keys of 1 KiB and prints how much memory the first endpoint needs for them. Both delete their keys at the end, also after Ctrl-C.
             """,
         flags: CheckLoad.flags + [CheckPerformanceCommand.duration],
         examples: [
-            .init("check --endpoints 10.0.0.1:2379", "one voter that responds is enough to find the others"),
+            .init("check --endpoints 10.0.0.1:2379", "one member that responds is enough"),
             .init("check perf --load m", "test whether the cluster reaches 1000 writes per second"),
             .init("check datascale --load m", "measure the memory that 100000 keys need"),
         ]
@@ -33,53 +33,59 @@ struct CheckCommand: CheckingCommand {
     init(_ line: ParsedArguments) throws(UsageError) {}
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let members: [Holdfast.Member]
+        var survey = await ClusterSurvey(context)
+        guard survey.clusters.count <= 1 else { return try show([Self.finding(on: survey)], context) }
         do {
-            members = try await context.withClient { try await $0.members(.local) }
+            let errors = survey.responses.compactMap(\.failure)
+            if survey.clusters.isEmpty, let error = errors.first(where: { !$0.meansOutage }) ?? errors.first {
+                throw error
+            }
+            try await survey.complete()
         } catch let error as HoldfastError {
-            let probes = await probe(context.options.endpoints, context)
-            return try show(ClusterDiagnosis(withoutMembers: error, probes: probes), "", context)
+            return try show(await HealthPage.findings(after: error, context), context)
         }
-        let (visits, clusters) = await visitUntilLevel(members, context)
-        guard clusters.count <= 1 else { return try show(ClusterDiagnosis(clusters: clusters), "", context) }
-        let leader = visits.first { $0.status != nil && $0.status?.leader == $0.member.id }
-        let summary = "\(CountText.text(visits.count, "member")), led by \(leader?.name ?? "no member")"
-        let overview = leader?.overview ?? visits.compactMap(\.overview).first
-        var diagnosis = ClusterDiagnosis(visits, alarms: [], reports: overview?.members ?? [])
-        var notes: [String] = []
-        // Without a quorum the alarms cannot be read. The diagnosis has that more serious problem.
-        if visits.contains(where: { $0.status?.leader != nil }), diagnosis.severity < .critical {
-            do {
-                let alarms = try await context.withClient { try await $0.alarms() }
-                diagnosis = ClusterDiagnosis(visits, alarms: alarms, reports: overview?.members ?? [])
-                // Only Holdfast has an overview, and can list locks and queues.
-                if overview != nil {
-                    try await context.withClient { client in
-                        diagnosis.add(await findingsOnLocks(client))
-                        notes = await notesOnQueues(client, context)
-                    }
+        var overview = survey.overview()
+        if !overview.writeOutage, overview.members.contains(where: { $0.report?.leader ?? 0 != 0 }) {
+            try await context.withClient { client in
+                do throws(HoldfastError) {
+                    // This also shows that a linearizable read succeeds.
+                    let response: AlarmResponse = try await client.ask(.alarm, AlarmRequest())
+                    overview = survey.overview(alarms: response.alarms)
+                } catch {
+                    let severity: Severity = error.meansOutage ? .critical : .warning
+                    return overview.findings.append(Finding(severity, "the alarms cannot be read: \(error.message)"))
                 }
-            } catch let error as HoldfastError {
-                diagnosis.addFailedRead(error)
+                // Only Holdfast has an overview of its own, and can list locks and queues.
+                guard overview.header != nil else { return }
+                let notes = await notesOnLocks(client) + notesOnQueues(client, context)
+                overview.findings += notes.map { Finding(.ok, $0) }
             }
         }
-        return try show(
-            diagnosis, summary + Advice.mirrorState(among: overview?.members ?? []),
-            leaderReason: overview?.leaderReason ?? "", notes: notes, context)
+        return try show(overview.findings, of: overview, context)
     }
 
-    /// The first page of the list has all deadlocks.
-    private func findingsOnLocks(_ client: HoldfastClient) async -> [ClusterDiagnosis.Finding] {
+    /// For endpoints of several clusters.
+    private static func finding(on survey: ClusterSurvey) -> Finding {
+        var named: Set<UInt64> = []
+        let parts = survey.clusters.map { identity, endpoints in
+            let cluster = named.insert(identity.cluster).inserted ? "cluster" : "a second cluster with the ID"
+            return "\(endpoints.joined(separator: ", ")) in \(cluster) \(String(identity.cluster, radix: 16))"
+        }
+        return Finding(
+            .critical,
+            "the endpoints belong to different clusters: \(parts.joined(separator: "; ")). "
+                + "If a member was started as a new cluster, stop it, and replace it with `holdfast member remove` and `add`."
+        )
+    }
+
+    private func notesOnLocks(_ client: HoldfastClient) async -> [String] {
         var request = InspectRequest()
         request.linearizable = true
         do throws(HoldfastError) {
-            let listing = try await client.ask(.inspectLocks, request)
-            let wait = listing.recoveryMilliseconds
-            return listing.deadlocks.map { .init(severity: .warning, text: VisibleText.cell($0)) }
-                + (wait > 0 ? [.init(severity: .none, text: RecoveryCommands.waiting(for: wait))] : [])
+            let wait = try await client.ask(.inspectLocks, request).recoveryMilliseconds
+            return wait > 0 ? [RecoveryCommands.waiting(for: wait)] : []
         } catch {
-            if error.kind == .permissionDenied { return [] }
-            return [.init(severity: .none, text: "the locks were not searched for deadlocks: \(error)")]
+            return error.kind == .permissionDenied ? [] : ["the locks cannot be listed: \(error)"]
         }
     }
 
@@ -115,125 +121,21 @@ struct CheckCommand: CheckingCommand {
         return notes
     }
 
-    private func show(
-        _ diagnosis: ClusterDiagnosis, _ summary: String, leaderReason: String = "", notes: [String] = [],
-        _ context: CommandContext
-    ) throws(OutputClosed) -> ExitCode {
-        let (findings, severity) = (
-            diagnosis.findings + notes.map { .init(severity: .none, text: $0) }, diagnosis.severity
-        )
-        let lines = findings.map { "\($0.severity == .none ? "note" : $0.severity.name): \($0.text)" }
+    private func show(_ unsorted: [Finding], of overview: ClusterOverview = .init(), _ context: CommandContext)
+        throws(OutputClosed) -> ExitCode
+    {
+        let findings = unsorted.sorted { $0.severity.rawValue > $1.severity.rawValue }
+        let (severity, members) = (findings.first?.severity ?? .ok, overview.members)
+        let leader = members.first { $0.report?.leader == $0.id }?.name ?? "no member"
+        let summary =
+            "ok: \(CountText.text(members.count, "member")), led by \(leader)\(Advice.mirrorState(among: members))"
+        let reason = overview.leaderReason.isEmpty ? [] : [Finding(.ok, overview.leaderReason)]
         try context.show(
-            Lines(
-                (severity == .none ? ["ok: \(summary)"] : []) + lines
-                    + (leaderReason.isEmpty ? [] : ["note: \(leaderReason)"])),
+            Lines((severity == .ok ? [summary] : []) + (findings + reason).map(\.line)),
             json: .members([
-                "severity": .text(severity.name), "leader_reason": .text(leaderReason),
-                "findings": .array(
-                    findings.map { .members(["severity": .text($0.severity.name), "text": .text($0.text)]) }),
+                "severity": .text(severity.name), "leader_reason": .text(overview.leaderReason),
+                "findings": .array(findings.map(\.json)),
             ]), table: TextTable(["severity", "finding"], findings.map { [$0.severity.name, $0.text] }))
-        return ExitCode(rawValue: severity.rawValue)
-    }
-
-    /// `clusters` has the given endpoints that have responded, by their clusters.
-    private typealias Visits = (
-        visits: [ClusterDiagnosis.Visit], clusters: [(identity: ClusterIdentity, endpoints: [String])]
-    )
-
-    /// Queries the members until all have applied the entries that were committed at the first query, or the time limit has passed.
-    /// A healthy member needs milliseconds for this.
-    private func visitUntilLevel(_ members: [Holdfast.Member], _ context: CommandContext) async -> Visits {
-        let (first, clusters) = await visit(members, at: context.options.endpoints, context)
-        var visits = first
-        let committed = visits.compactMap(\.status?.committedIndex).max() ?? 0
-        func isBehind(_ visit: ClusterDiagnosis.Visit) -> Bool { (visit.status?.appliedIndex ?? committed) < committed }
-        let end = HoldfastClock().now + Self.timeLimit
-        while visits.contains(where: isBehind), .now < end {
-            guard (try? await HoldfastClock().sleep(for: Self.pauseBetweenLooks)) != nil else {
-                return (visits, clusters)
-            }
-            // Not the others, of which one that is down would take the whole timeout again.
-            let places = visits.indices.filter { isBehind(visits[$0]) }
-            let answering = clusters.flatMap(\.endpoints)
-            for (place, again) in zip(places, await visit(places.map { members[$0] }, at: answering, context).visits) {
-                visits[place] = again
-            }
-        }
-        for position in visits.indices where isBehind(visits[position]) { visits[position].missedIndex = committed }
-        return (visits, clusters)
-    }
-
-    private static let timeLimit: Duration = .seconds(3)
-    private static let pauseBetweenLooks: Duration = .milliseconds(250)
-
-    /// Queries the given endpoints first, and then the advertised addresses of the members that did not respond there.
-    /// Behind a gateway the advertised addresses may be unreachable.
-    private func visit(_ members: [Holdfast.Member], at endpoints: [String], _ context: CommandContext) async -> Visits
-    {
-        let survey = EndpointSurvey(context: context)
-        typealias Found = (status: MemberStatus, overview: ClusterOverview?, history: UInt64)
-        func ask(_ endpoints: [String]) async -> [EndpointSurvey.Response<Found>] {
-            await survey.ask(endpoints) { client throws(HoldfastError) in
-                let status = try await client.status()
-                // etcd has no overview, and a member that joins has none yet.
-                let overview = status.appliedIndex > 0 ? try? await TopCommand.overview(client) : nil
-                // A learner and a member without a leader may not respond to that call.
-                let isAsked = overview != nil && status.leader != nil && !status.isLearner
-                return (status, overview, isAsked ? try await client.clusterIdentity()?.history ?? 0 : 0)
-            }
-        }
-        var visits = members.map { ClusterDiagnosis.Visit(member: $0, result: nil) }
-        var given = await ask(endpoints)
-        // An overview from before a timeout may still have the report of a member that has just stopped.
-        if given.contains(where: { $0.content == nil }) {
-            let again = await ask(given.filter { $0.content != nil }.map(\.endpoint))
-            given = again + given.filter { $0.content == nil }
-        }
-        var clusters: [(identity: ClusterIdentity, endpoints: [String])] = []
-        for response in given {
-            guard case .success(let found) = response.result else { continue }
-            let identity = ClusterIdentity(cluster: found.status.cluster, history: found.history)
-            if let known = clusters.firstIndex(where: { !identity.differs(from: $0.identity) }) {
-                clusters[known].endpoints.append(response.endpoint)
-                if identity.history != 0 { clusters[known].identity = identity }
-            } else {
-                clusters.append((identity, [response.endpoint]))
-            }
-            guard let place = members.firstIndex(where: { $0.id == found.status.id }) else { continue }
-            (visits[place].result, visits[place].overview) = (.success(found.status), found.overview)
-        }
-        let missing = visits.indices.filter { visits[$0].result == nil && !members[$0].clientURLs.isEmpty }
-        func response(at url: String, in responses: [EndpointSurvey.Response<Found>]) -> EndpointSurvey.Response<Found>?
-        {
-            responses.first { url == $0.endpoint || url.hasSuffix("://\($0.endpoint)") }
-        }
-        let urls = missing.map { members[$0].clientURLs[0] }
-        let all = given + (await ask(urls.filter { response(at: $0, in: given) == nil }))
-        for (place, url) in zip(missing, urls) {
-            switch response(at: url, in: all)?.result {
-            case .success(let found) where found.status.id == members[place].id:
-                (visits[place].result, visits[place].overview) = (.success(found.status), found.overview)
-            case .success, nil:
-                visits[place].result = .failure(
-                    HoldfastError(.failed, .notApplied, "another member responds at \(url)"))
-            case .failure(let error): visits[place].result = .failure(error)
-            }
-        }
-        let known = visits.flatMap { $0.overview?.members ?? [] }
-        for (place, url) in zip(missing, urls) {
-            guard case .failure(let error) = visits[place].result else { continue }
-            visits[place].report = known.first { $0.id == members[place].id.number && $0.report != nil }?.report
-            guard visits[place].report == nil, context.options.user != nil, error.code != .unavailable else { continue }
-            visits[place].probe = await probe([url], context).first?.content
-        }
-        return (visits, clusters)
-    }
-
-    /// Reads `/health`. It needs no login, which a member without a leader or without disk space cannot give.
-    private func probe(_ endpoints: [String], _ context: CommandContext) async -> [EndpointSurvey.Response<HealthPage>]
-    {
-        await EndpointSurvey(context: context).ask(endpoints) { client throws(HoldfastError) in
-            try HealthPage(await client.page("/health?exclude=migration"))
-        }
+        return ExitCode(rawValue: min(severity.rawValue, Severity.critical.rawValue))
     }
 }

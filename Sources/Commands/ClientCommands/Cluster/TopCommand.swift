@@ -67,8 +67,7 @@ struct TopCommand: ClientCommand {
     }
 
     static func lines(_ overview: ClusterOverview) -> Lines {
-        var lines = Lines(
-            ([overview.summary] + overview.findings.map { "\($0.severity.name): \($0.text)" }).map(VisibleText.cell))
+        var lines = Lines([VisibleText.cell(overview.summary)] + overview.findings.map(\.line))
         lines.add(members(overview).lines)
         let (recent, last) = (overview.traffic.suffix(chartSamples), overview.traffic.last ?? TrafficSample())
         func time(_ microseconds: UInt64) -> String { DurationText.go(.microseconds(microseconds)) }
@@ -122,14 +121,19 @@ struct TopCommand: ClientCommand {
         let last = overview.traffic.last ?? TrafficSample()
         return .members([
             "severity": .text(overview.severity.name), "summary": .text(overview.summary),
-            "findings": .array(
-                overview.findings.map { .members(["severity": .text($0.severity.name), "text": .text($0.text)]) }),
+            "findings": .array(overview.findings.map(\.json)),
             "members": .array(members), "requests_per_second": .unsigned(last.requests),
             "p99_microseconds": .unsigned(last.p99Microseconds),
         ])
     }
 }
 
+extension Finding {
+    var line: String { "\(severity == .ok ? "note" : severity.name): \(VisibleText.cell(text))" }
+
+    var json: JSONValue { .members(["severity": .text(severity.name), "text": .text(text)]) }
+}
+
 extension Severity {
-    fileprivate var name: String { self == .ok ? "ok" : self == .warning ? "warning" : "critical" }
+    var name: String { self == .ok ? "ok" : self == .warning ? "warning" : "critical" }
 }

@@ -215,5 +215,7 @@ extension MemberServer: MemberFacts {
 
     var backupProblems: [String] { backups?.problems ?? [] }
 
-    func overview() -> ClusterOverview { reporter.overview() }
+    func overview(_ request: InspectRequest, deadlocks: [String]) -> ClusterOverview {
+        reporter.overview(request, deadlocks: deadlocks)
+    }
 }

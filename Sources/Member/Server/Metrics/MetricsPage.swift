@@ -1,6 +1,7 @@
 internal import Coordination
 internal import EtcdAPI
 internal import HTTP1
+internal import HoldfastAPI
 internal import LinuxSystem
 internal import MVCC
 internal import Observability
@@ -49,6 +50,7 @@ struct MetricsPage: MemberPart {
         write(names.consumers, &text)
         write(names.quotas, &text)
         metrics.health.write(&text)
+        writeProblems(&text)
         writePeers(&text)
         writeWatches(&text)
         member.disk.logTimes.write(&text)
@@ -82,6 +84,24 @@ struct MetricsPage: MemberPart {
         writeMemory(&text)
         writeProcess(&text)
         return text.bytes
+    }
+
+    @_optimize(none)
+    private func writeProblems(_ text: inout MetricsText) {
+        text.begin(
+            "holdfast_problems", .gauge,
+            "Problems of the cluster as this member sees them, and `holdfast check` prints.")
+        // The texts are not shown.
+        let problems = member.reporter.health(deadlocks: host.deadlocks.map { _ in "" }).problems
+        let labels = problems.filter { $0.severity != .ok }.map {
+            [$0.kind.rawValue, $0.member, $0.severity == .critical ? "critical" : "warning"]
+        }
+        var written: Set<[String]> = []
+        for values in labels where written.insert(values).inserted {
+            text.sample(
+                labels.count { $0 == values },
+                [.init("kind", values[0]), .init("member", values[1]), .init("severity", values[2])])
+        }
     }
 
     private func writeVersions(_ text: inout MetricsText) {

@@ -28,6 +28,10 @@ struct ClusterObserver {
 
     func report(of member: MemberID) -> MemberReport? { reports[member]?.report }
 
+    func report(of member: MemberID, in rollCall: RollCall?) -> MemberReport? {
+        reports[member].flatMap { rollCall?.counts($0.report, arrivedAt: $0.at) == false ? nil : $0.report }
+    }
+
     /// Call this once a second. It counts the last report of each member, so that the moment at which reports arrive does not matter.
     mutating func advance(to now: Instant, unixSeconds: UInt64) {
         reports = reports.filter { now < $0.value.at + Self.reportLifetime }

@@ -1,5 +1,6 @@
 internal import Coordination
 internal import Determinism
+internal import EtcdAPI
 internal import HoldfastAPI
 internal import LinuxSystem
 internal import MVCC
@@ -24,6 +25,11 @@ final class ClusterReporter: MemberPart {
     private var thread: WorkerThread?
 
     private var hasReportedOutOfMemory = false
+    /// The requests of the last second. Every report has them, because peers count the last one that has arrived.
+    private var traffic = TrafficCounts()
+    /// Clients can cause requests for reports, so these have a minimum distance.
+    private static let requestInterval: Duration = .milliseconds(2)
+    private var nextRequestAt = Instant(nanoseconds: 0)
 
     private let began: Instant
     private var unheardSince: [MemberID: Instant] = [:]
@@ -45,11 +51,10 @@ final class ClusterReporter: MemberPart {
         member.addressSearch.tryNewURLs()
         updatePeerMemory()
         updateQuota()
-        var report = ownReport(node)
+        traffic = member.metrics.calls.takeTraffic()
+        let report = ownReport(node)
         unheardSince = Dictionary(
             uniqueKeysWithValues: report.unheard.map { (MemberID($0), unheardSince[MemberID($0)] ?? loop.now) })
-        let counts = member.metrics.calls.takeTraffic()
-        (report.durations, report.failures) = (counts.durations, counts.failures)
         broadcast(report)
         observer.take(report, from: id, at: loop.now)
         observer.advance(to: loop.now, unixSeconds: Clocks.realtime() / 1_000_000_000)
@@ -62,10 +67,14 @@ final class ClusterReporter: MemberPart {
 
     private func broadcast(_ report: MemberReport) {
         hasReportedOutOfMemory = report.outOfMemory
-        let payload = report.encoded()
-        for peer in links.peers where links.isLinked(to: peer) {
-            links.send(payload, kind: Self.reportFrame, group: MemberServer.group, to: peer)
-        }
+        for peer in links.peers { send(report, to: peer) }
+    }
+
+    private func send(_ report: MemberReport, to peer: MemberID) {
+        guard links.isLinked(to: peer) else { return }
+        var report = report
+        (report.sentAt, report.echo) = (loop.now.nanoseconds, observer.report(of: peer)?.sentAt ?? 0)
+        links.send(report.encoded(), kind: Self.reportFrame, group: MemberServer.group, to: peer)
     }
 
     private func updatePeerMemory() {
@@ -83,6 +92,7 @@ final class ClusterReporter: MemberPart {
         updatePeerMemory()
         updateQuota()
         committedAtReport[member] = node.raft.commitIndex.position
+        if report.wantsReport { send(ownReport(node), to: member) }
         return true
     }
 
@@ -107,25 +117,54 @@ final class ClusterReporter: MemberPart {
         linkedAt[member] = isUp ? loop.now : nil
         // A member that has just started needs the leader's quota before it serves.
         guard isUp, host.node.raft.isLeader else { return }
-        links.send(ownReport(host.node).encoded(), kind: Self.reportFrame, group: MemberServer.group, to: member)
+        send(ownReport(host.node), to: member)
     }
 
     @_optimize(none)
-    func overview() -> ClusterOverview {
+    func overview(_ request: InspectRequest, deadlocks: [String]) -> ClusterOverview {
         var overview = ClusterOverview()
         let node = host.node
         (overview.traffic, overview.events) = (observer.traffic, observer.events)
         overview.unixSeconds = Clocks.realtime() / 1_000_000_000
-        (overview.writeOutage, overview.leaderReason) = (node.isWriteOutage, node.leaderMove.map(describe) ?? "")
-        let members = node.raft.configuration.members.map { describe($0, node) }
-        ClusterHealth(
-            observer: settings.name, members: members.sorted { $0.overview.name < $1.overview.name },
-            leader: node.raft.leader.map(shownName), alarms: node.state.alarms.raised.map(\.alarm),
-            injectedFaults: injectedFaults, isWriteOutage: node.isWriteOutage,
-            // Every user may see the overview.
-            deadlocks: host.deadlocks.prefix(5).map { $0.text(node.state.locks) { _ in !node.state.auth.isEnabled } }
-        ).describe(in: &overview)
+        (overview.exact, overview.leaderReason) = (request.exact, node.leaderMove.map(describe) ?? "")
+        var rollCall = request.exact ? RollCall(continuing: request.from, at: id, now: loop.now) : nil
+        if rollCall?.requiredIndex == 0, let leader = node.raft.leader {
+            let index =
+                leader == id ? node.raft.commitIndex.position : observer.report(of: leader, in: rollCall)?.applied
+            rollCall?.requiredIndex = index ?? 0
+        }
+        let health = health(in: rollCall, deadlocks: deadlocks)
+        health.describe(in: &overview)
+        if let rollCall, !health.isSettled {
+            overview.next = rollCall.encoded
+            requestReports()
+        }
         return overview
+    }
+
+    private func requestReports() {
+        guard loop.now >= nextRequestAt else { return }
+        nextRequestAt = loop.now + Self.requestInterval
+        var report = ownReport(host.node)
+        report.wantsReport = true
+        broadcast(report)
+    }
+
+    @_optimize(none)
+    func health(in rollCall: RollCall? = nil, deadlocks: [String]) -> ClusterHealth {
+        let node = host.node
+        let members = node.raft.configuration.members.map { describe($0, node, rollCall) }
+        var health = ClusterHealth(
+            observer: settings.name, members: members.sorted { $0.overview.name < $1.overview.name },
+            leader: node.raft.leader.map(shownName))
+        health.alarms = node.state.alarms.raised.map {
+            AlarmMember(memberID: $0.alarm.member, alarm: $0.alarm.kind == .noSpace ? .noSpace : .corrupt)
+        }
+        (health.injectedFaults, health.isWriteOutage, health.deadlocks) = (
+            injectedFaults, node.isWriteOutage, deadlocks
+        )
+        (health.isExact, health.requiredIndex) = (rollCall != nil, rollCall?.requiredIndex ?? 0)
+        return health
     }
 
     func describe(_ move: LeaderMove) -> String {
@@ -137,17 +176,12 @@ final class ClusterReporter: MemberPart {
     }
 
     @_optimize(none)
-    private func describe(_ member: MemberID, _ node: ReplicaNode) -> ClusterHealth.Member {
+    private func describe(_ member: MemberID, _ node: ReplicaNode, _ rollCall: RollCall?) -> ClusterHealth.Member {
         let published = member == id ? node.attributes : node.state.members[member.rawValue]
         var overview = MemberOverview()
         (overview.id, overview.name) = (member.rawValue, shownName(of: member))
         (overview.clientURLs, overview.version) = (published?.clientURLs ?? [], published?.version ?? "")
-        overview.report = observer.report(of: member)
-        if member == id {
-            var own = ownReport(node)
-            (own.durations, own.failures) = (overview.report?.durations ?? [], overview.report?.failures ?? 0)
-            overview.report = own
-        }
+        overview.report = member == id ? ownReport(node) : observer.report(of: member, in: rollCall)
         if let own = overview.report?.quotaBytes, let leader = node.raft.leader.flatMap(observer.report) {
             overview.report?.quotaBytes = StoreQuota.higher(own, leader.quotaBytes)
         }
@@ -169,9 +203,11 @@ final class ClusterReporter: MemberPart {
             } else {
                 isVoter ? "follower" : "learner"
             }
-        return ClusterHealth.Member(
-            overview: overview, isVoter: isVoter, isReachable: isReachable,
-            isLongUnheard: unheardSince[member].map { $0 + ClusterObserver.reportLifetime <= loop.now } ?? false)
+        var described = ClusterHealth.Member(overview)
+        described.peerURLs = node.raft.configuration.addresses.first { $0.member == member }?.peerURLs ?? []
+        described.hasStarted = published != nil
+        described.isLongUnheard = unheardSince[member].map { $0 + ClusterObserver.reportLifetime <= loop.now } ?? false
+        return described
     }
 
     @_optimize(none)
@@ -180,6 +216,7 @@ final class ClusterReporter: MemberPart {
         (report.term, report.leader) = (node.raft.term.number, node.raft.leader?.rawValue ?? 0)
         report.campaigning = node.raft.role == .candidate || node.raft.role == .preCandidate
         report.applied = node.appliedIndex.position
+        (report.durations, report.failures) = (traffic.durations, traffic.failures)
         report.storeBytes = UInt64(host.quota.bytes(of: node.state.storedView))
         report.quotaBytes = UInt64(settings.quotaBytes ?? 0)
         report.diskFreeBytes = UInt64(clamping: diskFreeBytes ?? 0)

@@ -11,7 +11,9 @@ public protocol MemberFacts: AnyObject {
     var backupProblems: [String] { get }
 
     /// The cluster as this member sees it, from the reports of its peers.
-    func overview() -> ClusterOverview
+    ///
+    /// - Parameter deadlocks: their descriptions, with the names that the caller may read.
+    func overview(_ request: InspectRequest, deadlocks: [String]) -> ClusterOverview
 
     /// Passes a client's report on to the ``ServiceHost/take(loadReport:)`` of each peer that is connected.
     func sendToPeers(loadReport: UnsafeRawBufferPointer)

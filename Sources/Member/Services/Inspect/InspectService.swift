@@ -63,8 +63,9 @@ final class InspectService: Service {
     }
 
     @_optimize(none)
-    private func overview(_: InspectRequest, _ call: Call) throws(RequestError) -> ClusterOverview {
-        var overview = call.memberFacts.overview()
+    private func overview(_ request: InspectRequest, _ call: Call) throws(RequestError) -> ClusterOverview {
+        let deadlocks = member.deadlocks.isEmpty ? [] : try listings(for: call).texts(of: member.deadlocks, .init())
+        var overview = call.memberFacts.overview(request, deadlocks: deadlocks)
         overview.header = member.header()
         overview.user = String(decoding: try member.user(of: call)?.utf8 ?? [], as: UTF8.self)
         return overview

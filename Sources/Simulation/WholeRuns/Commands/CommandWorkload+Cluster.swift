@@ -59,9 +59,10 @@ extension CommandWorkload {
         }
     }
 
+    /// `check` must not overlook a member that does not run, and must not blame one in a healthy cluster.
     func diagnose(_ worker: Worker) -> CommandLineCall {
         guard worker.happens(oneIn: 2) else { return top(worker) }
-        let calm = Calm(worker)
+        let (calm, host, stopped) = (Calm(worker), worker.host, worker.host.stoppedMembers)
         return CommandLineCall(["check"], formats: [.json]) { window, result in
             let names = ["ok", "warning", "critical"]
             let worst = result.column("severity", of: "findings.").compactMap(names.firstIndex).max() ?? 0
@@ -69,6 +70,12 @@ extension CommandWorkload {
             let isHealthy =
                 calm.holds && hadAlarm == false && window.history?.keys.first == 1 && !window.hasNoSpaceAtSomeMoment
             guard !(worst == 2 && isHealthy), !(worst == 0 && window.hasNoSpaceThroughout) else { return [] }
+            let isBlamed = result.column("text", of: "findings.").contains { text in
+                ["does not respond", "does not catch up"].contains { text.contains($0) }
+            }
+            guard !(isBlamed && isHealthy), worst > 0 || stopped.isDisjoint(with: host.stoppedMembers) else {
+                return []
+            }
             return [CommandLineCall.Ending(code: Int32(worst)) { _ in ["severity": names[worst]] }]
         }
     }

@@ -9,6 +9,7 @@ class Service {
     let machine: Machine
     /// The number of faults that keep it from starting.
     var holds = 0
+    private(set) var starts = 0
 
     init(on machine: Machine, in world: WholeWorld) { (self.machine, self.world) = (machine, world) }
 
@@ -23,6 +24,7 @@ class Service {
     final func start() {
         guard holds == 0, process == nil else { return }
         kernel.counters[.starts] += 1
+        starts += 1
         run(in: world.start(on: machine))
     }
 

@@ -210,6 +210,12 @@ package final class WholeWorld: @unchecked Sendable {
         return max(calm, elapsed - (kernel.now - kernel.stalledUntil))
     }
 
+    /// The members that are down or paused, each with the counts that change when it runs and stops again.
+    package var stoppedMembers: Set<String> {
+        let stopped = serving.filter { !$0.isBeingReplaced && !$0.isTemporary && $0.process?.isPaused != false }
+        return Set(stopped.map { "\($0.name) after \($0.starts) starts and \($0.process?.timesPaused ?? 0) pauses" })
+    }
+
     /// The phases so far, oldest first.
     package var phases: [FaultPhase] { faults?.phases ?? [] }
 
