@@ -444,6 +444,8 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case neverConnectsAgain = 852
     case keepsFirstAddresses = 853
     case usesOneAddressOfName = 854
+    case checkTrustsOldReports = 860
+    case checkDoesNotWaitForReports = 861
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }
