@@ -51,12 +51,12 @@ struct SetupFile {
 
     func write(_ text: String) throws { try replace(with: Array(text.utf8)) }
 
-    /// Keeps the present bytes as they are, which ``read()`` does not.
+    /// Keeps blanks and empty lines, which ``read()`` does not. The result is UTF-8.
     func append(_ text: String) throws {
         guard let bytes = try File.contents(of: path, bytesMax: Self.bytesMax) else {
             throw SetupError("\(path) is too large")
         }
-        try replace(with: bytes + text.utf8)
+        try replace(with: FileText.utf8(bytes, dropsInvalid: true) + Array(text.utf8))
     }
 
     private func replace(with bytes: [UInt8]) throws {
