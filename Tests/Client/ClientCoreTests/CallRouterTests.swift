@@ -145,6 +145,8 @@ import Testing
                     case .connect(let endpoint):
                         inputs.append(
                             random.next() % 3 == 0 ? .disconnected(endpoint, reason: "refused") : .connected(endpoint))
+                    case .connectAgain(let endpoint):
+                        if random.next() % 2 == 0 { inputs += [.replaced(endpoint), .connected(endpoint)] }
                     case .ask(let endpoint):
                         inputs.append(
                             .learned(endpoint, member: UInt64(endpoint.index + 1), leader: random.next() % 4, term: 1))
