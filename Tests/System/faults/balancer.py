@@ -1,5 +1,6 @@
 """Follows "One name for all members" of setup.md: a secure cluster behind HAProxy, whose members fail in turn."""
 
+import json
 import os
 import re
 import signal
@@ -74,6 +75,8 @@ def test_page(lab: Lab) -> None:
         return skip("balancer: it needs root and namespaces")
     os.environ["PATH"] = f"{Path(lab.holdfast).parent}:{os.environ['PATH']}"
     machines, etcdctl = Machines(lab), programs.etcd_3_5().client
+    wait_until("`check` finds no problem",
+               lambda: attempt("bash", "-c", ". prod/operator/env; holdfast check").returncode == 0)
     become_application()
 
     hosts.set(NAME, *machines.addresses.values())
@@ -86,7 +89,9 @@ def test_page(lab: Lab) -> None:
 
     hosts.set(NAME, "10.9.0.254")
     tools = {"holdfast": lab.holdfast, "etcdctl": etcdctl}
-    watches = [lab.start(f"{name}-watch", program, "watch", "shop/step", "--rev", 1) for name, program in tools.items()]
+    first = json.loads(run(lab.holdfast, "get", "shop/step", "-w", "json"))["header"]["revision"] + 1
+    watches = [lab.start(f"{name}-watch", program, "watch", "shop/step", "--rev", first)
+               for name, program in tools.items()]
     holders = [lab.start(f"{name}-lock", program, "lock", f"shop/{name}", "--ttl", ttl)
                for (name, program), ttl in zip(tools.items(), [f"{TTL_SECONDS}s", f"{TTL_SECONDS}"], strict=True)]
     for holder in holders:
