@@ -22,7 +22,7 @@ struct ClusterSurvey {
     private static let timeLimit: Duration = .seconds(3)
     private static let pauseMax: Duration = .milliseconds(250)
 
-    private let endpoints: EndpointSurvey
+    private let context: CommandContext
     /// The newest first.
     private(set) var responses: [EndpointSurvey.Response<View>] = []
     /// For servers without an exact overview: the members, and the last entry that was committed when they first responded.
@@ -30,7 +30,7 @@ struct ClusterSurvey {
 
     /// Queries `--endpoints`.
     init(_ context: CommandContext) async {
-        endpoints = EndpointSurvey(context: context)
+        self.context = context
         await ask(context.options.endpoints)
     }
 
@@ -51,7 +51,7 @@ struct ClusterSurvey {
         return clusters
     }
 
-    /// The exact overview that knows most: that of the leader, or of a member that has one.
+    /// The exact overview that knows most: that of the leader, or of a member that has one. Nil if only other servers have one.
     private var best: View? {
         func rank(_ view: View) -> (Int, Int) {
             (
@@ -59,20 +59,25 @@ struct ClusterSurvey {
                 view.overview?.members.count { $0.report != nil } ?? 0
             )
         }
-        return views.filter { $0.overview?.exact == true }.max { rank($0) < rank($1) }
+        let isLed = views.contains { $0.status.leader != nil }
+        return views.filter { $0.overview?.exact == true && ($0.status.leader != nil || !isLed) }.max {
+            rank($0) < rank($1)
+        }
     }
 
     /// Queries further members if the endpoints do not know enough. Call it only if one of them has responded.
     mutating func complete() async throws {
         guard best?.status.leader == nil, let cluster = views.first?.identity else { return }
-        var urls = best?.overview?.members.map { ($0.id, $0.clientURLs) }
-        if urls == nil {
-            visited.members = try await endpoints.context.withClient { try await $0.members(.local) }
-            urls = visited.members.map { ($0.id.number, $0.clientURLs) }
-        }
-        let missing = (urls ?? []).filter { view(of: $0.0) == nil && error(at: $0.1) == nil }
-        await ask(missing.compactMap(\.1.first), of: cluster)
+        let listed = best == nil ? try await members() : []
+        let urls =
+            best?.overview?.members.map { ($0.id, $0.clientURLs) } ?? listed.map { ($0.id.number, $0.clientURLs) }
+        let missing = urls.filter { view(of: $0.0) == nil && error(at: $0.1) == nil }
+        // The time for which an exact overview has waited for them counts.
+        let timeout = context.options.timeout
+        let rest = best == nil ? timeout : max(timeout - Self.timeLimit, timeout / 4)
+        await ask(missing.compactMap(\.1.first), of: cluster, within: rest)
         guard best == nil else { return }
+        visited.members = listed.isEmpty ? try await members() : listed
         visited.index = views.map(\.status.committedIndex).max() ?? 0
         // An overview from before a timeout may still have the report of a member that has just stopped.
         var isOutdated = views.count < responses.count
@@ -106,6 +111,10 @@ struct ClusterSurvey {
         return overview
     }
 
+    private func members() async throws -> [Holdfast.Member] {
+        try await context.withClient { try await $0.members(.local) }
+    }
+
     private func view(of member: UInt64) -> View? { views.first { $0.status.id.number == member } }
 
     private func error(at urls: [String]) -> HoldfastError? {
@@ -116,13 +125,24 @@ struct ClusterSurvey {
     }
 
     /// - Parameter cluster: responses from other clusters are left out.
-    private mutating func ask(_ addresses: [String], of cluster: ClusterIdentity? = nil) async {
-        let new = await endpoints.ask(addresses) { client throws(HoldfastError) in try await Self.view(at: client) }
+    private mutating func ask(
+        _ addresses: [String], of cluster: ClusterIdentity? = nil, within timeout: Duration? = nil
+    ) async {
+        var context = context
+        context.options.timeout = timeout ?? context.options.timeout
+        let new = await EndpointSurvey(context: context).ask(addresses) { client throws(HoldfastError) in
+            try await Self.view(at: client)
+        }
         responses = new.filter { $0.content?.identity.differs(from: cluster) != true } + responses
     }
 
     private static func view(at client: HoldfastClient) async throws(HoldfastError) -> View {
         var status = try await client.status()
+        // A member that joins has no overview yet, and one that has just started cannot be told from it.
+        let end = HoldfastClock().now + timeLimit
+        while status.appliedIndex == 0, .now < end, (try? await HoldfastClock().sleep(for: pauseMax / 4)) != nil {
+            status = try await client.status()
+        }
         let overview = status.appliedIndex > 0 ? try? await settledOverview(client) : nil
         if overview?.exact == true, let id = overview?.header?.memberID, let own = overview?.member(id)?.report {
             // It is newer, and behind a load balancer it may be from another member.
