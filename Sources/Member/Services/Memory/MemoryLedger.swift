@@ -140,6 +140,12 @@ public final class MemoryLedger {
     /// Open calls last until their clients end them. So those that have all of their share would keep the calls of others out for ever.
     private var isOverdrawn: Bool { taken.total >= room || growth(of: .calls) < Self.smallBytes }
 
+    /// What counts of an account when the largest are closed. While there is room left, that is only the use that takes the most.
+    private func size(_ amounts: MemoryAmounts) -> Int {
+        guard taken.total < room, !isCritical else { return amounts.total }
+        return MemoryUse.allCases.max { taken[$0] < taken[$1] }.map { amounts[$0] } ?? 0
+    }
+
     /// The accounts that have to be closed now, the largest first. Call this after each measurement.
     public func takeAccountsToClose(at now: Instant) -> [MemoryAccount] {
         overdrawnSince = isOverdrawn ? overdrawnSince ?? now : nil
@@ -147,8 +153,6 @@ public final class MemoryLedger {
         #if Mutations
             if hasLasted, hasMutation(.overdraftLasts) { hasLasted = false }
         #endif
-        let isOfCalls = taken.total < room && !isCritical
-        func size(_ amounts: MemoryAmounts) -> Int { isOfCalls ? amounts[.calls] : amounts.total }
         // An eighth becomes free, so that those who have waited find some.
         var overdraft = hasLasted ? size(taken) - min(size(taken), room) / 8 * 7 : 0
         // Connections count too here, and only the clients' own part is safe.
@@ -170,10 +174,9 @@ public final class MemoryLedger {
 
     // MARK: For the simulation
 
-    /// Whether the accounts that could be closed take all the room.
+    /// Whether the room is overdrawn, and an account could be closed for that.
     package var hasOverdraft: Bool {
-        taken.total >= room
-            && allAccounts.reduce(0) { $1.isClosed || $1.close == nil ? $0 : $0 + $1.taken.total } >= room
+        isOverdrawn && allAccounts.contains { !$0.isClosed && $0.close != nil && size($0.taken) > 0 }
     }
 
     /// What does not add up; nil if everything does.
