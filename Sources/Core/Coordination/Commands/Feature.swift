@@ -29,13 +29,15 @@ public enum Feature: CaseIterable, Sendable {
     case entryBudget
     /// The quota of a prefix also counts the topics, names, groups and locks whose names have that prefix.
     case tenants
+    /// Followers tell each other that they miss the leader. Earlier releases cannot read that.
+    case earlySuspicion
 
     /// The feature level that introduced it. It never changes after a release.
     @inlinable
     public var level: UInt32 {
         switch self {
         case .updates, .nestedAuditRanges, .lastingCorruptAlarms, .oneLock, .deadlines, .fencedAdministration,
-            .takeoverAncestors, .sweeps, .entryBudget, .tenants,
+            .takeoverAncestors, .sweeps, .entryBudget, .tenants, .earlySuspicion,
             .newCopyBesideOld, .defaultRetention:
             7
         }
