@@ -8,6 +8,7 @@ import itertools
 import json
 import pickle
 import queue
+import socket
 import sqlite3
 import ssl
 import sys
@@ -468,7 +469,7 @@ def test_locks_start_no_threads(lab: Lab) -> None:
     named = Client(Settings(f"localhost:{member.port}", timeout=DEADLINE_SECONDS))
     with stopped_clock() as advance, named.session(ttl=1) as session:
         first = session._deadline
-        session._cluster.state.idle.clear()
+        session._cluster.state.idle.close(lambda _: True)
         advance(0.5)
         wait_until("a timer can look up a name", lambda: session._deadline > first)
 
@@ -807,7 +808,7 @@ def test_blocked_loop(lab: Lab) -> None:
         count = 0
         with raises("a loop that hangs loses its lock", client.LockLost):
             async with holdfast.lock("job", ttl=10) as lock:
-                connecting = asyncio.create_task(holdfast._cluster._dial(0, "", 1))
+                connecting = asyncio.create_task(holdfast._cluster._dial(holdfast._cluster.directory.any(), 1))
                 while count < 40:
                     await block(1)
                     count += 1
@@ -1359,6 +1360,53 @@ def test_intermediate_authority(lab: Lab) -> None:
         lock.lost.wait(DEADLINE_SECONDS)
 
 
+def test_name_with_several_addresses(lab: Lab) -> None:
+    """The first address accepts connections and never responds, and each lookup after a client's first one hangs."""
+    authority, look_up = Authority(lab.folder, "ca"), socket.getaddrinfo
+    authority.issue("member", hosts=["store"])
+    flags = ["--cert-file", "member.crt", "--key-file", "member.key", LONG_LEASES]
+    member = lab.cluster(1, tls=authority.client_context(), flags=flags).start()[0]
+    settings = Settings(f"store:{member.port}", cacert="ca.crt", timeout=DEADLINE_SECONDS)
+    permits, hanging = threading.Semaphore(0), list[str]()
+
+    def addresses(host: str, *rest: object, **keywords: object) -> list[object]:
+        if host == "store" and not permits.acquire(blocking=False):
+            hanging.append(host)
+            permits.acquire()
+        ips = {"store": ["127.0.0.2", "127.0.0.1"], "other": ["127.0.0.1"]}.get(host, [host])
+        return [found for ip in ips for found in look_up(ip, *rest, **keywords)]
+
+    async def use(core: client.aio.Core) -> None:
+        permits.release()
+        await core._cluster.directory.begin(float("inf"), client._calls.unchecked)
+        core._cluster.state.address, count = core._cluster.directory.addresses[1], len(hanging)
+        async with core.session(ttl=TTL) as session:
+            core._cluster.directory._names["store"].asked_at -= 1
+            core._cluster.state.idle.close(lambda _: True)
+            await core.put("k", "v")
+            wait_until("a new connection starts a lookup", lambda: len(hanging) > count)
+            # With asyncio the renewals have connections of their own.
+            renewer = core._cluster.renewer
+            renewal = session._lease._renew(renewer, renewer.runtime.now() + DEADLINE_SECONDS)
+            expect("writes and renewals go on while it hangs", client._threads.run_blocking(renewal))
+        await core.close()
+
+    def is_rejected(get: Callable[[Settings], object]) -> bool:
+        try:
+            get(Settings(f"other:{member.port}", cacert="ca.crt", timeout=0.3))
+        except client.Unavailable as error:
+            return "not valid for 'other'" in error.message
+        raise Failure("it accepts a certificate for the address, and not for the name")
+
+    with socket.create_server(("127.0.0.2", member.port)), mock.patch.object(socket, "getaddrinfo", addresses):
+        cores = {client._threads.run_blocking: Client(settings)._core, asyncio.run: AsyncClient(settings)}
+        for play, core in cores.items():
+            permits = threading.Semaphore(0)
+            play(use(core))
+        for get in [lambda own: Client(own).get("k"), lambda own: asyncio.run(AsyncClient(own).get("k"))]:
+            expect("TLS verifies the name", wait_until("a handshake ends in time", lambda get=get: is_rejected(get)))
+
+
 def test_renewed_files_are_loaded(lab: Lab) -> None:
     authority = Authority(lab.folder, "ca")
     own = authority.issue("own")
@@ -1436,7 +1484,7 @@ def test_many_writes_while_a_member_ends(lab: Lab) -> None:
             writes = [asyncio.create_task(holdfast.put(f"many/{number}", "")) for number in range(1_500)]
             await asyncio.wait(writes, return_when=asyncio.FIRST_COMPLETED)
             expect("the others wait for their turn", len(holdfast._cluster.state.writes.open) <= 128)
-            cluster[holdfast._cluster.state.member].kill()
+            next(one for one in cluster if one.endpoint == str(holdfast._cluster.state.address)).kill()
             expect("each is applied once", len(set(await asyncio.gather(*writes))), 1_500)
             expect("and none twice", all(item.created == item.modified for item in await holdfast.get_prefix("many/")))
             reads = [asyncio.create_task(holdfast.get("first")) for _ in range(500)]

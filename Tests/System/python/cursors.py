@@ -372,12 +372,12 @@ def check_votes() -> None:
     """For each endpoint a letter is its origin and a digit its cluster. `-` is down, and `m` a mirror."""
 
     async def used(words: list[str], first: int, has_cluster: bool = False) -> str:
-        async def ask(member: int) -> _majority.Vote:
+        async def ask(member: int, _: float = 0) -> _majority.Vote:
             word = words[member]
             status: JSON = {"header": {"cluster_id": word}, "origin": "?abcm".find(word[0])}
             return _majority.Vote.of({} if word == "-" else {**status, "state": "COPYING" * (word == "m")})
 
-        await _majority.Majority(words, lambda: 0).admit(first, await ask(first), ask, has_cluster)
+        await _majority.Majority(lambda: 0).admit(words, first, await ask(first), ask, has_cluster)
         return words[first]
 
     for endpoints, expected in {

@@ -260,7 +260,7 @@ def test_standby_at_a_rebuilt_site(lab: Lab) -> None:
         start(first)
         expect("the wait of the standby ends", standby.result(DEADLINE_SECONDS), WrongCluster)
     run(*command(second, "recovery", "finish"))
-    both._core._cluster.state.member = 0
+    both._core._cluster.state.address = both._core._cluster.directory.addresses[0]
     expect("a client of both sites follows the takeover", (take(both), second.get("order")), (True, "paid"))
     expect("the empty cluster stays empty", (first.keys(), first.call("lease/leases").get("leases")), ([], None))
 

@@ -12,6 +12,7 @@ import os
 from collections.abc import Awaitable, Callable
 from unittest import mock
 
+import failover
 from holdfast_client import (
     Busy,
     Hold,
@@ -31,7 +32,7 @@ from holdfast_client import (
 )
 from holdfast_client._settings import Configuration
 from holdfast_client.aio import Core
-from world import Interrupter, Model, Runtime, World
+from world import BALANCER, LIST, NAME, Interrupter, Model, Runtime, World
 
 from harness import Failure, Lab, expect
 
@@ -39,13 +40,14 @@ FAULTS = ["dead", "unreachable", "frozen", "mute", "late", "no leader", "unsure"
 FAULT_SECONDS, CALM_SECONDS = 120, 90
 SEEDS = range(int(os.environ.get("PYTHON_SEEDS", "15")))
 logging.getLogger("holdfast_client").setLevel(logging.ERROR)
+globals().update({name: test for name, test in vars(failover).items() if name.startswith("test_")})
 
 
 class Run:
     """Three processes write, watch and take one lock. With `is_minority` only one member fails, and no call may."""
 
-    def __init__(self, seed: int, is_minority: bool) -> None:
-        self.world, self.is_minority = World(seed), is_minority
+    def __init__(self, seed: int, is_minority: bool, endpoints: str = LIST) -> None:
+        self.world, self.is_minority, self.endpoints = World(seed), is_minority, endpoints
         self.chance, self.model = self.world.chance, Model(self.world, has_take=seed % 5 != 4)
         self.runtimes = [Runtime(self.world, self.model) for _ in range(3)]
         self.outcomes: dict[bytes, Outcome | None] = {}
@@ -59,16 +61,17 @@ class Run:
                 runtime.start(work)
         self.disturb()
 
-    @staticmethod
-    def new_client(runtime: Runtime) -> Core:
-        return Core(_cluster.Cluster(Configuration(Settings("m:1,m:2,m:3"), {"HOLDFAST_USER": "ann:pw"}), runtime))
+    def new_client(self, runtime: Runtime) -> Core:
+        return Core(_cluster.Cluster(Configuration(Settings(self.endpoints), {"HOLDFAST_USER": "ann:pw"}), runtime))
 
     @property
     def is_calm(self) -> bool:
         return self.world.time > FAULT_SECONDS
 
     def disturb(self) -> None:
-        faults = [*FAULTS, "other cluster"] if self.is_minority else FAULTS
+        faults = [*FAULTS, "other cluster"] if self.is_minority and self.endpoints != BALANCER else FAULTS
+        self.model.term += self.chance.random() < 0.5
+        self.model.lookup_seconds = self.chance.choice([0.001, 0.001, 3])
         for member in [1, 2, 3]:
             is_hit = member == 1 if self.is_minority else self.chance.random() < 0.6
             # A response that the model has dropped is lost for good, which a healthy member never does.
@@ -151,14 +154,16 @@ class Run:
         if value:
             self.outcomes[value] = None
 
-    def check_holders(self) -> None:
+    def check_step(self) -> None:
+        if self.model.calls_of_stranger:
+            raise Failure("a call went to another cluster")
         for hold in self.holds:
             if hold.valid and hold.token != next(iter(self.model.queue), 0):
                 raise Failure(f"at {self.world.time:.2f} s {hold} is valid, and the cluster has passed it on")
 
     def play(self) -> int:
         """Returns how often the lock was held."""
-        self.world.run(FAULT_SECONDS + CALM_SECONDS, self.check_holders)
+        self.world.run(FAULT_SECONDS + CALM_SECONDS, self.check_step)
         stored = [
             base64.b64decode(event["kv"]["value"]) for event in self.model.history if event["kv"]["key"] == "a2V5"
         ]
@@ -166,8 +171,6 @@ class Run:
         for value, outcome in self.outcomes.items():
             if counts[value] not in {None: [1], Outcome.NOT_APPLIED: [0], Outcome.UNKNOWN: [0, 1]}[outcome]:
                 raise Failure(f"a write with the outcome {outcome} was applied {counts[value]} times")
-        if self.model.calls_of_stranger:
-            raise Failure("a call went to another cluster")
         if any(values != stored for values in self.watched):
             raise Failure("a watch differs from the history")
         if self.working or self.model.queue or self.model.leases:
@@ -185,10 +188,10 @@ class Run:
             self.world.run(self.world.time + 100, lambda: None)
 
 
-def play(is_minority: bool) -> int:
+def play(is_minority: bool, endpoints: str = LIST, seeds: range = SEEDS) -> int:
     turns = 0
-    for seed in SEEDS:
-        run = Run(seed, is_minority)
+    for seed in seeds:
+        run = Run(seed, is_minority, endpoints)
         try:
             turns += run.play()
         except Failure as failure:
@@ -204,6 +207,13 @@ def test_all_faults(_: Lab) -> None:
 
 def test_one_sick_member(_: Lab) -> None:
     expect("no call fails", play(is_minority=True) > 10 * len(SEEDS))
+
+
+def test_one_endpoint(_: Lab) -> None:
+    seeds = SEEDS[::5]
+    for endpoint, is_minority in itertools.product([NAME, BALANCER], [False, True]):
+        turns = play(is_minority, endpoint, seeds)
+        expect(f"the same at {endpoint}, with {'one sick member' if is_minority else 'all faults'}", turns > len(seeds))
 
 
 def delay_of_inner_wait(kind: str, fault: str, outage_at: float) -> float:

@@ -72,7 +72,7 @@ def measure(network: Network, fault: str) -> tuple[int, float, float, int, float
         # Each member has a running client that uses it.
         running = [Client(scene.cluster.endpoints) for _ in scene.cluster]
         for number, holdfast in enumerate(running):
-            holdfast._core._cluster.state.member = number
+            holdfast._core._cluster.state.address = holdfast._core._cluster.directory.addresses[number]
             holdfast.put("key", "value")
         time.sleep(1)
         FAULTS[fault](scene)

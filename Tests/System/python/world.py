@@ -16,6 +16,8 @@ from holdfast_client._runtime import Cancelled
 
 JSON = dict[str, Any]
 Reply = Callable[[JSON], None]
+#: Member N has the port N of each host, and the usual port of 10.0.0.N.
+LIST, NAME, BALANCER = "m:1,m:2,m:3", "store", "10.0.0.100"
 
 
 class World:
@@ -158,14 +160,26 @@ class Runtime:
     def interrupter(self) -> Interrupter:
         return Interrupter(self.world.current)
 
-    async def connect(self, host: str, port: int, tls: object, seconds: float) -> "Connection":
-        if self.cluster.faults[port] == "unreachable":
-            await self.signal().wait(seconds)
+    def look_up(self, host: str, done: Callable[[list[str] | OSError], None]) -> None:
+        found = self.cluster.names[host]
+        self.cluster.lookups += 1
+        self.world.after(
+            self.cluster.lookup_seconds, lambda: done(self.world.chance.sample(found, len(found)) or OSError("no name"))
+        )
+
+    async def connect(
+        self, ip: str, port: int, tls: object, host: str, seconds: float, look: Callable[[], float]
+    ) -> "Connection":
+        member, until = self.cluster.member_at(ip, port), self.world.time + seconds
+        self.cluster.dials += 1
+        if self.cluster.faults[member] == "unreachable":
+            while self.world.time < until:
+                await self.signal().wait(min(until - self.world.time, look()))
             raise TimeoutError
         await self.signal().wait(0.001)
-        if self.cluster.faults[port] == "dead":
+        if self.cluster.faults[member] == "dead":
             raise ConnectionRefusedError
-        return Connection(self.cluster, port)
+        return Connection(self.cluster, member)
 
 
 class Connection:
@@ -181,6 +195,7 @@ class Connection:
         fault = self.cluster.faults[self.member]
         # A request that is held up may arrive long after its client has given up.
         delay = self.world.chance.uniform(0, 25) if fault in ("late", "frozen") else self.world.chance.expovariate(300)
+        delay += self.cluster.delay(first.split()[1])
         if self.is_open:
             self.world.after(delay, lambda: self.cluster.serve(self, first.split()[1], headers, json.loads(body)))
 
@@ -237,6 +252,18 @@ class Model:
         self.acknowledged: dict[int, int] = {}
         self.listeners: list[Callable[[], bool]] = []
         self.calls_of_stranger = 0
+        self.names = {"m": ["10.0.0.1"], NAME: ["10.0.0.1", "10.0.0.2", "10.0.0.3"]}
+        self.lookup_seconds, self.lookups, self.dials, self.term = 0.001, 0, 0, 1
+        #: The further seconds that a request with this path takes.
+        self.delay: Callable[[str], float] = lambda _: 0
+
+    def member_at(self, ip: str, port: int) -> int:
+        """The load balancer checks no health. Nothing listens at IPv6."""
+        if ":" in ip:
+            raise ConnectionRefusedError
+        if ip == BALANCER:
+            return self.world.chance.randint(1, 3)
+        return port if port in self.faults else int(ip.rsplit(".", 1)[1])
 
     def set_fault(self, member: int, fault: str) -> None:
         # A new leader gives each lease its full TTL.
@@ -249,7 +276,8 @@ class Model:
 
     def serve(self, connection: Connection, path: str, headers: dict[str, str], request: JSON) -> None:
         def reply(message: JSON) -> None:
-            body = json.dumps(message if "code" in message else {**message, "header": self.header(message, headers)})
+            header = {**self.header(message, headers), "member_id": connection.member, "raft_term": self.term}
+            body = json.dumps(message if "code" in message else {**message, "header": header})
             status = 200 if "code" not in message else 503 if message["code"] == 14 else 400
             head = f"HTTP/1.1 {status} -\r\nHoldfast-Class: {message.get('class', '')}\r\nContent-Length: {len(body)}"
             connection.write(f"{head}\r\n\r\n{body}".encode())
@@ -257,13 +285,18 @@ class Model:
         method = path.split("/", 2)[2].removeprefix("v1/").replace("/", "_")
         self.requests.append(method)
         is_stranger = self.faults[connection.member] == "other cluster"
-        if method == "migration_status":
+        if "Holdfast-Failover" in headers and self.faults[connection.member] in ("no leader", "behind", "slow"):
+            reply(failure(14, "holdfast: this member cannot serve now: -", "retry/unable"))
+        elif method == "migration_status":
             reply({"header": {"cluster_id": "2"}, "origin": 2} if is_stranger else self.migration_status())
         elif is_stranger and headers.get("History-Follow", "none") != "none":
             reply(failure(9, "holdfast: this is another cluster", "give-up/cluster"))
         elif is_stranger:
             # What the last process had not read ended with it. A probe only asks whether the member is healthy.
             self.calls_of_stranger += connection.is_open and method != "maintenance_status"
+        elif self.faults[connection.member] == "behind":
+            # It catches up too late for any client.
+            connection.member = 0
         elif self.faults[connection.member] == "no leader":
             reply(failure(14, "etcdserver: no leader"))
         elif rejection := self.rejection(headers):

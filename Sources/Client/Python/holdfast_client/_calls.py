@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from ._wire import JSON
 from .errors import HoldfastError
 
-#: After so much silence a call goes to another member, and a stream asks whether its member is healthy.
+#: After so much silence a call goes to another member in any term, and a stream asks whether its member is healthy.
 SILENCE_SECONDS = 1.0
 
 #: Raises if a wait must not go on. Otherwise it returns the seconds after which it will, unless a lease is renewed.
@@ -41,6 +41,8 @@ class Call:
     deadline: float | None = None
     #: How long a member may be silent. With infinity it must only be healthy.
     silence: float = SILENCE_SECONDS
+    #: For how long the request lets the member wait. That is no silence.
+    delay: float = 0
     #: The login to use while the cluster accepts it, and afterwards the one that was used.
     login: str | None = None
     #: Whether older members lack its path. Otherwise the status 404 is from something that is no member.

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from . import _holds, _wire
-from ._calls import SILENCE_SECONDS, Call, Check, seconds_left
+from ._calls import Call, Check, seconds_left
 from ._cluster import log
 from ._holds import Hold, Lease, Session, check_of
 from ._keys import Delete, Keys, Put
@@ -108,7 +108,7 @@ class Entry:
             while True:
                 holds = client._holds()
                 request = self.request = await client._write_call(path, message)
-                request.check, request.silence, request.is_new = self._check, SILENCE_SECONDS + max(seconds, 0), True
+                request.check, request.delay, request.is_new = self._check, max(seconds, 0), True
                 try:
                     response = await client._cluster.call(request)
                     break

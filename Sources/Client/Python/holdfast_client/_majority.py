@@ -5,6 +5,7 @@ acknowledge writes and grant locks. A second site has no vote before it takes ov
 """
 
 import collections
+import itertools
 from collections.abc import Awaitable, Callable, Sequence
 from typing import NamedTuple
 
@@ -14,6 +15,8 @@ from .errors import Unavailable, WrongCluster
 
 # Asking endpoints that hang delays a call, so a vote without a result is not repeated sooner.
 _UNDECIDED_SECONDS = 30
+# How long each other endpoint has to name its cluster. The first pass is short, so that one that hangs delays little.
+_PASS_SECONDS = (0.05, 0.5)
 
 
 class Vote(NamedTuple):
@@ -41,14 +44,19 @@ class Vote(NamedTuple):
 
 
 class Majority:
-    def __init__(self, endpoints: Sequence[str], now: Callable[[], float]) -> None:
-        self._endpoints, self._now = endpoints, now
+    def __init__(self, now: Callable[[], float]) -> None:
+        self._now = now
         #: The cluster that most endpoints had when they last agreed.
         self._cluster = ""
         self._undecided_cluster, self._undecided_until = "", 0.0
 
     async def admit(
-        self, member: int, own: Vote, ask: Callable[[int], Awaitable[Vote]], has_cluster: bool = False
+        self,
+        endpoints: Sequence[object],
+        member: int,
+        own: Vote,
+        ask: Callable[[int, float], Awaitable[Vote]],
+        has_cluster: bool = False,
     ) -> None:
         """Raises Unavailable if the member must not be used, and WrongCluster if none may.
 
@@ -58,9 +66,11 @@ class Majority:
             return
         if own.cluster == self._undecided_cluster and self._now() < self._undecided_until:
             return
-        size, votes, counts = len(self._endpoints), {member: own}, collections.Counter([own.cluster])
-        for other in [*range(member + 1, size), *range(member)]:
-            vote = votes[other] = await ask(other)
+        size, votes, counts = len(endpoints), {member: own}, collections.Counter([own.cluster])
+        for seconds, other in itertools.product(_PASS_SECONDS, [*range(member + 1, size), *range(member)]):
+            if votes.get(other, Vote()).cluster:
+                continue
+            vote = votes[other] = await ask(other, seconds)
             if has_cluster and 0 != vote.origin != own.origin != 0:
                 continue
             counts[vote.cluster] += 1
@@ -73,11 +83,11 @@ class Majority:
         if self._cluster and counts[self._cluster]:
             raise Unavailable("it belongs to another cluster than most endpoints")
         if not has_cluster:
-            self._require_one_cluster(member, votes)
+            self._require_one_cluster(endpoints, member, votes)
         self._undecided_cluster, self._undecided_until = own.cluster, self._now() + _UNDECIDED_SECONDS
 
-    def _require_one_cluster(self, member: int, votes: dict[int, Vote]) -> None:
-        voters = {self._endpoints[other]: vote for other, vote in sorted(votes.items()) if vote.cluster}
+    def _require_one_cluster(self, endpoints: Sequence[object], member: int, votes: dict[int, Vote]) -> None:
+        voters = {str(endpoints[other]): vote for other, vote in sorted(votes.items()) if vote.cluster}
         if any(vote.differs(votes[member]) for vote in voters.values()):
             raise WrongCluster(
                 f"the endpoints {', '.join(voters)} belong to separate clusters, and none has most of them. "

@@ -6,7 +6,7 @@ import select
 import socket
 import ssl
 import time
-from collections.abc import Callable, Coroutine
+from collections.abc import Callable, Coroutine, Sequence
 from typing import Any, Protocol
 
 #: Raised once in a task that is cancelled, at its next wait.
@@ -62,7 +62,13 @@ class Runtime(Protocol):
 
     def random(self) -> float: ...
 
-    async def connect(self, host: str, port: int, tls: ssl.SSLContext | None, seconds: float) -> Connection: ...
+    def look_up(self, host: str, done: Callable[[Sequence[str] | OSError], None]) -> None:
+        """Returns at once. `done` gets the IP addresses later, in any thread."""
+
+    async def connect(
+        self, ip: str, port: int, tls: ssl.SSLContext | None, host: str, seconds: float, look: Callable[[], float]
+    ) -> Connection:
+        """TLS verifies `host`. `look` raises to end the wait, or returns the seconds after which to call it again."""
 
     def signal(self) -> Signal: ...
 

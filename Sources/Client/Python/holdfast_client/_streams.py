@@ -5,8 +5,10 @@ from collections.abc import Callable
 
 from . import _wire
 from ._calls import SILENCE_SECONDS, Call, Check
-from ._cluster import Cluster, Exchange, Retries, log
+from ._cluster import Cluster, log
+from ._connections import Exchange, Retries
 from ._cursors import Cursor
+from ._health import Silence
 from ._runtime import Cancelled
 from ._turns import begin_lasting
 from ._wire import JSON
@@ -52,13 +54,11 @@ class Stream:
                 return None
 
     def _leave_if_silent(self) -> None:
-        """A reader that is cancelled again and again never completes a probe."""
-        cluster = self._cluster
-        heard = max(self._heard, cluster.state.heard.get(self._retries.member, -math.inf))
-        if cluster.size > 1 and cluster.runtime.now() - heard > 3 * SILENCE_SECONDS:
-            self.close()
+        """A reader that is cancelled again and again never completes a connection to a member that hangs."""
+        now = self._cluster.runtime.now()
+        if not self._exchange and now - max(self._heard, self._retries.served_at) > 3 * SILENCE_SECONDS:
             self._retries.leave()
-            self._heard = cluster.runtime.now()
+            self._heard = now
 
     async def resume(self, error: HoldfastError) -> None:
         """Raises the error unless another attempt can succeed."""
@@ -83,9 +83,11 @@ class Stream:
         begin_lasting(self, self.is_optional)
         cluster = self._cluster
         deadline = cluster.runtime.now() + cluster.configuration.timeout
-        silence = SILENCE_SECONDS * 2 ** min(self._retries.round, 4)
+        silence = SILENCE_SECONDS * 2 ** min(self._retries.passes, 4)
         login = await cluster.login(min(deadline, max(until, cluster.runtime.now() + silence)), self._check)
-        exchange = await cluster.connect(self._retries.member, login, silence, self._check)
+        await self._retries.choose(cluster.runtime.now() + silence)
+        exchange = await cluster.connect(self._retries, login, silence, self._check)
+        exchange.silence = Silence(exchange.member.address, cluster.runtime.now(), exchange.member, is_wait=True)
         try:
             headers = [*self.headers, self.cursor.header]
             await cluster.send(exchange, self._path, headers, self._request(), self._retries, deadline)
@@ -102,7 +104,7 @@ class Stream:
                 if response.status == 200:
                     raise Unavailable("the stream has ended")
                 raise _wire.error(response.message(), response.headers)
-            if not await self._cluster.listen(exchange, until, self._check, probes=True):
+            if not await self._cluster.listen(exchange, until, self._check):
                 return None
         self._heard = self._cluster.runtime.now()
         if "error" in line:
@@ -114,8 +116,8 @@ class Stream:
         self.cursor = self.cursor.after(result, is_linearizable=False)
         # A member that opens the stream and then fails must not end the pauses between attempts.
         if (not is_first or result.get("messages")) and not result.get("canceled"):
-            member, self._retries = self._retries.member, Retries(self._cluster, self._check)
-            self._retries.member = member
+            self._retries = Retries(self._cluster, self._check)
+            self._retries.address, self._retries.member = exchange.member.address, exchange.member
         return result
 
     async def _accept(self, exchange: Exchange, first: JSON) -> None:

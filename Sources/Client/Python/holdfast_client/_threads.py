@@ -3,7 +3,7 @@
 import contextlib
 import errno
 import functools
-import ipaddress
+import math
 import os
 import random
 import selectors
@@ -13,7 +13,7 @@ import sys
 import threading
 import time
 import types
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Sequence
 from typing import Any, TypeVar
 
 from ._runtime import clock, is_ready, keep_alive
@@ -84,9 +84,13 @@ class _Connection:
 
     def __init__(self, opened: socket.socket) -> None:
         self._socket, self._process = opened, os.getpid()
+        self._look: Callable[[], float] | None = None
         opened.setblocking(False)
 
-    async def connect(self, address: Any, host: str, tls: ssl.SSLContext | None, seconds: float) -> None:
+    async def connect(
+        self, address: Any, host: str, tls: ssl.SSLContext | None, seconds: float, look: Callable[[], float]
+    ) -> None:
+        self._look = look
         with contextlib.suppress(BlockingIOError):
             self._socket.connect(address)
         await self._wait(_WRITE, time.monotonic() + seconds)
@@ -97,6 +101,7 @@ class _Connection:
         if tls:
             self._socket = secure = tls.wrap_socket(self._socket, server_hostname=host, do_handshake_on_connect=False)
             await self._retry(secure.do_handshake, _READ, time.monotonic() + seconds)
+        self._look = None
 
     async def send(self, data: bytes, seconds: float) -> None:
         rest, until = memoryview(data), time.monotonic() + seconds
@@ -123,11 +128,12 @@ class _Connection:
 
     async def _wait(self, events: int, until: float) -> None:
         while True:
+            wake_at = min(until, time.monotonic() + (self._look() if self._look else math.inf))
             if TASK.get():
-                await suspend(until, self._socket, events)
+                await suspend(wake_at, self._socket, events)
                 seconds = 0.0
             else:
-                seconds = min(max(until - time.monotonic(), 0), _WAIT_SECONDS_MAX)
+                seconds = min(max(wake_at - time.monotonic(), 0), _WAIT_SECONDS_MAX)
             if is_ready(self._socket, events == _WRITE, seconds) or self._process != os.getpid():
                 return
             if time.monotonic() >= until:
@@ -142,35 +148,24 @@ class _Connection:
     __del__ = close
 
 
-async def _addresses(host: str, port: int, seconds: float) -> list[Any]:
-    """The system looks up a name only by blocking, which in the timer's thread would delay all renewals."""
-    look_up = functools.partial(socket.getaddrinfo, host, port, type=socket.SOCK_STREAM)
-    results, done = list[list[Any] | OSError](), _Signal()
+def look_up(host: str, done: Callable[[Sequence[str] | OSError], None]) -> None:
+    """The system looks up a name only by blocking, which would delay all renewals, or an event loop."""
 
     def run() -> None:
+        result: list[str] | OSError = OSError("its lookup was interrupted")
         try:
-            results.append(look_up())
+            found: list[Any] = [entry[4] for entry in socket.getaddrinfo(host, None, type=socket.SOCK_STREAM)]
+            # A link-local address of IPv6 needs the number of its interface.
+            result = [f"{ip}%{rest[-1]}" if any(rest[1:]) else ip for ip, _, *rest in found]
         except OSError as error:
-            results.append(error)
-        done.set()
+            result = error
+        finally:
+            done(result)
 
-    if not TASK.get() or _is_address(host):
-        return look_up()
     try:
         start_thread(run, "holdfast lookup")
     except RuntimeError:
-        return look_up()
-    if not await done.wait(seconds):
-        raise TimeoutError
-    if isinstance(result := results[0], OSError):
-        raise result
-    return result
-
-
-def _is_address(host: str) -> bool:
-    with contextlib.suppress(ValueError):
-        return bool(ipaddress.ip_address(host))
-    return False
+        run()
 
 
 class _Interrupter:
@@ -190,23 +185,21 @@ class ThreadRuntime:
     local = types.SimpleNamespace
     signal = _Signal
     interrupter = _Interrupter
+    look_up = staticmethod(look_up)
 
     def __init__(self) -> None:
         #: By process.
         self._timers: dict[int, Timer] = {}
 
-    async def connect(self, host: str, port: int, tls: ssl.SSLContext | None, seconds: float) -> _Connection:
-        failure = OSError(f"{host} has no address")
-        for family, kind, protocol, _, address in await _addresses(host, port, seconds):
-            try:
-                with contextlib.ExitStack() as unless_connected:
-                    unless_connected.callback((connection := _Connection(socket.socket(family, kind, protocol))).close)
-                    await connection.connect(address, host, tls, seconds)
-                    unless_connected.pop_all()
-                    return connection
-            except OSError as error:
-                failure = error
-        raise failure
+    async def connect(
+        self, ip: str, port: int, tls: ssl.SSLContext | None, host: str, seconds: float, look: Callable[[], float]
+    ) -> _Connection:
+        family, kind, _, _, address = socket.getaddrinfo(ip, port, 0, socket.SOCK_STREAM, 0, socket.AI_NUMERICHOST)[0]
+        with contextlib.ExitStack() as unless_connected:
+            unless_connected.callback((connection := _Connection(socket.socket(family, kind))).close)
+            await connection.connect(address, host, tls, seconds, look)
+            unless_connected.pop_all()
+            return connection
 
     def spawn(self, work: Callable[[], Work], name: str, after: float = 0) -> Task:
         timer = self._timers.get(os.getpid()) or self._timers.setdefault(os.getpid(), Timer())

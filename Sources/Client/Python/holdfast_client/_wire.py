@@ -44,6 +44,14 @@ def cluster_id(response: JSON) -> str:
     return str(response.get("header", {}).get("cluster_id", ""))
 
 
+def member_id(response: JSON) -> str:
+    return str(response.get("header", {}).get("member_id", ""))
+
+
+def term(response: JSON) -> int:
+    return number(response.get("header", {}), "raft_term")
+
+
 def has_succeeded(response: JSON) -> bool:
     """Of the encoded TxnResponse in the field `transaction`: a short header, and then this flag."""
     encoded = data(response, "transaction")

@@ -17,7 +17,7 @@ from ._names import Names
 from ._partitions import Partitions
 from ._runtime import Cancelled, Task, clock, is_ready, keep_alive
 from ._settings import Configuration, Settings
-from ._threads import ThreadRuntime, run_blocking
+from ._threads import ThreadRuntime, look_up, run_blocking
 from ._topics import Topics
 
 _BUFFER_BYTES_MAX = 1 << 20
@@ -61,6 +61,7 @@ class _Cluster(Cluster):
         super().__init__(configuration, _Runtime())
         self.renewer = Cluster(configuration, ThreadRuntime())
         self.renewer.history, self.renewer.majority = self.history, self.majority
+        self.renewer.directory = self.directory
         self._shared: set[asyncio.Task[str]] = set()
 
     async def _outlive_caller(self, work: Coroutine[None, None, str]) -> str:
@@ -245,6 +246,7 @@ class _Runtime:
     local = threading.local
     signal = _Signal
     interrupter = _Interrupter
+    look_up = staticmethod(look_up)
 
     def __init__(self) -> None:
         # The loop keeps only weak references.
@@ -253,16 +255,18 @@ class _Runtime:
     def identity(self) -> object:
         return os.getpid(), asyncio.get_running_loop()
 
-    async def connect(self, host: str, port: int, tls: ssl.SSLContext | None, seconds: float) -> _Connection:
-        loop = asyncio.get_running_loop()
+    async def connect(
+        self, ip: str, port: int, tls: ssl.SSLContext | None, host: str, seconds: float, look: Callable[[], float]
+    ) -> _Connection:
+        loop, name, left = asyncio.get_running_loop(), host if tls else None, seconds
         # Before Python 3.12 `wait_for` can swallow a cancellation.
-        connecting = loop.create_task(loop.create_connection(_Connection, host, port, ssl=tls))
+        connecting = loop.create_task(loop.create_connection(_Connection, ip, port, ssl=tls, server_hostname=name))
         try:
             # Connecting takes several turns. One in which the loop is blocked uses up only one step.
-            for _ in range(_CONNECT_STEPS):
-                if not connecting.done():
-                    await asyncio.wait([connecting], timeout=seconds / _CONNECT_STEPS)
-        except Cancelled:
+            while left > 0 and not connecting.done():
+                left -= (step := min(seconds / _CONNECT_STEPS, look()))
+                await asyncio.wait([connecting], timeout=step)
+        except BaseException:
             if not connecting.cancel() and not connecting.cancelled() and not connecting.exception():
                 connecting.result()[1].close()
             raise
