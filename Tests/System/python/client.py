@@ -1378,7 +1378,7 @@ def test_name_with_several_addresses(lab: Lab) -> None:
 
     async def use(core: client.aio.Core) -> None:
         permits.release()
-        await core._cluster.directory.begin(float("inf"), client._calls.unchecked)
+        await core._cluster.directory.begin(core._runtime, float("inf"), client._calls.unchecked)
         core._cluster.state.address, count = core._cluster.directory.addresses[1], len(hanging)
         async with core.session(ttl=TTL) as session:
             core._cluster.directory._names["store"].asked_at -= 1

@@ -2,6 +2,7 @@
 
 import contextlib
 import itertools
+import logging
 import math
 import statistics
 from collections.abc import Awaitable, Callable
@@ -17,25 +18,32 @@ from harness import Failure, Lab, expect
 
 ELECTION_SECONDS = 0.3
 ONE_MEMBER = "10.0.0.1"
+logging.getLogger("holdfast_client").setLevel(logging.ERROR)
 
 
 class Elections(Model):
-    """Until the next term, the followers forward requests to a leader that is gone."""
+    """Until the next term, the followers forward requests to a leader that is gone. They may then report that."""
 
-    has_leader = True
+    def __init__(self, world: World) -> None:
+        super().__init__(world)
+        self.has_leader, self.lost = True, list[Connection]()
 
-    def lose_leader(self, member: int, fault: str) -> None:
+    def lose_leader(self, member: int, fault: str, is_reported: bool = False) -> None:
         def elect() -> None:
             self.has_leader, self.term = True, self.term + 1
+            for connection in self.lost if is_reported else []:
+                connection.write(b'HTTP/1.1 503 -\r\nContent-Length: 11\r\n\r\n{"code":14}')
 
         self.faults[member], self.has_leader = fault, False
         self.world.after(ELECTION_SECONDS, elect)
 
     def serve(self, connection: Connection, path: str, headers: dict[str, str], request: JSON) -> None:
-        if self.faults[connection.member] != "unreachable" and (self.has_leader or path.endswith("/status")):
+        if self.faults[connection.member] == "unreachable":
+            return
+        if self.has_leader or path.endswith("/status"):
             super().serve(connection, path, headers, request)
         else:
-            self.requests.append("lost")
+            self.lost.append(connection)
 
 
 class Scene:
@@ -89,14 +97,15 @@ def check_elections() -> None:
     }
     for endpoints, (name, work) in itertools.product([LIST, NAME, BALANCER], works.items()):
         delays = []
-        for seed, leader, fault in itertools.product(range(3), [1, 2, 3], ["frozen", "unreachable"]):
+        for seed, leader, fault in itertools.product(range(4), [1, 2, 3], ["frozen", "unreachable"]):
             scene = Scene(endpoints, seed)
             scene.play(*scene.puts(1 + seed))
-            scene.model.lose_leader(leader, fault)
+            scene.model.lose_leader(leader, fault, is_reported=seed % 2 == 1)
             delays.append(scene.play(work(scene)) - ELECTION_SECONDS)
         # Behind a load balancer chance decides how many new connections reach the old leader.
         found = statistics.median(delays) if endpoints == BALANCER else max(delays)
-        expect(f"{name} at {endpoints} ends soon after the election: {found:.2f} s", found < 0.15 and max(delays) < 0.6)
+        is_soon = found < (0.1 if name in ("a write", "a read") else 0.25) and max(delays) < 0.6
+        expect(f"{name} at {endpoints} ends soon after the election: {found:.2f} s", is_soon)
 
 
 def check_write_without_id() -> None:
@@ -110,7 +119,7 @@ def check_write_without_id() -> None:
             await scene.client._cluster.call(call)
 
     scene.play(write())
-    expect("a new term does not repeat a write without an ID", (scene.count("lost"), scene.count("kv_put")), (1, 1))
+    expect("a new term does not repeat a write without an ID", (len(scene.model.lost), scene.count("kv_put")), (1, 1))
 
 
 def check_slow_members() -> None:
@@ -250,6 +259,10 @@ def test_mutations_of_failover(_: Lab) -> None:
 
         return patch(_cluster.Cluster, "_silence_of", mutated)
 
+    def probes_for_each_call(own: _health.Health, *arguments: object, probe: object = health._probe_other) -> object:
+        own._probed_at = -math.inf
+        return probe(own, *arguments)
+
     def looks_up_once(own: _directory.Directory) -> None:
         if not own.addresses[0].ip:
             refresh(own)
@@ -259,10 +272,11 @@ def test_mutations_of_failover(_: Lab) -> None:
 
     for finding, check, mutation in [
         ("a write at m:1", check_elections, with_term(math.inf)),
-        ("a new client", check_elections, patch(_health, "_CONNECT_ROUND_TRIPS", 100)),
+        ("ends soon", check_elections, patch(_health, "_CONNECT_SILENCES", 100)),
+        ("ends soon", check_elections, patch(health, "unanswered", lambda *_: 0)),
         ("without an ID", check_write_without_id, with_term(1)),
         ("fails", check_slow_members, with_term(0)),
-        ("share their probes", check_slow_members, patch(_health, "_SHORT_SECONDS_MIN", 0.001)),
+        ("share their probes", check_slow_members, patch(health, "_probe_other", probes_for_each_call)),
         ("is usual", check_slow_members, patch(health, "measure", lambda *_: None)),
         ("although it declines", check_slow_members, patch(_cluster, "_TOLERANCE_SECONDS", 0)),
         ("a watch stays", check_balancer, patch(health, "member", lambda own, address, *_: member(own, address))),

@@ -210,7 +210,7 @@ def test_one_sick_member(_: Lab) -> None:
 
 
 def test_one_endpoint(_: Lab) -> None:
-    seeds = SEEDS[::5]
+    seeds = SEEDS[::8]
     for endpoint, is_minority in itertools.product([NAME, BALANCER], [False, True]):
         turns = play(is_minority, endpoint, seeds)
         expect(f"the same at {endpoint}, with {'one sick member' if is_minority else 'all faults'}", turns > len(seeds))

@@ -117,15 +117,17 @@ class Retries:
     async def choose(self, deadline: float) -> None:
         """Makes `address` a current one."""
         state, directory = self._cluster.state, self._directory
-        await directory.begin(deadline, self._check)
+        await directory.begin(self._cluster.runtime, deadline, self._check)
         if state.address is None or state.address not in directory.addresses:
             state.address = directory.any()
         if not self._failures or self.address not in directory.addresses:
             self.address = state.address
 
     def leave(self, better: Member | None = None) -> None:
-        state, failed = self._cluster.state, self.address
-        self.address = better.address if better else self._directory.after(failed)
+        state, failed, now = self._cluster.state, self.address, self._cluster.runtime.now()
+        # A follower fails its calls when it gives up on a frozen leader, whose turn may be next.
+        choices = [better.address] if better else self._directory.after(failed)
+        self.address = min(choices, key=lambda address: state.health.unanswered(address, now))
         self._failed, self.member = None if better is self.member else self.member, None
         self._failures, self._moves = self._failures + 1, self._moves + bool(better)
         if state.address == failed:
@@ -140,7 +142,7 @@ class Retries:
                 raise error
             self._strangers.add(self.address)
             # Another cluster may have got the addresses that a name had.
-            await self._directory.confirm(deadline, self._check)
+            await self._directory.confirm(cluster.runtime, deadline, self._check)
             if self._strangers.issuperset(self._directory.alongside(self.address)):
                 raise error
         better = error.better if isinstance(error, Silent) else None
@@ -153,6 +155,8 @@ class Retries:
 
 
 class Connections:
+    """The part of `Cluster` that opens, reuses and probes connections."""
+
     def __init__(self, configuration: Configuration, runtime: Runtime) -> None:
         self.configuration, self.runtime = configuration, runtime
         self._local, self.history = runtime.local(), OwnHistory()
@@ -331,8 +335,8 @@ class Connections:
         for probe in advice.probes:
             for ended in [other for other in state.probes.copy() if other.until <= self.runtime.now()]:
                 state.probes.pop(ended, None)
-            # No thread may be left for it.
-            with contextlib.suppress(RuntimeError):
+            # No thread or file descriptor may be left for it.
+            with contextlib.suppress(RuntimeError, OSError):
                 state.probes[probe] = self.runtime.spawn(functools.partial(self._probe, probe), "holdfast probe")
         return advice
 

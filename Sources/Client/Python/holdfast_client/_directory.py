@@ -82,9 +82,12 @@ class Directory:
         choices = self.alongside(self.addresses[0])
         return choices[int(self._runtime.random() * len(choices))]
 
-    def after(self, address: Address) -> Address:
-        addresses = self.addresses
-        return addresses[(addresses.index(address) + 1) % len(addresses)] if address in addresses else self.any()
+    def after(self, address: Address) -> list[Address]:
+        """The others in turn, or itself if there are none."""
+        if address not in (addresses := self.addresses):
+            return [self.any()]
+        place = addresses.index(address)
+        return addresses[place + 1 :] + addresses[:place] or [address]
 
     def problem(self, address: Address) -> str:
         """Why a name has no address."""
@@ -108,18 +111,19 @@ class Directory:
             name.ips, self._version = ips[:_ADDRESSES_MAX], object()
         name.is_new, name.asker = False, None
 
-    async def begin(self, deadline: float, check: Check) -> None:
+    async def begin(self, runtime: Runtime, deadline: float, check: Check) -> None:
         """Waits for the first lookup of each name. No later one delays a call."""
         if new := [name for name in self._names.values() if name.is_new]:
-            await self._wait(new, deadline, check)
+            await self._wait(new, runtime, deadline, check)
 
-    async def confirm(self, deadline: float, check: Check) -> None:
+    async def confirm(self, runtime: Runtime, deadline: float, check: Check) -> None:
         """Waits until the addresses are current, before the client gives up because of them."""
-        await self._wait(list(self._names.values()), deadline, check)
+        await self._wait(list(self._names.values()), runtime, deadline, check)
 
-    async def _wait(self, names: list[_Name], deadline: float, check: Check) -> None:
+    async def _wait(self, names: list[_Name], runtime: Runtime, deadline: float, check: Check) -> None:
+        """In the caller's runtime: the renewals of asyncio have another one than the calls."""
         self.refresh()
-        runtime, pause = self._runtime, _POLL_SECONDS_MIN
+        pause = _POLL_SECONDS_MIN
         while asked := [name.asked_at for name in names if name.asker]:
             has_any = any(address.ip for address in self.addresses)
             until = min(deadline, min(asked) + _WAIT_SECONDS_MAX) if has_any else deadline

@@ -20,11 +20,11 @@ _SHORT_SECONDS_MIN, _SHORT_SECONDS_MAX = 0.05, 0.5
 _SHORT_RESPONSE_TIMES = 3
 # The usual response time is the median of so many.
 _SAMPLES = 9
-# For TCP, TLS and the member's ID.
-_CONNECT_ROUND_TRIPS = 3
+# A new connection gets so many short silences, because TCP, TLS and the member's ID take up to four round trips.
+_CONNECT_SILENCES = 2
 # The time between probes grows with the silence, and is this part of it.
 _PROBE_PART = 1 / 8
-PROBE_SECONDS_MAX = 2.0
+_PROBE_SECONDS_MAX = 2.0
 # With so many unanswered probes an address gets no further one. Behind a load balancer each may reach another member.
 _PROBES_OF_ADDRESS_MAX = 8
 # Beyond that the member is forgotten that has not served for longest.
@@ -127,6 +127,9 @@ class Health:
         if has_response or probe.wanted:
             probe.until = -math.inf
 
+    def unanswered(self, address: Address, now: float) -> int:
+        return sum(probe.address == address for probe in self._open_probes(now))
+
     def look(
         self, silence: Silence, addresses: Sequence[Address], has_idle: Callable[[Member], bool], now: float
     ) -> Advice:
@@ -138,7 +141,7 @@ class Health:
             if waited_for.missed_at <= waited_for.served_at:
                 waited_for.missed_at = now
             since, term = max(due, waited_for.missed_at), waited_for.term
-        silent, short = now - since, self._short if own else self._short * _CONNECT_ROUND_TRIPS * silence.patience
+        silent, short = now - since, self._short if own else self._short * _CONNECT_SILENCES * silence.patience
         pause = min(max(self._short, silent * _PROBE_PART), SILENCE_SECONDS)
         probes = self._probe_own(waited_for, pause, now) if waited_for else []
         if silent < short:
@@ -161,15 +164,17 @@ class Health:
         return Advice(pause / 2, probes + self._probe_other(silence, addresses, is_overdue, pause, now))
 
     def _open_probes(self, now: float) -> list[Probe]:
-        self._probes = [probe for probe in self._probes if now < probe.until]
-        return self._probes
+        return [probe for probe in self._probes if now < probe.until]
+
+    def _begin(self, probe: Probe, now: float) -> list[Probe]:
+        self._probes = [*self._open_probes(now), probe]
+        return [probe]
 
     def _probe_own(self, own: Member, pause: float, now: float) -> list[Probe]:
         if now < own.probed_at + pause or any(probe.wanted is own for probe in self._open_probes(now)):
             return []
         own.probed_at = now
-        self._probes.append(probe := Probe(own.address, now + PROBE_SECONDS_MAX, wanted=own))
-        return [probe]
+        return self._begin(Probe(own.address, now + _PROBE_SECONDS_MAX, wanted=own), now)
 
     def _probe_other(
         self, silence: Silence, addresses: Sequence[Address], is_overdue: bool, pause: float, now: float
@@ -177,15 +182,12 @@ class Health:
         if now < self._probed_at + pause:
             return []
         self._probed_at, self._turn = now, (self._turn + 1) % len(addresses)
-        unanswered = self._open_probes(now)
-        counts = [probe.address for probe in unanswered].count
         in_turn = [*addresses[self._turn :], *addresses[: self._turn]]
-        address = min(in_turn, key=lambda other: (counts(other), other == silence.address))
-        if counts(address) >= _PROBES_OF_ADDRESS_MAX:
+        address = min(in_turn, key=lambda other: (self.unanswered(other, now), other == silence.address))
+        if self.unanswered(address, now) >= _PROBES_OF_ADDRESS_MAX:
             return []
-        avoided = [probe.reached for probe in unanswered]
+        avoided = [probe.reached for probe in self._open_probes(now)]
         # Avoiding a member costs a new connection, which is in vain where the address has no other.
         if is_overdue or len(self.members_at(address)) > 1:
             avoided.append(silence.member)
-        self._probes.append(probe := Probe(address, now + PROBE_SECONDS_MAX, avoided=avoided))
-        return [probe]
+        return self._begin(Probe(address, now + _PROBE_SECONDS_MAX, avoided=avoided), now)
