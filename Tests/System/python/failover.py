@@ -221,6 +221,10 @@ def check_names() -> None:
         scene.play(*scene.puts(1))
         expect("a member with IPv4 and IPv6 has one vote", scene.model.calls_of_stranger, 0)
 
+    twice = Scene("m:1,http://m:1/,m:2")
+    twice.model.faults[1] = "dead"
+    twice.play(*(twice.new_client().get("key") for _ in range(6)))
+
     async def rejected() -> None:
         with contextlib.suppress(WrongCluster):
             await scene.client.get("key")

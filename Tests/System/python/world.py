@@ -280,6 +280,8 @@ class Model:
             body = json.dumps(message if "code" in message else {**message, "header": header})
             status = 200 if "code" not in message else 503 if message["code"] == 14 else 400
             head = f"HTTP/1.1 {status} -\r\nHoldfast-Class: {message.get('class', '')}\r\nContent-Length: {len(body)}"
+            # A member reports for all attempts of a write that its token was rejected.
+            head += "\r\nHoldfast-Outcome: not-applied" * ("STALE_TOKEN" in body and "Holdfast-Fence" in headers)
             connection.write(f"{head}\r\n\r\n{body}".encode())
 
         method = path.split("/", 2)[2].removeprefix("v1/").replace("/", "_")

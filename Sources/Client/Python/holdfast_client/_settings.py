@@ -32,8 +32,10 @@ class Certificates:
         return self._context
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, eq=False)
 class Endpoint:
+    """An entry of the list. Two spellings of one address are two entries, and each has its turn."""
+
     host: str
     port: int
     tls: Certificates | None
