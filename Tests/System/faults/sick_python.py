@@ -22,10 +22,10 @@ def repeat(kind: str, interval: float, call: Callable[[str], object]) -> None:
 
 
 def main(endpoints: str, ttl: str) -> None:
-    # The holder has its own client, so that the writes do not depend on the lock.
+    # The holder has its own client, and comes last, so that neither writes nor the watch depend on the lock.
     client, holder = Client(endpoints), Client(endpoints)
-    with (holder.lock("held/python", ttl=int(ttl)) as lock,
-          client.watch("python", after=client.get_prefix("python")) as events):
+    with (client.watch("python", after=client.get_prefix("python")) as events,
+          holder.lock("held/python", ttl=int(ttl)) as lock):
         def watch_lock() -> None:
             lock.lost.wait()
             log(f"lost lock {time.time()}")

@@ -62,13 +62,14 @@ class Program:
 class Swift:
     """`holdfast bench` and `holdfast lock` are running programs of the library.
 
-    A benchmark counts a call's time from when it was due. That of watches waits for the event of each write.
+    A benchmark counts a call's time from when it was due, so it has enough clients for two seconds of calls.
+    That of watches waits for the event of each write.
     """
 
     def __init__(self, lab: Lab, endpoints: str) -> None:
         self.holder = hold(lab, lab.holdfast, "swift", endpoints)
         self.benchmarks = {
-            kind: lab.start(f"swift-{kind}", lab.holdfast, "bench", workload, "--rate", rate, "--clients", 1,
+            kind: lab.start(f"swift-{kind}", lab.holdfast, "bench", workload, "--rate", rate, "--clients", 2 * rate,
                             "--keys", 1, "--time", "1h", "--json", "--endpoints", endpoints)
             for kind, workload, rate in [("write", "txn", 20), ("read", "range", 5), ("watch", "watch", 5),
                                          ("lock", "lock", 5)]}
