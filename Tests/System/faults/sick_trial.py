@@ -4,6 +4,7 @@ etcd gets only its own clients. It prints the result of each client as JSON.
 The number decides which member is the first endpoint.
 """
 
+import base64
 import contextlib
 import dataclasses
 import fcntl
@@ -19,7 +20,7 @@ from pathlib import Path
 from sick_history import Result, evaluate, record
 from sick_scene import FAULTS, Scene, start
 
-from harness import Failure, Lab, Process, programs, wait_until
+from harness import Failure, Lab, Member, Process, encode, programs, wait_until
 from harness.namespaces import Network, private_network
 
 # Counted from the fault: until when calls begin, and when a lock that is not renewed has expired.
@@ -67,12 +68,24 @@ class Swift:
     """
 
     def __init__(self, lab: Lab, endpoints: str) -> None:
+        self.lab, self.endpoints = lab, endpoints
         self.holder = hold(lab, lab.holdfast, "swift", endpoints)
-        self.benchmarks = {
-            kind: lab.start(f"swift-{kind}", lab.holdfast, "bench", workload, "--rate", rate, "--clients", 2 * rate,
-                            "--keys", 1, "--time", "1h", "--json", "--endpoints", endpoints)
-            for kind, workload, rate in [("write", "txn", 20), ("read", "range", 5), ("watch", "watch", 5),
-                                         ("lock", "lock", 5)]}
+        self.benchmarks: dict[str, Process] = {}
+
+    def start(self, member: Member) -> None:
+        """Comes after the start of all other clients, because a benchmark also measures the time before the fault."""
+        workloads = [("lock", "lock", 5), ("write", "txn", 20), ("read", "range", 5), ("watch", "watch", 5)]
+        for kind, workload, rate in workloads:
+            self.benchmarks[kind] = self.lab.start(
+                f"swift-{kind}", self.lab.holdfast, "bench", workload, "--rate", rate, "--clients", 2 * rate,
+                "--keys", 1, "--time", "1h", "--json", "--endpoints", self.endpoints)
+        keys = {"key": encode("holdfast-bench/"), "range_end": encode("holdfast-bench0"), "keys_only": True}
+
+        def prefixes() -> set[bytes]:
+            found = member.call("kv/range", **keys).get("kvs", [])
+            return {base64.b64decode(one["key"]).split(b"/")[1] for one in found}
+
+        wait_until("the three benchmarks with keys have begun", lambda: len(prefixes()) >= 3)
 
     def is_ready(self) -> bool:
         return bool(self.holder.output())
@@ -167,6 +180,8 @@ def trial(scene: Scene, fault: str, number: int, go_program: str) -> dict[str, R
         clients |= {"Swift": swift, "Python": python}
     clients["Commands"] = commands = Commands(scene, endpoints)
     wait_until("all clients work", lambda: all(client.is_ready() for client in clients.values()))
+    if swift:
+        swift.start(scene.leader)
     time.sleep(CALM_SECONDS)
     began = time.time()
     FAULTS[fault](scene)
