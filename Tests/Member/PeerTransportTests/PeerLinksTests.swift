@@ -29,6 +29,16 @@ import TimeTestKit
         #expect(counters.bytesSent == two.links.counters(of: MemberID(1)).bytesReceived)
     }
 
+    @Test("the bytes of a long frame show that its sender is alive before the frame is complete")
+    func longFrame() throws {
+        let loop = try EventLoop()
+        let (one, two) = try linkedPair(on: loop)
+        var arrivalsBefore = 0
+        two.onReceived = { [unowned two] in arrivalsBefore = two.arrivals }
+        #expect(one.links.send([UInt8](repeating: 7, count: 1 << 20), kind: .test, group: 0, to: MemberID(2)))
+        #expect(try loop.turn { two.frames.count == 1 } && arrivalsBefore > 1)
+    }
+
     @Test("an injected cut loses the frames of both directions, and the peer notices when it ends")
     func injectedCut() throws {
         let loop = try EventLoop()

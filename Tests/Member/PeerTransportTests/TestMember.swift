@@ -13,6 +13,7 @@ final class TestMember: PeerLinksHandler {
     var events: [String] = []
     var frames: [(bytes: [UInt8], kind: UInt8, group: UInt32, sender: PeerIdentity)] = []
     var attemptsFailed = 0
+    var arrivals = 0
     var onReceived: (() -> Void)?
     /// The log output of the peer connections.
     private let journal = Journal()
@@ -32,6 +33,7 @@ final class TestMember: PeerLinksHandler {
         if listening { address = try links.listen(on: .loopback(port: 0)) }
     }
 
+    func isSending(_ member: MemberID) { arrivals += 1 }
     func linked(_ member: MemberID) { events.append("linked \(member)") }
     func unlinked(_ member: MemberID) { events.append("unlinked \(member)") }
     func refused(_ member: MemberID) { events.append("refused \(member)") }

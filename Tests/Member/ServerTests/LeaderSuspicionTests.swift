@@ -8,7 +8,11 @@ import Testing
     private static let leadership = LeaderSuspicion.Leadership(leader: leader, term: 7)
     private var suspicion = LeaderSuspicion(of: own, ticksMin: 20, electionTicks: 100)
 
-    private var leaderToGiveUp: MemberID? { suspicion.leaderToGiveUp(voters: [Self.own, Self.peer, Self.leader]) }
+    private var decision: (leader: MemberID, place: Int)? {
+        suspicion.leaderToGiveUp(voters: [Self.own, Self.peer, Self.leader], lastIndex: 50)
+    }
+
+    private var leaderToGiveUp: MemberID? { decision?.leader }
 
     /// Returns the ticks, counted from 1, at which it has told the others.
     @discardableResult
@@ -33,18 +37,28 @@ import Testing
 
     @Test mutating func `it gives the leader up only while a peer misses the same one`() {
         hear(every: 1)
-        suspicion.note(Self.peer, misses: Self.leadership)
+        suspicion.note(Self.peer, misses: Self.leadership, lastIndex: 50)
         pass(9)
         #expect(leaderToGiveUp == nil)
         pass(20)
         #expect(leaderToGiveUp == nil)
-        suspicion.note(Self.peer, misses: .init(leader: Self.leader, term: 6))
-        suspicion.note(MemberID(9), misses: Self.leadership)
+        suspicion.note(Self.peer, misses: .init(leader: Self.leader, term: 6), lastIndex: 50)
+        suspicion.note(MemberID(9), misses: Self.leadership, lastIndex: 50)
         #expect(leaderToGiveUp == nil)
-        suspicion.note(Self.peer, misses: Self.leadership)
+        suspicion.note(Self.peer, misses: Self.leadership, lastIndex: 50)
         #expect(leaderToGiveUp == Self.leader)
         suspicion.heard(from: Self.leader)
         #expect(leaderToGiveUp == nil)
+    }
+
+    @Test(arguments: [(49, 0), (50, 1), (51, 1)] as [(UInt64, Int)])
+    mutating func `the longest log campaigns first, and of equal ones that with the higher ID`(
+        ofPeer: UInt64, place: Int
+    ) {
+        hear(every: 1)
+        pass(20)
+        suspicion.note(Self.peer, misses: Self.leadership, lastIndex: ofPeer)
+        #expect(decision?.place == place)
     }
 
     @Test mutating func `it goes on telling the others until the term ends`() {

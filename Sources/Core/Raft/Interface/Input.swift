@@ -30,7 +30,8 @@ public enum Input: Sendable {
     /// Entries in memory up to this index may be dropped; a member that needs them gets a snapshot. Indexes above the applied index are ignored.
     case compact(through: LogIndex)
     /// This member's *own* connection to the leader was refused, or it misses the leader together with a quorum.
-    case leaderIsGone(MemberID)
+    /// It leaves `yieldedTicks` to others before it campaigns.
+    case leaderIsGone(MemberID, yieldedTicks: Int = 0)
     /// The latest durable snapshot of this member and its size, in response to ``Effects/snapshotWanted``.
     case snapshotAvailable(SnapshotMetadata, bytes: UInt64)
     /// A chunk that ``Effects/readSnapshotChunks`` requested.

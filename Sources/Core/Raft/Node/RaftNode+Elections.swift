@@ -229,9 +229,9 @@ extension RaftNode {
 
     /// The member stops being sticky to a leader that it has found gone itself. Reports of other members alone never count.
     /// With leader leases this hint is ignored too: the leader may be disconnected and still serve reads.
-    mutating func leaderIsGone(_ refused: MemberID, _ effects: inout Effects) {
-        guard case .follower(let leader) = state, leader == refused, lease.voteHoldTicks == 0 else { return }
+    mutating func leaderIsGone(_ gone: MemberID, yielding ticks: Int, _ effects: inout Effects) {
+        guard case .follower(let leader) = state, leader == gone, lease.voteHoldTicks == 0 else { return }
         becomeFollower(in: term, leader: nil, &effects)
-        ticksUntilElection = Int.random(in: options.refusedConnectionTicks, using: &randomness)
+        ticksUntilElection = ticks + Int.random(in: options.refusedConnectionTicks, using: &randomness)
     }
 }

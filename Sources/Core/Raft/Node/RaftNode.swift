@@ -104,7 +104,7 @@ public struct RaftNode: Hashable, Sendable {
         case .persisted(let persist): persisted(persist, &effects)
         case .applied(let index): applied(through: index)
         case .compact(let index): compact(through: index)
-        case .leaderIsGone(let leader): leaderIsGone(leader, &effects)
+        case .leaderIsGone(let leader, let ticks): leaderIsGone(leader, yielding: ticks, &effects)
         case .snapshotAvailable(let metadata, let bytes): snapshotAvailable(metadata, bytes: bytes)
         case .snapshotChunkRead(let chunk, let member): snapshotChunkRead(chunk, for: member, &effects)
         case .snapshotUnreadable(let metadata): snapshotUnreadable(metadata)

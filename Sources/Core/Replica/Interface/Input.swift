@@ -24,7 +24,8 @@ public enum Input: Sendable {
     /// This member's own connection to a peer closed and an immediate reconnect was refused.
     case connectionRefused(MemberID)
     /// This member and a quorum of the voters have received nothing from their leader for unusually long.
-    case leaderIsSilent(MemberID)
+    /// `place` of them are to campaign before this one.
+    case leaderIsSilent(MemberID, place: Int)
     /// Continue the work that ``Effects/hasMoreWork`` announced.
     case proceed
     /// Advances cluster time by this duration at once, as if all members had been paused. For tests of leases and other expiring data.

@@ -134,7 +134,8 @@ public struct ReplicaNode: Sendable {
             health.monitor.forget(member)
             setBackGuard.stopWaiting(for: member)
             consensus(.leaderIsGone(member), &effects)
-        case .leaderIsSilent(let member): consensus(.leaderIsGone(member), &effects)
+        case .leaderIsSilent(let member, let place):
+            consensus(.leaderIsGone(member, yieldedTicks: place * options.heartbeatTicks), &effects)
         case .proceed: break
         case .stoodStill(let duration):
             clock.skip(duration, at: now)

@@ -65,6 +65,10 @@ final class IncomingLink: ConnectionHandler {
     }
 
     func received(_ bytes: UnsafeRawBufferPointer, on connection: Connection) {
+        // An injected fault drops or delays whole frames.
+        if case .linked(let sender) = phase, links.faults?[sender.member] == nil {
+            links.handler?.isSending(sender.member)
+        }
         do throws(FrameError) {
             try decoder.decode(bytes) { item in
                 take(item)

@@ -271,6 +271,9 @@ public protocol PeerLinksHandler: AnyObject {
     /// The bytes are valid only until the method returns.
     func received(_ bytes: UnsafeRawBufferPointer, kind: FrameKind, group: UInt32, from sender: PeerIdentity)
 
+    /// Bytes of the peer arrived. On a slow link, its frame may be complete much later.
+    func isSending(_ member: MemberID)
+
     /// The peer rejected the connection. Attempts continue.
     func rejected(by member: MemberID, because rejection: HandshakeError)
 
@@ -282,6 +285,7 @@ public protocol PeerLinksHandler: AnyObject {
 }
 
 extension PeerLinksHandler {
+    public func isSending(_ member: MemberID) {}
     public func attemptFailed(_ member: MemberID) {}
     public func writable(_ member: MemberID) {}
 }

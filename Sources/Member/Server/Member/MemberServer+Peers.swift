@@ -195,6 +195,8 @@ extension MemberServer: PeerLinksHandler {
         host.enqueue(notice: .connectionRefused(member))
     }
 
+    func isSending(_ member: MemberID) { suspicion.heard(from: member) }
+
     func received(_ bytes: UnsafeRawBufferPointer, kind: FrameKind, group: UInt32, from sender: PeerIdentity) {
         suspicion.heard(from: sender.member)
         if takeProbe(bytes, kind, from: sender.member) || reporter.takeReport(bytes, kind, from: sender.member) {

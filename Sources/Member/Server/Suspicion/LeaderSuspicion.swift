@@ -39,7 +39,7 @@ struct LeaderSuspicion {
     private var suspect: (member: MemberID, until: Int)?
     private var doublings = 0
     private var calmSince = 0
-    private var peers: [MemberID: (missed: Leadership, until: Int)] = [:]
+    private var peers: [MemberID: (missed: Leadership, lastIndex: UInt64, until: Int)] = [:]
 
     /// - Parameter ticksMin: the least silence that counts.
     init(of id: MemberID, ticksMin: Int, electionTicks: Int) {
@@ -49,7 +49,7 @@ struct LeaderSuspicion {
     /// The silence after which this member misses the leader.
     var thresholdTicks: Int { min(max(ticksMin, 3 * usualGap / Self.partsPerTick) << doublings, electionTicks) }
 
-    /// Call this for each frame of a peer.
+    /// Call this whenever something arrives from a peer.
     @inline(__always)
     mutating func heard(from member: MemberID) {
         if member == watched?.leader { (hasHeard, missesSince) = (true, nil) }
@@ -92,20 +92,23 @@ struct LeaderSuspicion {
         (watched, hasHeard, silentTicks, missesSince, peers) = (other, false, 0, nil, [:])
     }
 
-    mutating func note(_ peer: MemberID, misses leadership: Leadership) {
-        peers[peer] = (leadership, now + 2 * Self.repeatTicks)
+    mutating func note(_ peer: MemberID, misses leadership: Leadership, lastIndex: UInt64) {
+        peers[peer] = (leadership, lastIndex, now + 2 * Self.repeatTicks)
     }
 
-    /// The leader, if this member and a quorum of the voters miss it.
-    func leaderToGiveUp(voters: [MemberID]) -> MemberID? {
+    /// The leader, if this member and a quorum of the voters miss it, and how many of them are to campaign before this one.
+    ///
+    /// They all decide at the same moment, and would split the vote. So they campaign in the order of their logs, the longest first.
+    func leaderToGiveUp(voters: [MemberID], lastIndex: UInt64) -> (leader: MemberID, place: Int)? {
         guard missesSince != nil, let watched else { return nil }
-        let missing = voters.count { voter in
-            voter == id || peers[voter].map { $0.missed == watched && now < $0.until } == true
+        let logs = voters.compactMap { voter -> (UInt64, MemberID)? in
+            guard voter != id else { return (lastIndex, id) }
+            return peers[voter].flatMap { $0.missed == watched && now < $0.until ? ($0.lastIndex, voter) : nil }
         }
-        guard missing > voters.count / 2 else { return nil }
+        guard logs.count > voters.count / 2 else { return nil }
         #if Mutations
             if hasMutation(.silentLeaderIsKept) { return nil }
         #endif
-        return watched.leader
+        return (watched.leader, logs.count { $0 > (lastIndex, id) })
     }
 }

@@ -9,7 +9,7 @@ internal import Services
 
 /// Connects the ``LeaderSuspicion`` with the peers and the replica.
 extension MemberServer {
-    /// The ID of a leader that the sender misses, and its term.
+    /// The ID of a leader that the sender misses, its term, and the last index of the sender's log.
     static let suspicionFrame = FrameKind(rawValue: 21)
 
     /// Call this at each tick.
@@ -21,6 +21,7 @@ extension MemberServer {
         var payload: [UInt8] = []
         payload.appendBigEndian(missed.leader.rawValue)
         payload.appendBigEndian(missed.term)
+        payload.appendBigEndian(host.node.raft.lastIndex.position)
         for peer in links.peers where peer != missed.leader {
             links.send(payload, kind: Self.suspicionFrame, group: Self.group, to: peer)
         }
@@ -30,21 +31,22 @@ extension MemberServer {
     func takeSuspicion(_ bytes: UnsafeRawBufferPointer, from peer: MemberID) {
         var cursor = ByteCursor(bytes)
         guard let leader = cursor.readBigEndian(UInt64.self), let term = cursor.readBigEndian(UInt64.self),
-            !settings.leaderLeaseReads
+            let lastIndex = cursor.readBigEndian(UInt64.self), !settings.leaderLeaseReads
         else { return }
-        suspicion.note(peer, misses: .init(leader: MemberID(leader), term: term))
+        suspicion.note(peer, misses: .init(leader: MemberID(leader), term: term), lastIndex: lastIndex)
         giveUpSilentLeader()
     }
 
     private func giveUpSilentLeader() {
-        guard let leader = suspicion.leaderToGiveUp(voters: host.node.raft.configuration.voters),
+        let (voters, lastIndex) = (host.node.raft.configuration.voters, host.node.raft.lastIndex.position)
+        guard let (leader, place) = suspicion.leaderToGiveUp(voters: voters, lastIndex: lastIndex),
             leader == host.node.raft.facts.leader
         else { return }
         let milliseconds = UInt64(suspicion.silentTicks) * process.options.replica.tickNanoseconds / 1_000_000
         log.info(
             "a quorum misses the leader: electing another one",
             ["leader": .identifier(leader.rawValue), "ms": .unsigned(milliseconds)])
-        host.enqueue(notice: .leaderIsSilent(leader))
+        host.enqueue(notice: .leaderIsSilent(leader, place: place))
     }
 }
 
