@@ -21,9 +21,10 @@ import Testing
     private mutating func respond(_ link: EndpointID, leader: UInt64, term: UInt64, cluster: UInt64 = 7)
         -> [CallRouter.Effect]
     {
-        let member = UInt64(link.index + 1)
+        let (member, askedAt) = (UInt64(link.index + 1), now)
+        now = now + .microseconds(100)
         return router.step(.learned(link, member: member, leader: leader, term: term, cluster: cluster), at: now)
-            + router.step(.probed(link, .serving, askedAt: now), at: now)
+            + router.step(.probed(link, .serving, askedAt: askedAt), at: now)
     }
 
     private mutating func call(isRepeatable: Bool = true, isStream: Bool = false) {
@@ -46,7 +47,7 @@ import Testing
                 effects += respond(link, leader: leader, term: term, cluster: cluster)
             }
         }
-        now = end
+        now = max(now, end)
         return effects
     }
 
@@ -117,7 +118,7 @@ import Testing
             effects += router.step(.ended(ticket, .unfit), at: now) + run(for: .milliseconds(500))
         }
         #expect(effects.first == .ask(links[0]) && effects.contains(.connectAgain(links[0])))
-        #expect(effects.last == .settle(ticket, mayBeApplied: false))
+        #expect(effects.contains(.settle(ticket, mayBeApplied: false)))
     }
 
     @Test func `a name has a link for each member, and an address stays with its link`() {

@@ -38,8 +38,9 @@ import Testing
     @Test mutating func `without a better member a call waits at the sick one, until another serves`() {
         call()
         step(.ended(ticket, .declined(.unable)))
-        #expect(router.nextDue == now + router.limits.connectionGrace)
-        #expect(step(.tick, after: .milliseconds(250)) == [.send(ticket, to: one, within: .seconds(2), .waits)])
+        #expect(step(.tick, after: router.limits.connectionGrace - .milliseconds(1)) == [])
+        #expect(router.nextDue == now + .milliseconds(1))
+        #expect(step(.tick, after: .milliseconds(1)) == [.send(ticket, to: one, within: .seconds(2), .waits)])
         step(.connected(two))
         #expect(step(.probed(two, .serving, askedAt: now)) == [.abort(ticket)])
     }

@@ -336,7 +336,8 @@ final class Channel: ConnectionHandler {
 
     private func finishedProbe(sentAt: Instant, _ found: MemberHealth, _ status: Status) {
         guard closure == nil, !closesWhenIdle else { return }
-        let declined = ErrorMeaning(status, trailers: grpc.received).declinedHealth
+        let meaning = ErrorMeaning(status, trailers: grpc.received)
+        let declined = meaning.declinedHealth
         guard !isCandidate else {
             // An error about the login says nothing against the member.
             let hasFailed = status.code == .deadlineExceeded || status.code == .unavailable
@@ -345,7 +346,11 @@ final class Channel: ConnectionHandler {
         // Either the member was reported as silent, or the response waits behind others.
         guard status.code != .deadlineExceeded else { return }
         sickness = declined != nil ? status.message : found == .unable ? "it cannot serve now" : nil
-        guard status.code == .ok || declined != nil else { return engine.feed(.heard(endpoint, askedAt: sentAt)) }
+        // A member checks its health before the login. etcd does not, and states no class.
+        let isHealthy = meaning.errorClass == .logIn && grpc.received.first(ErrorClass.field) != nil
+        guard status.code == .ok || declined != nil || isHealthy else {
+            return engine.feed(.heard(endpoint, askedAt: sentAt))
+        }
         engine.feed(.probed(endpoint, declined ?? found, askedAt: sentAt))
     }
 
