@@ -27,6 +27,12 @@ import Testing
             + router.step(.probed(link, .serving, askedAt: askedAt), at: now)
     }
 
+    @Test(arguments: [(1, 32_250), (3, 1_000)])
+    mutating func `the only link may be silent while it uploads a megabyte`(members: Int, milliseconds: Int) {
+        connect(members: members)
+        #expect(router.silenceTimeout(of: links[0], behind: 1 << 20) == .milliseconds(milliseconds))
+    }
+
     private mutating func call(isRepeatable: Bool = true, isStream: Bool = false) {
         let plan = CallPolicy(
             aim: .leader, isRepeatable: isRepeatable, isStream: isStream, deadline: now + .seconds(60))

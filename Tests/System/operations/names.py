@@ -2,7 +2,7 @@
 
 from signal import SIGCONT, SIGSTOP
 
-from harness import Lab, Member, attempt, dns, expect, run, skip
+from harness import Lab, Member, attempt, dns, expect, run, skip, wait_until
 from harness.namespaces import private_hosts, private_resolver
 from harness.writer import FAILOVER_SECONDS, Baseline, Writer
 
@@ -40,6 +40,11 @@ def test_members_find_each_other_by_name(lab: Lab) -> None:
     holdfast(cluster.endpoints, "put", "greeting", "hello")
 
     hosts.set("any", "127.0.0.11", "127.0.0.12", "127.0.0.13")
+    name = f"any:{first.port}"
+    expect("a command about members visits each address", len(holdfast(name, "endpoint", "status").splitlines()), 3)
+    wait_until("check finds nothing", lambda: attempt(lab.holdfast, "check", "--endpoints", name).returncode == 0)
+    closed = attempt(lab.holdfast, "check", "--endpoints", f"{first.endpoint},127.0.0.93:1", "--timeout", "2s")
+    expect("it names an endpoint that fails", closed.returncode != 0 and "127.0.0.93:1" in closed.stdout)
     first.process.send_signal(SIGSTOP)
     expect("a client leaves an address that accepts connections and never responds", greeting("any"), "hello")
     first.process.send_signal(SIGCONT)

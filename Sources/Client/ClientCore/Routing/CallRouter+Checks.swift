@@ -120,8 +120,12 @@ extension CallRouter {
     }
 
     /// For how long the member may send nothing after a probe. The only link is suspected sooner: that costs just a connection.
-    public func silenceTimeout(of endpoint: EndpointID) -> Duration {
+    ///
+    /// - Parameter uploadBytes: of the large requests before the probe. A new connection would send them again, so they get the time of
+    ///   a slow network.
+    public func silenceTimeout(of endpoint: EndpointID, behind uploadBytes: @autoclosure () -> Int = 0) -> Duration {
         guard failsOver, !hasSeveralLinks else { return limits.probeTimeout }
         return min(max(limits.connectionGrace, members[endpoint.index].roundTrip * 4), limits.probeTimeout)
+            + .seconds(1) * uploadBytes() / (32 << 10)
     }
 }

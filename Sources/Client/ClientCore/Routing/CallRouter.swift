@@ -53,6 +53,11 @@ public struct CallRouter: Sendable {
         case .learned(let endpoint, let member, let leader, let term, let cluster):
             learned(endpoint, member, leader: leader, term: term, cluster: cluster, now)
             leaveFormerLeaders(now, &effects)
+        case .reached(let endpoint, let term, let cluster):
+            let index = endpoint.index
+            guard members[index].identity == nil else { break }
+            (members[index].term, members[index].cluster, members[index].leads) = (term, cluster, true)
+            leaveFormerLeaders(now, &effects)
         case .probed(let endpoint, let health, let askedAt): probed(endpoint, health, askedAt: askedAt, now, &effects)
         case .heard(let endpoint, let askedAt): heard(endpoint, askedAt: askedAt, now, &effects)
         case .received(let term): if term > self.term, nextPollAt == nil { pollForLeader(now, &effects) }
@@ -154,6 +159,8 @@ extension CallRouter {
         case replaced(EndpointID)
         /// A member reported its ID, the leader's ID (0 for none) and the term.
         case learned(EndpointID, member: UInt64, leader: UInt64, term: UInt64, cluster: UInt64 = 0)
+        /// Before the login a member reports only its term, so it may be the leader of that term.
+        case reached(EndpointID, term: UInt64, cluster: UInt64)
         /// The result of a probe that was sent at this time.
         case probed(EndpointID, MemberHealth, askedAt: Instant)
         /// A probe got a response that says only that the member runs, such as an error about the login.

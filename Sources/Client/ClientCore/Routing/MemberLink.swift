@@ -7,7 +7,7 @@ public enum MemberHealth: Hashable, Comparable, Sendable {
     case slow
     /// Calls would wait there: it has no leader, is far behind, or its disk is full.
     case unable
-    /// Nothing has arrived from it for ``CallRouter/silenceTimeout(of:)``.
+    /// Nothing has arrived from it for ``CallRouter/silenceTimeout(of:behind:)``.
     case silent
 }
 

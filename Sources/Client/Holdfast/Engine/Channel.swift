@@ -42,6 +42,8 @@ final class Channel: ConnectionHandler {
     var isCandidate = false
     /// The member's ID, once a probe has returned it.
     var member: UInt64?
+    /// That of the last response about its cluster.
+    private var header: ResponseHeader?
     /// The first probe since the last bytes arrived, and when the member counts as silent.
     private var silence: (askedAt: Instant, endsAt: Instant)?
     private var closesWhenIdle = false
@@ -147,8 +149,14 @@ final class Channel: ConnectionHandler {
             timeoutNanoseconds: engine.router.limits.probeTimeout.nanoseconds, now: now.nanoseconds)
         guard let id else { return }
         owners[id] = .probe(sentAt: now, found: .serving)
-        if silence == nil { silence = (now, now + engine.router.silenceTimeout(of: endpoint)) }
+        if silence == nil { silence = (now, now + engine.router.silenceTimeout(of: endpoint, behind: uploadBytes)) }
         markDirty()
+    }
+
+    /// Small requests do not count: their responses arrive while later ones are sent.
+    private var uploadBytes: Int {
+        engine.calls.values.lazy.filter { $0.place?.channel === self }.map(\.request.message.count)
+            .filter { $0 > 8 << 10 }.reduce(0, +)
     }
 
     /// The only call that needs neither a login nor a leader, and names the cluster.
@@ -325,11 +333,18 @@ final class Channel: ConnectionHandler {
         case nil: return
         case .probe(let sentAt, let found): finishedProbe(sentAt: sentAt, found, status)
         case .cluster(let found):
-            isOfCopy = found?.state == .copying
+            (isOfCopy, header) = (found?.state == .copying, found?.header)
+            reportTerm()
             if closure == nil { engine.identified(self, as: found.flatMap(ClusterIdentity.init)) }
         case .call(let call): end(call, status, grpc.received, reach)
         case .batch(let batch): finished(batch, status, reach)
         }
+    }
+
+    /// A probe needs a login, so until then the term comes from ``askForCluster()``.
+    func reportTerm() {
+        guard isAdmitted, isInUse, let header else { return }
+        engine.feed(.reached(endpoint, term: header.raftTerm, cluster: header.clusterID))
     }
 
     private var isInUse: Bool { closure == nil && !closesWhenIdle && !isCandidate }
@@ -348,6 +363,7 @@ final class Channel: ConnectionHandler {
         sickness = declined != nil ? status.message : found == .unable ? "it cannot serve now" : nil
         // A member checks its health before the login. etcd does not, and states no class.
         let isHealthy = meaning.errorClass == .logIn && grpc.received.first(ErrorClass.field) != nil
+        if isHealthy, member == nil, engine.router.hasSeveralLinks { askForCluster() }
         guard status.code == .ok || declined != nil || isHealthy else {
             return engine.feed(.heard(endpoint, askedAt: sentAt))
         }

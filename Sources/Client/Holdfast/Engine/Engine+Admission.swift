@@ -76,6 +76,7 @@ extension Engine {
         guard channels[channel.endpoint.index] === channel, !channel.isAdmitted, !isClosed else { return }
         channel.isAdmitted = true
         feed(.connected(channel.endpoint))
+        channel.reportTerm()
     }
 }
 

@@ -35,6 +35,7 @@ extension Engine {
         let tls = configuration.isSecure(text) ? tls : nil
         var options = DestinationAttempt.Options(within: configuration.connectTimeout)
         options.makeSession = { tls?.connect(to: name) }
+        options.lastKnown = addresses.addresses(of: link).first
         options.doubtful = doubtful[link, default: []]
         if isCandidate, let peer = channels[link.index]?.peer { options.doubtful.add(peer) }
         // A load balancer may have chosen a member that is gone. TCP would repeat its SYN to that one; a new attempt gets another.

@@ -22,7 +22,8 @@ struct ClusterSurvey {
     private static let timeLimit: Duration = .seconds(3)
     private static let pauseMax: Duration = .milliseconds(250)
 
-    private let context: CommandContext
+    private let endpoints: EndpointSurvey
+    private var context: CommandContext { endpoints.context }
     /// The newest first.
     private(set) var responses: [EndpointSurvey.Response<View>] = []
     /// For servers without an exact overview: the members, and the last entry that was committed when they first responded.
@@ -30,8 +31,8 @@ struct ClusterSurvey {
 
     /// Queries `--endpoints`.
     init(_ context: CommandContext) async {
-        self.context = context
-        await ask(context.options.endpoints)
+        endpoints = EndpointSurvey(context: context)
+        await ask(endpoints.given)
     }
 
     private var views: [View] { responses.compactMap(\.content) }
@@ -108,7 +109,19 @@ struct ClusterSurvey {
                             separator: "; ")))
             }
         }
+        // An endpoint that no member advertises may still be the way to one that has not responded.
+        if overview.members.contains(where: { $0.report != nil && view(of: $0.id) == nil }) {
+            let advertised = overview.members.flatMap(\.clientURLs)
+            for endpoint in endpoints.given where !advertised.contains(where: { Self.names($0, endpoint) }) {
+                guard let error = responses.first(where: { $0.endpoint == endpoint })?.failure else { continue }
+                overview.findings.append(Finding(.warning, "the endpoint \(endpoint) fails: \(error.message)"))
+            }
+        }
         return overview
+    }
+
+    private static func names(_ url: String, _ endpoint: String) -> Bool {
+        url == endpoint || url.hasSuffix("://\(endpoint)")
     }
 
     private func members() async throws -> [Holdfast.Member] {
@@ -120,7 +133,7 @@ struct ClusterSurvey {
     private func error(at urls: [String]) -> HoldfastError? {
         responses.first { response in
             response.content == nil
-                && urls.contains { $0 == response.endpoint || $0.hasSuffix("://\(response.endpoint)") }
+                && urls.contains { Self.names($0, response.endpoint) }
         }?.failure
     }
 
@@ -128,9 +141,9 @@ struct ClusterSurvey {
     private mutating func ask(
         _ addresses: [String], of cluster: ClusterIdentity? = nil, within timeout: Duration? = nil
     ) async {
-        var context = context
-        context.options.timeout = timeout ?? context.options.timeout
-        let new = await EndpointSurvey(context: context).ask(addresses) { client throws(HoldfastError) in
+        var survey = endpoints
+        survey.context.options.timeout = timeout ?? context.options.timeout
+        let new = await survey.ask(addresses) { client throws(HoldfastError) in
             try await Self.view(at: client)
         }
         responses = new.filter { $0.content?.identity.differs(from: cluster) != true } + responses

@@ -25,12 +25,13 @@ struct DefragmentCommand: ClientCommand {
     var formats: [OutputFormat] { OutputFormat.allCases }
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        let endpoints = try await EndpointSurvey(context: context).endpoints(ofCluster: isWhole)
+        let survey = EndpointSurvey(context: context)
+        let endpoints = try await survey.endpoints(ofCluster: isWhole)
         var code = ExitCode.done
         // One after the other, because an etcd member is blocked while it defragments.
         for endpoint in endpoints {
             do {
-                let _: DefragmentResponse = try await context.withClient(of: [endpoint]) {
+                let _: DefragmentResponse = try await survey.context.withClient(of: [endpoint]) {
                     try await $0.change(.defragment, DefragmentRequest())
                 }
                 try context.write(Lines("Finished defragmenting etcd member[\(endpoint)]"))

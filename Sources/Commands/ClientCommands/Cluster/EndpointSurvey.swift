@@ -1,5 +1,6 @@
 internal import Holdfast
 internal import HoldfastAPI
+internal import LinuxSystem
 
 /// Queries several members in parallel. Each has its own client, so that no other member can respond in its place.
 struct EndpointSurvey: Sendable {
@@ -15,18 +16,47 @@ struct EndpointSurvey: Sendable {
 
     static let isWhole = Flag("cluster", "query all members of the cluster instead of --endpoints")
 
-    let context: CommandContext
+    var context: CommandContext
+    /// `--endpoints`, where a name with the addresses of several members is replaced by these.
+    private(set) var given: [String] = []
+
+    init(context: CommandContext) {
+        self.context = context
+        for text in context.options.endpoints {
+            var own = context.options
+            own.endpoints = [text]
+            guard let configuration = try? own.configuration, let endpoint = configuration.endpoints.first,
+                case let addresses = Self.members(at: endpoint), addresses.count > 1
+            else {
+                given.append(text)
+                continue
+            }
+            let name = configuration.isSecure(endpoint) ? configuration.certificateName(of: endpoint) : nil
+            for address in addresses {
+                given.append((["http://", "https://"].first(where: text.hasPrefix) ?? "") + "\(address)")
+                self.context.options.certificateNames[given[given.count - 1]] = name
+            }
+        }
+    }
+
+    /// The addresses of one family, because a member with IPv4 and IPv6 is still one. A client reports a name that has none.
+    private static func members(at endpoint: String) -> [SocketAddress] {
+        guard HoldfastClient.Configuration.socketPath(of: endpoint) == nil else { return [] }
+        let all = (try? SocketAddress.resolve(endpoint).get()) ?? []
+        let v4 = all.filter { if case .v4 = $0.host { true } else { false } }
+        return 2 * v4.count >= all.count ? v4 : all.filter { !v4.contains($0) }
+    }
 
     /// The endpoints to query: those of `--endpoints`, or the advertised ones of all members.
     func endpoints(ofCluster isWhole: Bool) async throws -> [String] {
-        guard isWhole else { return context.options.endpoints }
+        guard isWhole else { return given }
         let members = try await context.withClient { try await $0.members() }
         return members.flatMap(\.clientURLs)
     }
 
     /// A client of one endpoint does not notice that it belongs to another cluster than the others. Nil for a single endpoint.
     func clusterOfMajority() async throws -> ClusterIdentity? {
-        context.options.endpoints.count < 2 ? nil : try await context.withClient { try await $0.clusterIdentity() }
+        given.count < 2 ? nil : try await context.withClient { try await $0.clusterIdentity() }
     }
 
     /// The results, in the order of the endpoints.

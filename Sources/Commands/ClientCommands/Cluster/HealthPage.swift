@@ -39,7 +39,8 @@ struct HealthPage: Hashable, Sendable {
     ///
     /// `/health` needs no login, which a member without a leader or without disk space cannot give.
     static func findings(after error: HoldfastError, _ context: CommandContext) async -> [Finding] {
-        let probes = await EndpointSurvey(context: context).ask(context.options.endpoints) {
+        let survey = EndpointSurvey(context: context)
+        let probes = await survey.ask(survey.given) {
             client throws(HoldfastError) in try HealthPage(await client.page("/health?exclude=migration"))
         }
         let pages = probes.compactMap(\.content)

@@ -18,7 +18,7 @@ struct MoveLeaderCommand: ResponseCommand {
         let survey = EndpointSurvey(context: context)
         // Includes all members, because only the leader accepts the request, and it may not be among the given endpoints.
         // A single address may be a gateway, where each connection reaches another member.
-        let given = context.options.endpoints
+        let given = survey.given
         let endpoints = (given.count == 1 ? members.map { _ in given[0] } : given) + members.flatMap(\.clientURLs)
         let cluster = try await survey.clusterOfMajority()
         let leader = await survey.first(of: endpoints, where: { $0.leader == $0.id }) { client throws(HoldfastError) in
@@ -30,7 +30,7 @@ struct MoveLeaderCommand: ResponseCommand {
                 "no leader found at \(context.options.endpoints.joined(separator: ", ")). Nothing was changed.")
         }
         let response = try await transfer(
-            to: target.number, at: leader.endpoint, connections: 4 * members.count, context)
+            to: target.number, at: leader.endpoint, connections: 4 * members.count, survey.context)
         try context.show(
             response, Lines("Leadership transferred from \(id) to \(target)"),
             table: TextTable(["from", "to"], [["\(id)", "\(target)"]]))

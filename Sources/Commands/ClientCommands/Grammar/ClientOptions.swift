@@ -4,6 +4,8 @@ internal import LinuxSystem
 /// The options that all commands share: the endpoints, timeouts, credentials and the output format.
 struct ClientOptions: Hashable, Sendable {
     var endpoints = ["127.0.0.1:2379"]
+    /// For addresses that stand for a name: the name that their certificates must have.
+    var certificateNames: [String: String] = [:]
     var timeout = Duration.seconds(5)
     var format = OutputFormat.simple
     var notation = ByteNotation.text
@@ -197,6 +199,7 @@ struct ClientOptions: Hashable, Sendable {
             configuration.clusterRole = clusterRole
             configuration.user = user
             configuration.tls = security
+            if endpoints.count == 1, let name = certificateNames[endpoints[0]] { configuration.tls.serverName = name }
             configuration.connectTimeout = connectTimeout ?? configuration.connectTimeout
             configuration.keepAliveInterval = keepAliveInterval ?? configuration.keepAliveInterval
             configuration.keepAliveTimeout = keepAliveTimeout ?? configuration.keepAliveTimeout
