@@ -8,7 +8,7 @@
             case .reservationNeverReturns:
                 Row("a buffer that is freed keeps its reservation", whole: "key-calls", seeds: 40)
             case .overdraftLasts:
-                Row("no account is closed when the room stays overdrawn", whole: "little-memory", seeds: 40)
+                Row("no account is closed when the room stays overdrawn", whole: "little-memory,lock,cache", seeds: 40)
             default: nil
             }
         }
