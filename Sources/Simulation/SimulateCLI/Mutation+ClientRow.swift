@@ -44,9 +44,9 @@
             case .statusHidesFailedMember:
                 Row("`endpoint status` exits with 0 although a member has not responded", whole: "commands", seeds: 100)
             case .checkTrustsOldReports:
-                Row("`check` counts a member that has just stopped as healthy", whole: "commands", seeds: 200)
+                Row("`check` counts a member that has just stopped as healthy", whole: "check", seeds: 60)
             case .checkDoesNotWaitForReports:
-                Row("`check` blames a healthy member whose report is under way", whole: "commands", seeds: 100)
+                Row("`check` blames a healthy member whose report is under way", whole: "check", seeds: 60)
             case .tryLockHidesError:
                 Row("`tryLock` reports an outage as a lock that is taken", whole: "hold-calls,aimed-faults", seeds: 40)
             case .formerLeaderAnnounces:

@@ -85,6 +85,7 @@ extension WorkloadKind {
             WorkloadKind("group-calls", GroupWorkload.self, percent: 16),
             WorkloadKind("recipe-calls", RecipeCallWorkload.self, percent: 18),
             WorkloadKind("commands", CommandWorkload.self, percent: 45),
+            WorkloadKind("check", CheckWorkload.self, percent: 8),
             WorkloadKind("program", ProgramWorkload.self, percent: 22),
             WorkloadKind("leftovers", LeftoverWorkload.self, percent: 30),
         ]

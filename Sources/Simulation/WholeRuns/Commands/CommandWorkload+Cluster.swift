@@ -59,9 +59,10 @@ extension CommandWorkload {
         }
     }
 
+    func diagnose(_ worker: Worker) -> CommandLineCall { worker.happens(oneIn: 2) ? check(worker) : top(worker) }
+
     /// `check` must not overlook a member that does not run, and must not blame one in a healthy cluster.
-    func diagnose(_ worker: Worker) -> CommandLineCall {
-        guard worker.happens(oneIn: 2) else { return top(worker) }
+    fileprivate func check(_ worker: Worker) -> CommandLineCall {
         let (calm, host, stopped) = (Calm(worker), worker.host, worker.host.stoppedMembers)
         return CommandLineCall(["check"], formats: [.json]) { window, result in
             let names = ["ok", "warning", "critical"]
@@ -104,6 +105,17 @@ extension CommandWorkload {
             (["completion", worker.pick(["bash", "zsh", "fish"])], use[use.count - 2]),
         ])
         return CommandLineCall(arguments, formats: [.simple]) { $1.output.contains(word) ? [.done()] : [] }
+    }
+}
+
+/// Runs only `check`, so often that it meets the moments after a member has stopped.
+struct CheckWorkload: ModelWorkload {
+    private let commands: CommandWorkload
+
+    init(_ host: WorkloadHost) { commands = CommandWorkload(host) }
+
+    func work(_ worker: Worker) async throws {
+        try await worker.makeCalls(every: .seconds(1)) { try await commands.run(commands.check(worker), worker) }
     }
 }
 
