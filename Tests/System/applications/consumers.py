@@ -5,6 +5,7 @@ import os
 import signal
 import subprocess
 import time
+from functools import partial
 from pathlib import Path
 
 from harness import Lab, attempt, expect, run, wait_until
@@ -217,6 +218,8 @@ def test_stop(lab: Lab) -> None:
                 continue
             following = lab.start("next", *line[:-1], "-")
             wait_until("the work comes again", lambda: lines("done"))
+            # A stop before that would leave the work to the next round.
+            wait_until("it counts", partial(is_committed, words))
             following.stop()
             expect("it has used no attempt", [began.split()[1] for began in lines("began")], ["1", "1"])
 

@@ -202,7 +202,8 @@ def test_mirror_with_small_limits(lab: Lab) -> None:
     mirror = sh.start("mirror", f"holdfast mirror start --from {sh.member.endpoint} --to {second.endpoint}")
     mirror.wait_for_output("and following")
     sh("holdfast del 0 --prefix")
-    sh.until(f"holdfast mirror status --to {second.endpoint} | grep 'At revision 92'")
+    # The deletion is revision 92. A compaction of the nearly full source can follow it.
+    sh.until(f"holdfast mirror status --to {second.endpoint} | grep -E 'At revision 9[23] '")
 
 
 def test_make_mirror_splits_a_large_transaction(lab: Lab) -> None:

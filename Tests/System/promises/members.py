@@ -98,7 +98,7 @@ def test_member_with_full_disk(lab: Lab) -> None:
         sh.fails(f"etcdctl --endpoints {full.endpoint} put a b", "no space left on this member's disk")
         sh.log_in_as_root()
         sh(f"for n in $(seq 10); do {etcdctl} --user root:pw put a value; done")
-        sh.fails(f"holdfast put a b --endpoints {full.endpoint} --timeout 2s", "its disk is full")
+        sh.fails(f"holdfast put a b --endpoints {full.endpoint} --timeout 2s", "no space left on this member's disk")
         sh(f"holdfast member remove {full.name}")
         wait_until("the removed process ends", lambda: not full.is_running())
     return None
