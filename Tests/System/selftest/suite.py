@@ -76,7 +76,7 @@ def test_table(_: Lab) -> None:
     expect("a part that runs a released program comes after its build",
            [name for name, file in files.items() if file.suffix == ".py" and use.search(file.read_text())], [])
     expect("each tool is known", {tool for part in PARTS for tool in part.needs} - {*DEBIAN, *CONDA},
-           {"python", "etcd-3.5", "guest"})
+           {"python", "etcd-3.5", "guest", "haproxy"})
     expect("a part brings its builds", [part.name for part in with_prerequisites([PARTS[names.index("tls")]], PARTS)],
            ["release-build", "tls"])
 
