@@ -45,18 +45,20 @@ import Testing
         for peer in peers {
             member.host.enqueue(.checkpointReport(CheckpointReport(index: .zero, hash: 0)), from: peer)
         }
+        member.host.enqueue(lossOfLeader: .leaderIsSilent(MemberID(2), place: 0))
         member.finishDiskOperations()
 
         let steps = member.stepInputs().map { input in
             switch input {
             case .disk: "disk"
+            case .leaderIsSilent: "silent"
             case .received(let messages, let sender): "\(messages.count) from \(sender.member.rawValue)"
             case .disconnected: "disconnected"
             case .requests(let requests): "\(requests.count) requests"
             default: "\(input)"
             }
         }
-        #expect(steps == ["disk", "2 from 2", "1 from 3", "disconnected", "2 requests", "tick"])
+        #expect(steps == ["disk", "silent", "2 from 2", "1 from 3", "disconnected", "2 requests", "tick"])
         #expect(member.stepInputs().isEmpty)
     }
 

@@ -46,7 +46,7 @@ extension MemberServer {
         log.info(
             "a quorum misses the leader: electing another one",
             ["leader": .identifier(leader.rawValue), "ms": .unsigned(milliseconds)])
-        host.enqueue(notice: .leaderIsSilent(leader, place: place))
+        host.enqueue(lossOfLeader: .leaderIsSilent(leader, place: place))
     }
 }
 

@@ -4,6 +4,8 @@ internal import Storage
 /// Input that waits for the end of the turn.
 struct InputQueue {
     var completions: [DiskCompletion] = []
+    /// It precedes the messages: one of them may ask for a pre-vote that this member grants only after it.
+    var lossOfLeader: Replica.Input?
     var messages: [(sender: Sender, messages: [PeerMessage])] = []
     /// Input that is stepped one by one, such as a lost link or a cancelled request.
     var notices: [Replica.Input] = []

@@ -25,6 +25,8 @@ extension ServiceHost {
 
     public func enqueue(notice: Replica.Input) { inputs.notices.append(notice) }
 
+    public func enqueue(lossOfLeader: Replica.Input) { inputs.lossOfLeader = lossOfLeader }
+
     /// Several ticks in one turn count as one.
     public func enqueueTick() { inputs.isTickDue = true }
 
@@ -36,6 +38,7 @@ extension ServiceHost {
     /// before a timeout. Each kind is taken when it is due, so requests that earlier results cause are still part of this turn.
     public func drainInputs(_ body: (Replica.Input) -> Void) {
         if !inputs.completions.isEmpty { body(.disk(inputs.completions.takeAll())) }
+        if let loss = inputs.lossOfLeader.take() { body(loss) }
         if !inputs.messages.isEmpty {
             for (sender, messages) in inputs.messages.takeAll() { body(.received(messages, from: sender)) }
         }
