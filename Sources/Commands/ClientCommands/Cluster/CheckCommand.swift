@@ -55,8 +55,8 @@ struct CheckCommand: CheckingCommand {
                     let severity: Severity = error.meansOutage ? .critical : .warning
                     return overview.findings.append(Finding(severity, "the alarms cannot be read: \(error.message)"))
                 }
-                // Only Holdfast has an overview of its own, and can list locks and queues.
-                guard overview.header != nil else { return }
+                // Only Holdfast has an overview of its own, and can list locks and queues. A mirror lists none.
+                guard overview.header != nil, Advice.mirrorState(among: overview.members).isEmpty else { return }
                 let notes = await notesOnLocks(client) + notesOnQueues(client, context)
                 overview.findings += notes.map { Finding(.ok, $0) }
             }
