@@ -131,7 +131,9 @@ extension CommandWorkload {
         }
         if worker.pickFlags(["--ttl"], ["--observe"]) == ["--observe"] {
             call = CommandLineCall(["elect", name, "--observe"], formats: [.json]) { window, _ in
-                leaders(window).map {
+                // Nobody leads while the cluster waits for former holders.
+                let waits = window.revisions.contains { window.history?.isRecovering(at: $0) == true }
+                return (leaders(window) + (waits ? [nil] : [])).map {
                     .done(json: ["leader.value": $0?.value.base64 ?? "", "leader.token": "\($0?.created.number ?? 0)"])
                 }
             }
