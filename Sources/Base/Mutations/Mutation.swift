@@ -446,6 +446,14 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case usesOneAddressOfName = 854
     case checkTrustsOldReports = 860
     case checkDoesNotWaitForReports = 861
+    case loginPassesToNamesake = 870
+    case requestIDsPassToNamesake = 871
+    case anyChangeOutdatesLogins = 872
+    case revokedCertificateWorks = 873
+    case newPasswordLeavesCallOpen = 874
+    case restoreRevivesAccess = 875
+    case copyNeedsNoLogin = 876
+    case auditMissesDeletedUser = 877
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

@@ -5,11 +5,13 @@ internal import TLS
 struct Authority {
     private static let days: Int64 = 20 * 365
 
-    private let name: String
+    let name: String
     private let home: String
     /// The file may go on with further CAs that members are to trust, as during a change of the CA.
     private let certificates: String
     private let key: String
+    /// The CA that this one is replacing, while it is still trusted.
+    private let former: (certificate: String, key: String)?
     private let trusted: [CertificateFields]
     /// All CAs that were ever in the file.
     private let distributed: [CertificateFields]
@@ -19,7 +21,9 @@ struct Authority {
     let hasDroppedCA: Bool
 
     var ends: Int64 { trusted[0].ends }
-    var keyHash: [UInt8] { trusted[0].keyHash }
+    /// Those of the CAs whose keys the directory has.
+    var keyHashes: [[UInt8]] { trusted.prefix(former == nil ? 1 : 2).map(\.keyHash) }
+    private var revocations: SetupFile { SetupFile(home, "\(name).crl") }
 
     static func create(_ name: String, of token: String, in folder: String) throws {
         let key = try CertificateRequest.newKey()
@@ -30,18 +34,23 @@ struct Authority {
 
     init(_ name: String, in folder: String) throws {
         (self.name, home) = (name, folder)
+        let (path, ownKey) = ("\(folder)/\(name).crt", SetupFile(folder, "\(name).key"))
+        let replaced = try CAReplacement(in: folder).files(of: name)
+        former = try replaced?.other.map { ($0, try ownKey.read()) }
         do throws(TLSError) {
-            let file = try CredentialText("\(folder)/\(name).crt", .certificates)
-            (certificates, key) = (file.text, try CredentialText("\(folder)/\(name).key", .key).text)
+            var file = try CredentialText(path, .certificates)
+            if let replaced { file = try CredentialText(Array(replaced.certificates.utf8), path: path, .certificates) }
+            (certificates, key) = (file.text, try CredentialText((replaced?.key ?? ownKey).path, .key).text)
             trusted = try CertificateFields.all(in: file)
             // Members must be able to load the file.
             var options = TLSOptions(.client)
-            options.trustedCAFile = "\(folder)/\(name).crt"
+            options.trustedCAFile = path
             _ = try TLSContext(options)
             // This fails if key and certificate do not match.
             _ = try CertificateRequest("a test", .client).signed(for: key, seconds: 0, by: (certificates, key))
         } catch {
-            throw SetupError("\(folder)/\(name).crt and its key cannot be used, and a CA is never replaced: \(error)")
+            throw SetupError(
+                "\(folder)/\(name).crt and its key cannot be used, and a CA is never replaced unasked: \(error)")
         }
         let records = "\(folder)/issued/\(name)"
         let versions = try SetupFile.names(in: records).map { try SetupFile(records, $0).certificates }
@@ -63,7 +72,7 @@ struct Authority {
     func isIssuer(of certificate: CertificateFields) -> Bool { certificate.issuer == trusted[0].subject }
 
     func replacesIssuer(of certificate: CertificateFields) -> Bool {
-        isReplaced && certificate.begins <= trusted[0].begins
+        isReplaced && certificate.issued <= trusted[0].begins + CertificateFields.backdatedSecondsMax
     }
 
     /// Whether members that have this file accept the certificate, by its issuer's name and its dates.
@@ -82,12 +91,43 @@ struct Authority {
     /// Records the CAs that the folders now have. One that is taken out of the file later is taken out on purpose.
     func recordTrusted() throws { try record(certificates, as: name, of: name) }
 
+    func store() throws {
+        try SetupFile(home, "\(name).crt").write(certificates)
+        try SetupFile(home, "\(name).key").write(key)
+    }
+
+    /// Members read the revocation lists with the CAs, so they need no further setting. etcd's clients would reject such a file.
+    func writeTrusted(in folder: String, forMember: Bool) throws {
+        let lists = forMember ? try revocations.blocks("X509 CRL") : []
+        try SetupFile(folder, "\(name).crt").write(certificates + lists.joined())
+    }
+
+    /// Adds a list that revokes those of these certificates that this CA has issued, and that have not expired.
+    func revoke(_ files: [SetupFile]) throws {
+        var lists = try revocations.blocks("X509 CRL")
+        for (place, issuer) in ([(certificates, key)] + (former.map { [$0] } ?? [])).enumerated() {
+            let own = try files.filter { file in
+                try file.certificates.first.map { accepts($0) && $0.issuer == trusted[place].subject } ?? false
+            }
+            guard !own.isEmpty else { continue }
+            lists.append(try CertificateRequest.revocationList(of: own.map { try $0.read() }, by: issuer))
+            try revocations.write(lists.joined())
+        }
+    }
+
+    /// A member's folder may be newer than `authority`.
+    func keepRevocations(of folder: String) throws {
+        let known = try revocations.blocks("X509 CRL")
+        let others = try SetupFile(folder, "\(name).crt").blocks("X509 CRL").filter { !known.contains($0) }
+        if !others.isEmpty { try revocations.write((known + others).joined()) }
+    }
+
     /// Writes `FILE.crt`, `FILE.key` and the CA's certificate. The key is always new: the old one may have leaked, or be a copy of another's.
     func issue(_ request: CertificateRequest, as file: String, in folder: String, days: Int64) throws {
         let own = try CertificateRequest.newKey()
         let seconds = min(days * 86_400, ends - SetupTime.now)
         let certificate = try request.signed(for: own, seconds: seconds, by: (certificates, key))
-        try SetupFile(folder, "\(name).crt").write(certificates)
+        try writeTrusted(in: folder, forMember: file != "user")
         // A revocation list needs each certificate that is still valid.
         try record(certificate, as: file, of: folder.dropFirst(home.count - "authority".count))
         // A full disk must not leave a key beside another's certificate.

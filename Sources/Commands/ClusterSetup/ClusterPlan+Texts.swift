@@ -31,7 +31,7 @@ extension ClusterPlan {
             # the file \(FoundingFile.name) there. So a member that has lost its disk does not found a second cluster.
             initial-advertise-peer-urls: \(member.peer)
             initial-cluster: \(initialCluster(of: member))
-            initial-cluster-token: \(quoted(token))
+            initial-cluster-token: \(quoted(token(of: member.site)))
             initial-cluster-state: existing
 
             # A backup every hour, and the log between them. \(encryption == nil ? "They are not encrypted." : "Only the recipient's private key restores them.")
@@ -47,7 +47,7 @@ extension ClusterPlan {
             peer-transport-security:
               cert-file: \(file("peer.crt"))
               key-file: \(file("peer.key"))
-              trusted-ca-file: \(file("peer-ca.crt"))
+              trusted-ca-file: \(file("\(member.peerCA).crt"))
               client-cert-auth: true
             \(probeSetting(of: member))
             """
@@ -64,10 +64,12 @@ extension ClusterPlan {
             """
     }
 
+    static func variablesName(of site: String) -> String { site.isEmpty ? "env" : "env-\(site)" }
+
     /// A script for `.` of a shell.
-    func variables(of user: String, in folder: String) -> String {
+    func variables(of user: String, at site: String, in folder: String) -> String {
         """
-        # The variables of `holdfast` and its libraries for the user \(user). Load them with: . ./env
+        # The variables of `holdfast` and its libraries for the user \(user). Load them with: . ./\(Self.variablesName(of: site))
         # Each renewal writes this file again.
         # bash and zsh find the folder of this file. For other shells, correct the path below if the folder has moved.
         holdfast_folder=\(ShellWord.quoted(folder))
@@ -75,7 +77,7 @@ extension ClusterPlan {
             holdfast_folder=$(dirname -- "$(realpath -s -- "${BASH_SOURCE:-$0}")")
             [ -e "$holdfast_folder/user.crt" ] || holdfast_folder=$(dirname -- "$(realpath -- "${BASH_SOURCE:-$0}")")
         fi
-        export HOLDFAST_ENDPOINTS=\(ShellWord.quoted(members.map(\.client.description).joined(separator: ",")))
+        export HOLDFAST_ENDPOINTS=\(ShellWord.quoted(members(of: site).map(\.client.description).joined(separator: ",")))
         export HOLDFAST_CACERT="$holdfast_folder/client-ca.crt"
         export HOLDFAST_CERT="$holdfast_folder/user.crt"
         export HOLDFAST_CERT_KEY="$holdfast_folder/user.key"

@@ -1,6 +1,6 @@
 internal import ServerConfiguration
 
-/// What all runs of `setup` have said about a cluster.
+/// What all runs of `setup` have said about a cluster and its further sites.
 struct ClusterPlan {
     private static let membersMax = 32
     private static let noRecipient = "none"
@@ -24,22 +24,36 @@ struct ClusterPlan {
         (self.token, self.recipient, self.isInPlace) = (token, recipient, isInPlace)
     }
 
+    /// The first one is empty.
+    var sites: [String] { Set(members.map(\.site)).sorted() }
+
+    func members(of site: String) -> [PlannedMember] { members.filter { $0.site == site } }
+
+    func token(of site: String) -> String { site.isEmpty ? token : "\(token)-\(site)" }
+
+    /// Replaces the members of a site, as if it were new.
+    mutating func replace(_ given: [PlannedMember], of site: String) throws(SetupError) {
+        members.removeAll { $0.site == site }
+        _ = try change(adding: given, to: site, removing: [])
+    }
+
     /// Returns the members that are new. One that is both removed and given is replaced.
-    mutating func change(adding given: [PlannedMember], removing: [String]) throws(SetupError) -> [PlannedMember] {
-        let joins = !members.isEmpty
+    mutating func change(adding given: [PlannedMember], to site: String, removing: [String]) throws(SetupError)
+        -> [PlannedMember]
+    {
+        let (joins, hadFirstSite) = (!members(of: site).isEmpty, !members(of: "").isEmpty)
         if let unknown = removing.first(where: { name in !members.contains { $0.name == name } }) {
             throw SetupError("there is no member \(unknown), only \(members.map(\.name).joined(separator: ", "))")
         }
         members.removeAll { removing.contains($0.name) }
-        guard joins ? !members.isEmpty : !given.isEmpty else {
-            throw SetupError(
-                joins
-                    ? "one of the present members must stay: new ones join the running cluster"
-                    : "a new cluster needs --members NAME=HOST,…")
+        guard joins || !given.isEmpty else { throw SetupError("a new cluster needs --members NAME=HOST,…") }
+        // A further site can be given up.
+        if (hadFirstSite && members(of: "").isEmpty) || (joins && !given.isEmpty && members(of: site).isEmpty) {
+            throw SetupError("one of the present members must stay: new ones join the running cluster")
         }
         let kept = members.count
-        for var member in given where !members.contains(where: { $0.name == member.name && $0.client == member.client })
-        {
+        for var member in given
+        where !members(of: site).contains(where: { $0.name == member.name && $0.client == member.client }) {
             for (place, other) in members.enumerated() {
                 guard other.name != member.name else {
                     let advice = place < kept ? ". To replace it by a new member, add --remove \(other.name)" : ""
@@ -49,7 +63,7 @@ struct ClusterPlan {
                     throw SetupError("\(other.name) and \(member.name) share a port: each uses its port and the next")
                 }
             }
-            member.joins = joins
+            (member.joins, member.site) = (joins, site)
             members.append(member)
             guard members.count <= Self.membersMax else { throw SetupError("at most \(Self.membersMax) members") }
         }
@@ -75,6 +89,7 @@ struct ClusterPlan {
 
     /// The `--initial-cluster` of a member: the cluster as it is at the member's first start.
     func initialCluster(of member: PlannedMember) -> String {
+        let members = members(of: member.site)
         let listed = member.joins ? members.prefix { $0 != member } + [member] : members.prefix { !$0.joins }
         return listed.map { "\($0.name)=\($0.peer)" }.joined(separator: ",")
     }
@@ -84,10 +99,15 @@ struct ClusterPlan {
     var text: String {
         "token \(token)\nrecipient \(recipient ?? Self.noRecipient)\nin-place \(isInPlace)\n"
             + balancerNames.map { "balancer \($0)\n" }.joined()
-            + members.map { "\($0.joins ? "added" : "member") \($0.name)=\($0.client.place)\n" }.joined()
+            + sites.map { site in
+                (site.isEmpty ? "" : "site \(site)\n")
+                    + members(of: site).map { "\($0.joins ? "added" : "member") \($0.name)=\($0.client.place)\n" }
+                    .joined()
+            }.joined()
     }
 
     init(_ text: String) throws(SetupError) {
+        var site = ""
         for line in text.split(separator: "\n") {
             let words = line.split(separator: " ")
             switch words.count == 2 ? words[0] : "" {
@@ -95,9 +115,13 @@ struct ClusterPlan {
             case "recipient": recipient = String(words[1])
             case "in-place": isInPlace = words[1] == "true"
             case "balancer": balancerNames.append(try Balancer.host(words[1]))
+            case "site":
+                site = String(words[1])
+                try SetupError.check(name: site)
             case "member", "added":
                 members.append(try PlannedMember(words[1]))
                 members[members.count - 1].joins = words[0] == "added"
+                members[members.count - 1].site = site
             default: throw SetupError("the line \"\(line.prefix(80))\" is not valid")
             }
         }

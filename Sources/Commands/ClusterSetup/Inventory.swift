@@ -22,6 +22,12 @@ struct Inventory {
         try SetupFile.certificates(in: "\(path)/authority/issued/\(folder)")
     }
 
+    /// The copies of a folder's certificates, the oldest first.
+    func copies(of folder: String, named file: String) throws -> [SetupFile] {
+        let records = "\(path)/authority/issued/\(folder)"
+        return try SetupFile.names(in: records).filter { $0.hasPrefix("\(file)-") }.map { SetupFile(records, $0) }
+    }
+
     /// For how many days the last certificate of a folder was made.
     func days(of folder: String) throws -> Int64? {
         try issued(to: folder).last.map { max(1, ($0.ends - $0.begins) / 86_400) }
@@ -107,12 +113,13 @@ struct Inventory {
     /// Throws unless each folder has certificates that these CAs' records list for it, and no unknown CA.
     ///
     /// - Returns: with `recovers`, the certificates that the records lack.
-    func check(clients: Authority, peers: Authority, except removed: [String] = [], recovers: Bool = false) throws
-        -> [(folder: String, file: SetupFile)]
-    {
+    func check(
+        clients: Authority, peers: (_ member: String) -> Authority, except removed: [String] = [],
+        recovers: Bool = false
+    ) throws -> [(folder: String, file: SetupFile)] {
         let expected =
             members.filter { !removed.contains($0) }.flatMap {
-                [($0, "members/\($0)", "server.crt", clients), ($0, "members/\($0)", "peer.crt", peers)]
+                [($0, "members/\($0)", "server.crt", clients), ($0, "members/\($0)", "peer.crt", peers($0))]
             } + [("root", "operator", "user.crt", clients)] + users.map { ($0, "users/\($0)", "user.crt", clients) }
         var unrecorded: [(String, SetupFile)] = []
         for (owner, folder, name, authority) in expected {

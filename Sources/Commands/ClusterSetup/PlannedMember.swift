@@ -6,6 +6,11 @@ package struct PlannedMember: Equatable, Sendable {
     let client: Endpoint
     /// Whether it was added after the first run, and so joins a running cluster.
     var joins = false
+    /// The name of its site; empty for the first.
+    var site = ""
+
+    /// Each site is a cluster, and its peers have a CA of their own.
+    var peerCA: String { site.isEmpty ? "peer-ca" : "peer-ca-\(site)" }
 
     var peer: Endpoint { Endpoint(host: client.host, port: client.port + 1, isSecure: true) }
 

@@ -8,11 +8,12 @@ package struct SetupDirectory {
     private static let planName = "cluster.txt"
     private static let defaultDays: Int64 = 730
 
-    private let path: String
-    private var plan: ClusterPlan
-    private let clients: Authority
-    private let peers: Authority
-    private let inventory: Inventory
+    let path: String
+    private(set) var plan: ClusterPlan
+    let clients: Authority
+    /// By their names.
+    private var peers: [String: Authority] = [:]
+    let inventory: Inventory
 
     /// Opens one that exists.
     package init(_ path: String) throws {
@@ -27,82 +28,73 @@ package struct SetupDirectory {
         }
         self.path = path
         clients = try Authority("client-ca", in: "\(path)/authority")
-        peers = try Authority("peer-ca", in: "\(path)/authority")
         inventory = try Inventory(path)
+        for name in Set(plan.members.map(\.peerCA)) { peers[name] = try Authority(name, in: "\(path)/authority") }
     }
 
     /// Creates or updates the directory, and returns what the operator does next.
-    ///
-    /// - Parameter recovers: accepts folders that are newer than `authority`. `members` is then the whole list.
-    /// - Parameter rebuilds: lets the present members found a new, empty cluster.
-    package static func run(
-        _ path: String, members: [PlannedMember], removing: [String], balancer: Balancer, days: Int64?, isInPlace: Bool,
-        hasPlainBackups: Bool, recovers: Bool, rebuilds: Bool
-    ) throws -> String {
+    package static func run(_ path: String, _ options: SetupOptions) throws -> String {
+        let (site, removing) = (options.site, options.removing)
+        if !site.isEmpty { try SetupError.check(name: site) }
         let isNew = try Set(SetupFile.names(in: path)).isDisjoint(with: ["authority", "members", "operator", "users"])
-        if isNew, !recovers, !rebuilds {
-            try create(
-                path, members: members, removing: removing, probePort: balancer.probePort, isInPlace: isInPlace,
-                key: hasPlainBackups ? nil : newBackupKey())
+        if isNew, !options.recovers, !options.rebuilds, site.isEmpty {
+            try create(path, options, key: options.hasPlainBackups ? nil : newBackupKey())
         }
         let lock = try DirectoryLock(Directory.open(path), name: ".lock")
+        if let step = options.replacementStep { try SetupDirectory(path).advanceReplacement(to: step) }
         var directory = try SetupDirectory(path)
-        guard !isInPlace || directory.plan.isInPlace else { throw SetupError("\(path) was made without --in-place") }
-        guard !hasPlainBackups || directory.plan.recipient == nil else {
+        guard !options.isInPlace || directory.plan.isInPlace else {
+            throw SetupError("\(path) was made without --in-place")
+        }
+        guard !options.hasPlainBackups || directory.plan.recipient == nil else {
             throw SetupError(
                 unchanged:
                     "\(path) was made without --plain-backups. Remove backup-recipient from each holdfast.yaml, or use a new directory."
             )
         }
         directory.plan.probePort = try directory.inventory.probePort(of: directory.plan.members)
-        let (changes, listed) = (try directory.changedSettings(), directory.plan.members.map(\.name))
+        let (changes, listed) = (try directory.changedSettings(), directory.plan.members)
         var added: [PlannedMember] = []
-        if recovers {
-            try directory.recover(members)
+        if options.recovers {
+            try directory.recover(options.members, of: site)
         } else {
-            added = try directory.plan.change(adding: members, removing: removing)
-            if !isNew { try directory.inventory.check(members: listed, optional: removing) }
+            added = try directory.plan.change(adding: options.members, to: site, removing: removing)
+            if !isNew { try directory.inventory.check(members: listed.map(\.name), optional: removing) }
         }
         if !isNew { try directory.followConfigurations(adding: added) }
-        let opened = try directory.follow(balancer, adding: added, recovers: recovers)
-        let founding = isNew ? FoundingFile(token: directory.plan.token) : rebuilds ? try directory.rebuilding() : nil
-        var notes = try directory.renew(removing: removing, days: days, recovers: recovers)
+        let opened = try directory.follow(options.balancer, adding: added, recovers: options.recovers)
+        let isNewSite = isNew || added.contains { !$0.joins }
+        let founding =
+            isNewSite
+            ? FoundingFile(token: directory.plan.token(of: site), hasRoot: true)
+            : options.rebuilds ? try directory.rebuilding(site) : nil
+        let removed = listed.filter { removing.contains($0.name) }
+        var notes = try directory.renew(removing: removed, days: options.days, recovers: options.recovers)
         notes += try directory.openProbePort(of: opened)
-        if let founding { try directory.write(founding) }
+        if let founding { try directory.write(founding, for: site) }
+        let replacement = try CAReplacement(in: "\(path)/authority")
+        try replacement.finish(directory.authorities)
         _ = consume lock
         return SetupReport(
             path: path, plan: directory.plan,
             end: try directory.end(of: "members/\(directory.plan.members[0].name)/server"),
-            hasDroppedCA: directory.clients.hasDroppedCA || directory.peers.hasDroppedCA, isRebuilt: rebuilds,
-            notes: notes
-        ).text(isNew: isNew, added: added, removed: removing, changes: added.isEmpty ? [] : changes)
+            hasDroppedCA: directory.authorities.contains(where: \.hasDroppedCA), replacementStep: replacement.step,
+            foundedSite: founding == nil ? nil : site, isRebuilt: options.rebuilds, notes: notes
+        ).text(isNew: isNew, added: added.filter(\.joins), removed: removed, changes: added.isEmpty ? [] : changes)
     }
 
-    /// Makes or renews the folder of a user, and returns it with the day on which the certificate expires.
-    ///
-    /// - Parameter days: also for all later renewals. Nil keeps those of the last call.
-    package func issue(for user: String, days: Int64?) throws -> (folder: String, expires: String) {
-        let lock = try DirectoryLock(Directory.open(path), name: ".lock")
-        try check(user: user)
-        let end = try write(user: user, days: days)
-        _ = consume lock
-        return ("\(path)/\(Inventory.folder(ofUser: user))", String(SetupTime.day(end)))
+    private var authorities: [Authority] { [clients] + peers.keys.sorted().compactMap { peers[$0] } }
+
+    /// That of the first site for a folder that is not on the list.
+    func peerCA(ofMember name: String) -> Authority {
+        plan.members.first { $0.name == name }.flatMap { peers[$0.peerCA] } ?? peers["peer-ca"] ?? clients
     }
 
-    /// Throws if no certificate can be issued for it.
-    package func check(user: String) throws {
-        try SetupError.check(name: user)
-        _ = try inventory.check(clients: clients, peers: peers)
-        guard !clients.isReplaced else { throw SetupError(unchanged: "the CA is new. Run `holdfast setup` first.") }
-    }
-
-    /// Throws if a user with this name has certificates already. They would get the permissions of a new user.
-    package func check(newUser user: String) throws {
-        guard let end = try lastEnd(ofUser: user) else { return }
-        throw SetupError(
-            unchanged:
-                "earlier certificates of \(user) are valid until \(SetupTime.day(end)), and would get the permissions too. Choose another name. If none of their keys has leaked, run `holdfast user add \(user)` first."
-        )
+    private func advanceReplacement(to step: Int) throws {
+        try inventory.check(members: plan.members.map(\.name), optional: [])
+        _ = try inventory.check(clients: clients, peers: peerCA)
+        try checkAddresses(of: plan.members)
+        try CAReplacement(in: "\(path)/authority").advance(to: step, authorities, token: Self.newToken())
     }
 
     /// Nil if no certificate of the user is valid.
@@ -114,29 +106,32 @@ package struct SetupDirectory {
         try SetupFile(path, "\(certificate).crt").certificates.first?.ends ?? 0
     }
 
-    private func daysOfMembers() throws -> Int64 {
+    func daysOfMembers() throws -> Int64 {
         try inventory.days(of: "members/\(plan.members[0].name)") ?? Self.defaultDays
     }
 
     /// Returns when the certificate expires.
-    private func write(user: String, days: Int64?) throws -> Int64 {
+    func write(user: String, days: Int64?) throws -> Int64 {
         let own = Inventory.folder(ofUser: user)
         let (folder, days) = ("\(path)/\(own)", try days ?? inventory.days(of: own) ?? daysOfMembers())
-        try clients.issue(CertificateRequest(user, .client), as: "user", in: folder, days: days)
-        try SetupFile(folder, "env").write(plan.variables(of: user, in: Self.absolute(folder)))
+        var request = CertificateRequest(user, .client)
+        // The former certificate may be the first since its name was deleted. A renewal must not begin before that.
+        if let former = try inventory.issued(to: own).last {
+            request.backdatedSeconds = min(request.backdatedSeconds, max(SetupTime.now - former.issued - 1, 0))
+        }
+        try clients.issue(request, as: "user", in: folder, days: days)
+        for site in plan.sites {
+            let variables = try plan.variables(of: user, at: site, in: Self.absolute(folder))
+            try SetupFile(folder, ClusterPlan.variablesName(of: site)).write(variables)
+        }
         return try end(of: "\(own)/user")
-    }
-
-    /// Whether a client with this CA file connects to this cluster, and not to another. Further CAs in it may be those of others.
-    package func isTrusted(by file: String) -> Bool {
-        (try? CertificateFields.all(in: CredentialText(file, .certificates)))?.first?.keyHash == clients.keyHash
     }
 
     private static func newToken() -> String { "holdfast-" + String(SystemRandom.seed() >> 16, radix: 16) }
 
     /// The file for a cluster of all present members. Their own lists are of the times at which they were added.
-    private func rebuilding() throws -> FoundingFile {
-        let list = try plan.members.flatMap { member in
+    private func rebuilding(_ site: String) throws -> FoundingFile {
+        let list = try plan.members(of: site).flatMap { member in
             let data = SetupFile("\(path)/members/\(member.name)/data", "member")
             guard try !data.exists else {
                 throw SetupError(unchanged: "\(data.path) exists. Stop the member, and move that folder away.")
@@ -144,11 +139,11 @@ package struct SetupDirectory {
             let urls = try inventory.urls("initial-advertise-peer-urls", of: member)
             return (urls.isEmpty ? [member.peer] : urls).map { "\(member.name)=\($0)" }
         }
-        return FoundingFile(token: Self.newToken(), members: list.joined(separator: ","))
+        return FoundingFile(token: Self.newToken(), members: list.joined(separator: ","), hasRoot: true)
     }
 
-    private func write(_ founding: FoundingFile) throws {
-        for (folder, name) in plan.members.map(plan.foundingFile) {
+    private func write(_ founding: FoundingFile, for site: String) throws {
+        for (folder, name) in plan.members(of: site).map(plan.foundingFile) {
             try SetupFile("\(path)/\(folder)", name).write(founding.text)
         }
     }
@@ -165,14 +160,11 @@ package struct SetupDirectory {
     }
 
     /// - Parameter key: of the backups; nil if they are not encrypted.
-    private static func create(
-        _ path: String, members: [PlannedMember], removing: [String], probePort: UInt16?, isInPlace: Bool,
-        key: AgeIdentity?
-    ) throws {
+    private static func create(_ path: String, _ options: SetupOptions, key: AgeIdentity?) throws {
         let token = newToken()
-        var plan = ClusterPlan(token: token, recipient: key.map { "\($0.recipient)" }, isInPlace: isInPlace)
-        _ = try plan.change(adding: members, removing: removing)
-        plan.probePort = probePort
+        var plan = ClusterPlan(token: token, recipient: key.map { "\($0.recipient)" }, isInPlace: options.isInPlace)
+        _ = try plan.change(adding: options.members, to: "", removing: options.removing)
+        plan.probePort = options.balancer.probePort
         try plan.checkProbePort()
         let temporary = "\(path)/.\(token)"
         for name in ["client-ca", "peer-ca"] { try Authority.create(name, of: token, in: temporary) }
@@ -201,18 +193,23 @@ package struct SetupDirectory {
         return changes
     }
 
-    private mutating func recover(_ members: [PlannedMember]) throws {
-        let names = plan.balancerNames
-        plan = ClusterPlan(token: plan.token, recipient: plan.recipient, isInPlace: plan.isInPlace)
-        plan.balancerNames = names
-        _ = try plan.change(adding: members, removing: [])
-        try inventory.check(members: members.map(\.name), optional: [])
+    private mutating func recover(_ members: [PlannedMember], of site: String) throws {
+        guard plan.sites.contains(site) else {
+            throw SetupError(unchanged: "authority has no site \(site), and not the CA of its peers. Set it up again.")
+        }
+        plan.probePort = nil
+        try plan.replace(members, of: site)
+        try inventory.check(members: plan.members.map(\.name), optional: [])
+    }
+
+    private func checkAddresses(of members: [PlannedMember]) throws {
+        for member in members { try inventory.check(addressOf: member) }
     }
 
     /// The operator may have edited the configurations, so they count more than the list.
     private mutating func followConfigurations(adding added: [PlannedMember]) throws {
         let present = plan.members.filter { !added.contains($0) }
-        for member in present { try inventory.check(addressOf: member) }
+        try checkAddresses(of: present)
         guard !added.isEmpty else { return }
         let settings = Set(try present.map { try inventory.setting("backup-recipient", of: $0) }).subtracting([""])
         guard Set(settings.map { Set(Inventory.values(in: $0)) }).count <= 1 else {
@@ -250,8 +247,9 @@ package struct SetupDirectory {
     }
 
     /// Returns notes for the operator.
-    private func renew(removing: [String], days: Int64?, recovers: Bool) throws -> [String] {
-        let unrecorded = try inventory.check(clients: clients, peers: peers, except: removing, recovers: recovers)
+    private mutating func renew(removing removed: [PlannedMember], days: Int64?, recovers: Bool) throws -> [String] {
+        let removing = removed.map(\.name)
+        let unrecorded = try inventory.check(clients: clients, peers: peerCA, except: removing, recovers: recovers)
         for name in removing where try SetupFile("\(path)/members/\(name)/data/member", "lock").exists {
             do { _ = try DirectoryLock(Directory.open("\(path)/members/\(name)/data/member")) } catch {
                 throw SetupError("\(error). First run: holdfast member remove \(name)")
@@ -260,12 +258,23 @@ package struct SetupDirectory {
         for (folder, file) in unrecorded {
             try clients.record(file.read(), as: String(file.name.dropLast(".crt".count)), of: folder)
         }
+        try keepRevocations()
+        for member in removed {
+            try peers[member.peerCA]?.revoke(inventory.copies(of: "members/\(member.name)", named: "peer"))
+        }
+        for name in Set(plan.members.map(\.peerCA)) where peers[name] == nil {
+            // A site that was given up has left its CA.
+            if try !SetupFile("\(path)/authority", "\(name).crt").exists {
+                try Authority.create(name, of: plan.token, in: "\(path)/authority")
+            }
+            peers[name] = try Authority(name, in: "\(path)/authority")
+        }
         try writeMembers(removing: removing, days: days ?? daysOfMembers())
         var notes = try renewUsers() + checkBackupKey()
-        for authority in [clients, peers] { try authority.recordTrusted() }
+        for authority in authorities { try authority.recordTrusted() }
         if !unrecorded.isEmpty {
             notes.append(
-                "warning: certificates that are newer than the copy of authority, and in no folder here, are unknown. They are not renewed, and would work for a new user with their name."
+                "warning: certificates that are newer than the copy of authority, and in no folder here, are unknown. They are not renewed, and `cert revoke` needs their files."
             )
         }
         return notes
@@ -283,14 +292,25 @@ package struct SetupDirectory {
             let settings = SetupFile(folder, "holdfast.yaml")
             _ = try Directory.create(folder)
             if try !settings.exists { try settings.write(plan.configuration(of: member, in: Self.absolute(folder))) }
-            let hosts = try inventory.hosts("advertise-client-urls", of: member).union(plan.balancerNames)
-            // It is not valid for clients, so a member's name gives it no user's permissions.
-            let server = CertificateRequest(member.name, .server, hosts: hosts.sorted())
-            try clients.issue(server, as: "server", in: folder, days: days)
-            let peer = CertificateRequest(
-                member.name, .serverAndClient,
-                hosts: try inventory.hosts("initial-advertise-peer-urls", of: member).sorted())
-            try peers.issue(peer, as: "peer", in: folder, days: days)
+            try issue(for: member, days: days)
+        }
+    }
+
+    func issue(for member: PlannedMember, days: Int64) throws {
+        let folder = "\(path)/members/\(member.name)"
+        let hosts = try inventory.hosts("advertise-client-urls", of: member).union(plan.balancerNames)
+        // It is not valid for clients, so a member's name gives it no user's permissions.
+        let server = CertificateRequest(member.name, .server, hosts: hosts.sorted())
+        try clients.issue(server, as: "server", in: folder, days: days)
+        let peer = CertificateRequest(
+            member.name, .serverAndClient,
+            hosts: try inventory.hosts("initial-advertise-peer-urls", of: member).sorted())
+        try peerCA(ofMember: member.name).issue(peer, as: "peer", in: folder, days: days)
+    }
+
+    func keepRevocations() throws {
+        for name in try SetupFile.folders(in: "\(path)/members") {
+            for authority in authorities { try authority.keepRevocations(of: "\(path)/members/\(name)") }
         }
     }
 

@@ -31,6 +31,15 @@ struct SetupFile {
         }
     }
 
+    /// The texts in PEM of one kind, such as `CERTIFICATE`. None if the file is missing.
+    func blocks(_ kind: String) throws -> [String] {
+        guard try exists else { return [] }
+        let (first, last) = ("-----BEGIN \(kind)-----\n", "-----END \(kind)-----\n")
+        return try read().split(separator: last).compactMap { text in
+            text.firstRange(of: first).map { text[$0.lowerBound...] + last }
+        }
+    }
+
     /// In order, without hidden ones. None if the folder is missing.
     static func names(in folder: String) throws(SystemError) -> [String] {
         do throws(SystemError) {

@@ -163,18 +163,35 @@ final class MirrorCopy {
             if rulesVersion != nil, rules != nil, hasMutation(.mirrorKeepsOldUsers) { return }
         #endif
         if let rules {
+            try await requireFit(of: rules)
             try await send(rules)
             claimed.authenticates = claimed.authenticates || rules.auth.isEnabled
             claimed.mirrorsUsers = rules.auth.isEnabled
-            if rules.auth.isEnabled, rulesVersion == nil, try await !target.users.status().mustLogIn {
-                observer.note(
-                    "the second site requires no login until the takeover, so any client that can connect to it can change or drop the copy"
-                )
-            }
         } else {
             try await goOnWithoutRules()
         }
         rulesVersion = rules?.version ?? 0
+    }
+
+    /// A second site without authentication gets that of the first with these rules. They must not lock this command out.
+    private func requireFit(of rules: AccessRules) async throws {
+        let level = try await target.migrationStatus().featureLevel
+        let problem: String
+        if level < UInt64(Feature.accessRecord.level) {
+            let isOpen = rules.auth.isEnabled ? try await !target.users.status().mustLogIn : false
+            guard rules.needsAccessRecord || isOpen else { return }
+            problem =
+                "the second site cannot protect the copy as the first site is protected. Upgrade it, and run `holdfast upgrade finish` there"
+        } else {
+            let user = options.userOfSecondSite.flatMap { rules.auth[UserName($0)] }
+            guard rules.auth.isEnabled, user?.roles.contains(.root) != true,
+                try await !target.users.status().mustLogIn
+            else { return }
+            problem =
+                "the users of the first site would protect the copy, and this command has no login among them with the role root. Add --dest-user"
+        }
+        if complete == .zero, rulesVersion == nil { try await send(.abort) }
+        throw MirrorError(problem)
     }
 
     private func send(_ rules: AccessRules) async throws {

@@ -185,6 +185,8 @@ package struct MirrorOptions: Sendable {
     package var prefix: [UInt8] = []
     /// Whether to go on although the first site has authentication, and the second will have none.
     package var allowsNoAuthentication = false
+    /// The user as whom the command logs in at the second site; nil if it has no login there.
+    package var userOfSecondSite: String?
     /// The simulation makes steps tiny, so that revisions are split and pages meet changes.
     package var stepBytes = VersionBatch.stepBytes
 

@@ -1,4 +1,4 @@
-// Creates keys and certificates, and reads the fields of certificates.
+// Creates keys, certificates and revocation lists, and reads the fields of certificates.
 
 #include "COpenSSL.h"
 #include "parts.h"
@@ -57,6 +57,23 @@
     F(void *, PEM_read_bio_PrivateKey, (void *, void **, void *, void *))                                  \
     F(int, PEM_write_bio_X509, (void *, const void *))                                                     \
     F(int, PEM_write_bio_PrivateKey, (void *, const void *, const void *, const void *, int, void *, void *)) \
+    F(void *, SSL_get0_verified_chain, (const void *))                                                     \
+    F(int, OPENSSL_sk_num, (const void *))                                                                 \
+    F(void *, OPENSSL_sk_value, (const void *, int))                                                       \
+    F(void *, X509_CRL_new, (void))                                                                        \
+    F(void, X509_CRL_free, (void *))                                                                       \
+    F(int, X509_CRL_set_version, (void *, long))                                                           \
+    F(int, X509_CRL_set_issuer_name, (void *, const void *))                                               \
+    F(int, X509_CRL_set1_lastUpdate, (void *, const void *))                                               \
+    F(int, X509_CRL_set1_nextUpdate, (void *, const void *))                                               \
+    F(int, X509_CRL_add0_revoked, (void *, void *))                                                        \
+    F(int, X509_CRL_sort, (void *))                                                                        \
+    F(int, X509_CRL_sign, (void *, void *, const void *))                                                  \
+    F(int, PEM_write_bio_X509_CRL, (void *, const void *))                                                 \
+    F(void *, X509_REVOKED_new, (void))                                                                    \
+    F(void, X509_REVOKED_free, (void *))                                                                   \
+    F(int, X509_REVOKED_set_serialNumber, (void *, void *))                                                \
+    F(int, X509_REVOKED_set_revocationDate, (void *, void *))                                              \
     F(void, ERR_clear_error, (void))
 
 FUNCTIONS(COPENSSL_DECLARE)
@@ -69,6 +86,7 @@ const char *copenssl_load_certificates(void *library) {
 
 enum {
     X509_VERSION_3 = 2,
+    X509_CRL_VERSION_2 = 1,
     MBSTRING_ASC = 0x1001,
     NID_subject_key_identifier = 82,
     NID_key_usage = 83,
@@ -152,30 +170,61 @@ static int set_subject(void *certificate, const char *field, const char *name) {
     return is_good;
 }
 
+static const void *digest_for(const void *key) { return EVP_PKEY_get_bits(key) > 256 ? EVP_sha512() : EVP_sha256(); }
+
 int copenssl_issue(
     const char *field, const char *name, const uint8_t *usage, size_t usage_count, const uint8_t *hosts, size_t hosts_count,
-    uint64_t serial, int64_t seconds, const char *key_text, const char *issuer_text, const char *issuer_key_text, char *text,
-    size_t count) {
+    uint64_t serial, int64_t backdated, int64_t seconds, const char *key_text, const char *issuer_text, const char *issuer_key_text,
+    char *text, size_t count) {
     ERR_clear_error();
     void *certificate = X509_new(), *file = BIO_new(BIO_s_mem());
     void *key = parse(PEM_read_bio_PrivateKey, key_text), *issuer_key = parse(PEM_read_bio_PrivateKey, issuer_key_text);
     void *issuer = issuer_text ? parse(PEM_read_bio_X509, issuer_text) : certificate;
-    // Valid from an hour ago, because the verifier's clock may be behind.
     int is_good =
         certificate && file && key && issuer_key && issuer && X509_set_version(certificate, X509_VERSION_3) == 1
         && ASN1_INTEGER_set_uint64(X509_get_serialNumber(certificate), serial) == 1
-        && X509_gmtime_adj(X509_getm_notBefore(certificate), -3600)
+        && X509_gmtime_adj(X509_getm_notBefore(certificate), (long)-backdated)
         && X509_gmtime_adj(X509_getm_notAfter(certificate), (long)seconds)
         && set_subject(certificate, field, name)
         && X509_set_issuer_name(certificate, X509_get_subject_name(issuer)) == 1 && X509_set_pubkey(certificate, key) == 1
         && X509_check_private_key(issuer, issuer_key) == 1
         && add_extensions(certificate, usage, usage_count, hosts, hosts_count) && add_key_ids(certificate, issuer)
-        && X509_sign(certificate, issuer_key, EVP_PKEY_get_bits(issuer_key) > 256 ? EVP_sha512() : EVP_sha256()) > 0
+        && X509_sign(certificate, issuer_key, digest_for(issuer_key)) > 0
         && PEM_write_bio_X509(file, certificate) == 1;
     if (issuer != certificate) X509_free(issuer);
     X509_free(certificate);
     EVP_PKEY_free(key);
     EVP_PKEY_free(issuer_key);
+    return take(file, text, count) && is_good;
+}
+
+static int add_revoked(void *list, void *certificate, void *time) {
+    void *entry = X509_REVOKED_new();
+    if (entry && X509_REVOKED_set_serialNumber(entry, X509_get_serialNumber(certificate)) == 1
+        && X509_REVOKED_set_revocationDate(entry, time) == 1 && X509_CRL_add0_revoked(list, entry) == 1)
+        return 1;
+    X509_REVOKED_free(entry);
+    return 0;
+}
+
+int copenssl_revocation_list(const char *revoked, const char *issuer_text, const char *issuer_key_text, char *text, size_t count) {
+    ERR_clear_error();
+    void *list = X509_CRL_new(), *now = X509_gmtime_adj(NULL, 0);
+    void *input = BIO_new_mem_buf(revoked, -1), *file = BIO_new(BIO_s_mem());
+    void *issuer = parse(PEM_read_bio_X509, issuer_text), *key = parse(PEM_read_bio_PrivateKey, issuer_key_text);
+    int is_good =
+        list && now && input && file && issuer && key && X509_CRL_set_version(list, X509_CRL_VERSION_2) == 1
+        && X509_CRL_set_issuer_name(list, X509_get_subject_name(issuer)) == 1 && X509_CRL_set1_lastUpdate(list, now) == 1
+        && X509_CRL_set1_nextUpdate(list, X509_getm_notAfter(issuer)) == 1;
+    for (void *next; is_good && (next = PEM_read_bio_X509(input, NULL, copenssl_no_password, NULL)); X509_free(next))
+        is_good = add_revoked(list, next, now);
+    is_good = is_good && X509_CRL_sort(list) == 1 && X509_CRL_sign(list, key, digest_for(key)) > 0
+        && PEM_write_bio_X509_CRL(file, list) == 1;
+    X509_CRL_free(list);
+    ASN1_STRING_free(now);
+    BIO_free(input);
+    X509_free(issuer);
+    EVP_PKEY_free(key);
     return take(file, text, count) && is_good;
 }
 
@@ -190,6 +239,24 @@ static void print_name(const void *name, char *text, size_t count) {
 static int64_t unix_seconds(const void *time) {
     struct tm parts = {0};
     return ASN1_TIME_to_tm(time, &parts) == 1 ? timegm(&parts) : 0;
+}
+
+static int identify(void *certificate, copenssl_certificate *fields) {
+    fields->begins = unix_seconds(X509_getm_notBefore(certificate));
+    fields->ends = unix_seconds(X509_getm_notAfter(certificate));
+    if (copenssl_common_name(certificate, fields->common_name, sizeof fields->common_name) == 0) fields->common_name[0] = 0;
+    return X509_pubkey_digest(certificate, EVP_sha256(), fields->key_hash, NULL) == 1;
+}
+
+int copenssl_session_peer(copenssl_session *session, copenssl_certificate *fields, char *chain, size_t count) {
+    void *certificates = SSL_get0_verified_chain(session);
+    if (!certificates || OPENSSL_sk_num(certificates) < 1) return 0;
+    void *file = BIO_new(BIO_s_mem());
+    for (int place = 0; file && place < OPENSSL_sk_num(certificates); place++)
+        PEM_write_bio_X509(file, OPENSSL_sk_value(certificates, place));
+    // A chain that is cut does not pass a later verification, and its peer connects again.
+    take(file, chain, count);
+    return identify(OPENSSL_sk_value(certificates, 0), fields);
 }
 
 int copenssl_describe(const char *text, copenssl_certificate *fields, char *subject, char *issuer, uint8_t *hosts, size_t count) {
@@ -210,9 +277,7 @@ int copenssl_describe(const char *text, copenssl_certificate *fields, char *subj
     fields->is_for_servers = (usage & XKU_SSL_SERVER) != 0;
     fields->is_for_clients = (usage & XKU_SSL_CLIENT) != 0;
     fields->is_ca = X509_check_ca(certificate) != 0;
-    fields->begins = unix_seconds(X509_getm_notBefore(certificate));
-    fields->ends = unix_seconds(X509_getm_notAfter(certificate));
-    int is_good = X509_pubkey_digest(certificate, EVP_sha256(), fields->key_hash, NULL) == 1;
+    int is_good = identify(certificate, fields);
     X509_free(certificate);
     return is_good;
 }

@@ -54,6 +54,17 @@ typedef void (*free_callback)(void *parent, void *data, void *all_data, int inde
     F(const void *, X509_get0_notBefore, (const void *))                                 \
     F(const void *, X509_get0_notAfter, (const void *))                                  \
     F(int, ASN1_TIME_diff, (int *, int *, const void *, const void *))                   \
+    F(void *, X509_STORE_CTX_new, (void))                                                \
+    F(void, X509_STORE_CTX_free, (void *))                                               \
+    F(int, X509_STORE_CTX_init, (void *, void *, void *, void *))                        \
+    F(void, X509_STORE_CTX_set_flags, (void *, unsigned long))                           \
+    F(int, X509_verify_cert, (void *))                                                   \
+    F(void *, X509_STORE_CTX_get0_chain, (const void *))                                 \
+    F(void *, OPENSSL_sk_new_null, (void))                                               \
+    F(int, OPENSSL_sk_push, (void *, const void *))                                      \
+    F(int, OPENSSL_sk_num, (const void *))                                               \
+    F(void *, OPENSSL_sk_value, (const void *, int))                                     \
+    F(void, OPENSSL_sk_pop_free, (void *, void (*)(void *)))                             \
     F(void, ERR_clear_error, (void))                                                     \
     F(unsigned long, ERR_peek_last_error, (void))
 
@@ -68,6 +79,8 @@ enum {
     SSL_VERIFY_PEER = 1,
     SSL_VERIFY_FAIL_IF_NO_PEER_CERT = 2,
     X509_V_FLAG_PARTIAL_CHAIN = 0x80000,
+    X509_V_FLAG_NO_CHECK_TIME = 0x200000,
+    X509_V_OK = 0,
     X509_V_ERR_CERT_REVOKED = 23,
     X509_V_ERR_HOSTNAME_MISMATCH = 62,
     NID_commonName = 13,
@@ -144,22 +157,44 @@ static int is_allowed(void *certificate, const struct rules *rules) {
     return 0;
 }
 
+// The peer's own certificate has depth 0.
+static int error_by_rules(const struct rules *rules, void *certificate, int depth) {
+    if (!rules) return X509_V_OK;
+    void *entry = NULL;
+    for (size_t place = 0; place < rules->revocation_count; place++)
+        // By issuer and serial number.
+        if (X509_CRL_get0_by_cert(rules->revocations[place], &entry, certificate) == 1) return X509_V_ERR_CERT_REVOKED;
+    return depth > 0 || is_allowed(certificate, rules) ? X509_V_OK : X509_V_ERR_HOSTNAME_MISMATCH;
+}
+
 // Called for each certificate of a chain, the CA's first.
 static int verify(int is_good, void *store) {
     if (!is_good) return 0;
     void *session = X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx());
     const struct rules *rules = session ? SSL_CTX_get_ex_data(SSL_get_SSL_CTX(session), rules_index) : NULL;
-    if (!rules) return 1;
-    void *certificate = X509_STORE_CTX_get_current_cert(store), *entry = NULL;
-    for (size_t place = 0; place < rules->revocation_count; place++) {
-        // By issuer and serial number.
-        if (X509_CRL_get0_by_cert(rules->revocations[place], &entry, certificate) != 1) continue;
-        X509_STORE_CTX_set_error(store, X509_V_ERR_CERT_REVOKED);
-        return 0;
-    }
-    if (X509_STORE_CTX_get_error_depth(store) > 0 || is_allowed(certificate, rules)) return 1;
-    X509_STORE_CTX_set_error(store, X509_V_ERR_HOSTNAME_MISMATCH);
-    return 0;
+    int error = error_by_rules(rules, X509_STORE_CTX_get_current_cert(store), X509_STORE_CTX_get_error_depth(store));
+    if (error != X509_V_OK) X509_STORE_CTX_set_error(store, error);
+    return error == X509_V_OK;
+}
+
+int copenssl_context_accepts(copenssl_context *context, const char *chain) {
+    void *file = BIO_new_mem_buf(chain, -1), *given = OPENSSL_sk_new_null(), *store = X509_STORE_CTX_new();
+    for (void *next; file && given && (next = PEM_read_bio_X509(file, NULL, copenssl_no_password, NULL));)
+        if (OPENSSL_sk_push(given, next) <= 0) X509_free(next);
+    int is_good =
+        store && given && OPENSSL_sk_num(given) > 0
+        && X509_STORE_CTX_init(store, SSL_CTX_get_cert_store(context), OPENSSL_sk_value(given, 0), given) == 1;
+    if (is_good) X509_STORE_CTX_set_flags(store, X509_V_FLAG_NO_CHECK_TIME);
+    is_good = is_good && X509_verify_cert(store) == 1;
+    const struct rules *rules = SSL_CTX_get_ex_data(context, rules_index);
+    void *verified = is_good ? X509_STORE_CTX_get0_chain(store) : NULL;
+    for (int depth = 0; is_good && depth < OPENSSL_sk_num(verified); depth++)
+        is_good = error_by_rules(rules, OPENSSL_sk_value(verified, depth), depth) == X509_V_OK;
+    X509_STORE_CTX_free(store);
+    OPENSSL_sk_pop_free(given, X509_free);
+    BIO_free(file);
+    ERR_clear_error();
+    return is_good;
 }
 
 const char *copenssl_load_credentials(void *library) {

@@ -250,11 +250,3 @@ int copenssl_session_is_for(copenssl_session *session, const char *name) {
     X509_free(certificate);
     return is_for == 1;
 }
-
-size_t copenssl_session_common_name(copenssl_session *session, char *name, size_t count) {
-    void *certificate = SSL_get1_peer_certificate(session);
-    if (!certificate) return 0;
-    size_t length = copenssl_common_name(certificate, name, count);
-    X509_free(certificate);
-    return length;
-}

@@ -5,6 +5,8 @@ package struct CertificateFields: Hashable, Sendable {
     /// Such as `O=example, CN=ann`.
     package let subject: String
     package let issuer: String
+    /// The user of a client's certificate; empty if it has none.
+    package let commonName: String
     /// The alternative names, such as `DNS:localhost, IP Address:127.0.0.1`.
     package let hosts: String
     package let isAuthority: Bool
@@ -49,6 +51,6 @@ package struct CertificateFields: Hashable, Sendable {
         self.hosts = AlternativeNames.text(of: Array(hosts.prefix(fields.hosts_count)))
         (isForServers, isForClients) = (fields.is_for_servers == 1, fields.is_for_clients == 1)
         (isAuthority, begins, ends) = (fields.is_ca == 1, fields.begins, fields.ends)
-        keyHash = withUnsafeBytes(of: fields.key_hash) { Array($0) }
+        (keyHash, commonName) = (fields.keyHash, fields.commonName)
     }
 }

@@ -20,6 +20,8 @@ package struct CertificateRequest {
 
     /// The only field of the subject.
     var field = "CN"
+    /// How long ago its validity begins, because the verifier's clock may be behind.
+    package var backdatedSeconds: Int64 = 3_600
     private let name: String
     private let usage: Usage
     private let hosts: [String]
@@ -41,6 +43,17 @@ package struct CertificateRequest {
         return String(terminated: text)
     }
 
+    /// A list that revokes these certificates of one issuer.
+    package static func revocationList(of certificates: [String], by issuer: (certificate: String, key: String))
+        throws(TLSError) -> String
+    {
+        try TLSError.requireLibrary()
+        var text = [CChar](repeating: 0, count: textBytesMax + 64 * certificates.count)
+        guard copenssl_revocation_list(certificates.joined(), issuer.certificate, issuer.key, &text, text.count) == 1
+        else { throw TLSError("cannot make a revocation list: \(TLSError.last())") }
+        return String(terminated: text)
+    }
+
     /// - Parameter issuer: nil for a self-signed certificate.
     @_optimize(none)
     package func signed(for key: String, seconds: Int64, by issuer: (certificate: String, key: String)?)
@@ -53,7 +66,8 @@ package struct CertificateRequest {
         let serial = SystemRandom.seed() >> 1 | 1
         guard
             copenssl_issue(
-                field, name, usage, usage.count, names, names.count, serial, seconds, key, issuer?.certificate,
+                field, name, usage, usage.count, names, names.count, serial, backdatedSeconds, seconds, key,
+                issuer?.certificate,
                 issuer?.key ?? key,
                 &text, text.count) == 1
         else { throw TLSError("cannot make a certificate for \(name): \(TLSError.last())") }

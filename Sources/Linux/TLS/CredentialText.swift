@@ -41,6 +41,8 @@ package struct CredentialText {
         if let problem = problem(content, read) { throw TLSError("\(path) \(problem)") }
     }
 
+    var hasRevocations: Bool { contains("X509 CRL-----") }
+
     private static func isBinary(_ bytes: [UInt8]) -> Bool {
         bytes.first == 0x30 && bytes.dropFirst().first ?? 0 >= 0x80
     }
@@ -76,7 +78,7 @@ package struct CredentialText {
                 + "openssl pkey -in \(ShellWord.quoted(path)) -out \(ShellWord.quoted(path + ".plain"))"
         case .key where hasKey: return nil
         case .publicKey where hasCertificate || contains("PUBLIC KEY-----"): return nil
-        case .revocations where contains("X509 CRL-----"): return nil
+        case .revocations where hasRevocations: return nil
         case .certificates, .key, .publicKey, .revocations: break
         }
         if Self.isBinary(read) {

@@ -4,7 +4,11 @@ internal import LinuxSystem
 /// The certificate, key and trusted CAs of one side, loaded from files and shared by its connections. Use it on one thread only.
 public final class TLSContext {
     public let options: TLSOptions
-    private var raw: OpaquePointer
+    private(set) var raw: OpaquePointer { didSet { (version, verdicts) = (version + 1, [:]) } }
+    /// Counts the loads of the files.
+    private(set) var version = 0
+    /// Whether this version accepts the chains of earlier connections. Many connections have the same one.
+    private var verdicts: [String: Bool] = [:]
     /// Identifies the loaded versions of the files.
     private var stamps: [FileStamp]
     /// When a certificate that was not valid yet is loaded again, in nanoseconds since 1970.
@@ -31,7 +35,7 @@ public final class TLSContext {
 
     deinit { copenssl_context_free(raw) }
 
-    /// Loads the files again if they have changed, and returns whether they have. New connections use the new files. If they are invalid, the old
+    /// Loads the files again if they have changed, and returns whether they have. New connections use the new files, and ``PeerCertificate/isStillTrusted()``. If they are invalid, the old
     /// ones stay in use.
     @_optimize(none)
     public func refresh() throws(TLSError) -> Bool {
@@ -45,8 +49,10 @@ public final class TLSContext {
             return true
         } catch {
             reloadFailure = "\(error)"
-            // A revocation must not wait for the other files.
-            if options.revocationsFile != nil, let made = try? Self.make(options, keeping: loaded) {
+            // A revocation or the removal of a CA must not wait for the other files.
+            var own = loaded
+            own.trusted = nil
+            if let made = (try? Self.make(options, keeping: own)) ?? (try? Self.make(options, keeping: loaded)) {
                 copenssl_context_free(raw)
                 (raw, loaded) = made
             }
@@ -88,11 +94,17 @@ public final class TLSContext {
     }
 
     /// Creates the session of an accepted connection.
-    public func accept() -> TLSSession { TLSSession(raw, .server, to: nil) }
+    public func accept() -> TLSSession { TLSSession(self, .server, to: nil) }
 
     /// Creates the session of a connection to a server. The server's certificate must be valid for this host name or IP address.
     public func connect(to name: String) -> TLSSession {
-        TLSSession(raw, .client, to: name, skipsCertificateVerification: options.skipsCertificateVerification)
+        TLSSession(self, .client, to: name, skipsCertificateVerification: options.skipsCertificateVerification)
+    }
+
+    func accepts(_ chain: String) -> Bool {
+        let verdict = verdicts[chain] ?? (!options.verifiesPeer || copenssl_context_accepts(raw, chain) == 1)
+        verdicts[chain] = verdict
+        return verdict
     }
 
     // MARK: Loading
@@ -147,19 +159,16 @@ public final class TLSContext {
         }
         let suites = try openSSLNames(of: options.cipherSuites)
         guard suites.isEmpty || copenssl_context_choose(raw, suites.joined(separator: ":")) == 1 else { throw .last() }
-        let mustVerify =
-            switch options.role {
-            case .client: !options.skipsCertificateVerification
-            case .server: options.trustedCAFile != nil || options.requiresPeerCertificate
-            }
-        guard mustVerify else { return loaded }
+        guard options.verifiesPeer else { return loaded }
         if let file = options.trustedCAFile {
             let authorities =
                 if let trusted = kept?.trusted { trusted } else { try CredentialText(file, .certificates) }
             loaded.trusted = authorities
-            guard copenssl_context_trust(raw, authorities.bytes, authorities.bytes.count) == 1 else {
-                throw TLSError("\(file): \(TLSError.last())")
-            }
+            // As in OpenSSL's own CA files, revocation lists may follow the certificates.
+            let bytes = authorities.bytes
+            guard copenssl_context_trust(raw, bytes, bytes.count) == 1,
+                !authorities.hasRevocations || copenssl_context_revoke(raw, bytes, bytes.count) == 1
+            else { throw TLSError("\(file): \(TLSError.last())") }
         } else if copenssl_context_trust(raw, nil, 0) != 1 {
             throw TLSError("cannot load the system's CA certificates: \(TLSError.last())")
         }

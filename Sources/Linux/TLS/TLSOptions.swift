@@ -68,6 +68,10 @@ public struct TLSOptions: Hashable, Sendable {
         return options
     }
 
+    var verifiesPeer: Bool {
+        role == .client ? !skipsCertificateVerification : trustedCAFile != nil || requiresPeerCertificate
+    }
+
     /// The files to load, in order.
     var files: [String] {
         let own = selfSigned.map { [$0.certificateFile, $0.keyFile] } ?? [certificateFile, keyFile].compactMap(\.self)

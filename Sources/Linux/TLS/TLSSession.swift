@@ -16,17 +16,19 @@ public final class TLSSession {
     public private(set) var isEstablished = false
     /// Whether the peer has signalled the end of its output.
     public private(set) var hasPeerFinished = false
-    /// The common name in the peer's certificate; nil without one, and until the handshake has finished.
-    public private(set) var peerName: String?
+    /// Nil without one, and until the handshake has finished.
+    public private(set) var peerCertificate: PeerCertificate?
+    private let origin: (context: TLSContext, version: Int)
     private var hasFailed = false
 
     init(
-        _ context: OpaquePointer, _ role: TLSOptions.Role, to name: String?, skipsCertificateVerification: Bool = false
+        _ context: TLSContext, _ role: TLSOptions.Role, to name: String?, skipsCertificateVerification: Bool = false
     ) {
+        origin = (context, context.version)
         let name = name?.withoutLastDot
         // Server name indication allows no IP addresses (RFC 6066 §3).
         let requested = name.flatMap { $0.isNumericAddress ? nil : $0 }
-        guard let raw = copenssl_session_new(context, role == .server ? 1 : 0, requested) else {
+        guard let raw = copenssl_session_new(context.raw, role == .server ? 1 : 0, requested) else {
             unreachable("there is memory for a session")
         }
         self.raw = raw
@@ -51,7 +53,7 @@ public final class TLSSession {
                 throw TLSError("the certificate of the server is not for \(name): another server may have responded")
             }
             isEstablished = true
-            peerName = readPeerName()
+            peerCertificate = PeerCertificate(of: raw, acceptedBy: origin.version, of: origin.context)
         default: throw fail()
         }
     }
@@ -91,14 +93,6 @@ public final class TLSSession {
         output.append(contentsOf: repeatElement(0, count: count))
         let taken = output[start...].withUnsafeMutableBytes { copenssl_session_take(raw, $0.baseAddress, count) }
         invariant(taken == count, "what waits can be taken")
-    }
-
-    private func readPeerName() -> String? {
-        var name = [UInt8](repeating: 0, count: 256)
-        let count = name.withUnsafeMutableBytes { bytes in
-            copenssl_session_common_name(raw, bytes.bindMemory(to: CChar.self).baseAddress, bytes.count)
-        }
-        return count == 0 ? nil : String(decoding: name.prefix(count), as: UTF8.self)
     }
 
     private func fail() -> TLSError {

@@ -144,7 +144,7 @@ public struct RecoveryPoint: Sendable {
         return replay.state
     }
 
-    /// The latest state of this history that the files give, and that of its newest successor. Nil if the first needs another key, or the log has a gap.
+    /// The latest state of this history that the files give, and that of its newest successor. Nil if one of them cannot be read, or the log has a gap.
     ///
     /// - Parameter path: a backup directory, the folder of a member in it, or a file in that.
     public static func latestStates(
@@ -156,12 +156,14 @@ public struct RecoveryPoint: Sendable {
         }
         // The member with the newest backup may have stopped before the others.
         var (latest, read, lastIndex) = (state, Set<ArchiveFolder>(), UInt64(0))
+        var unread: Set<ArchiveFolder> = []
         for range in ranges.reversed()
         where !read.contains(range.folder) && range.clusterID ?? clusterID == clusterID {
             guard range.keyError == nil || !read.isEmpty else { return nil }
             let named = range.folder.lastNamedIndex
             guard let end = Self.endState(of: range) else {
                 lastIndex = max(lastIndex, (try? range.folder.end()) ?? named)
+                if range.clusterID != nil { unread.insert(range.folder) }
                 continue
             }
             guard [0, end.history.id].contains(state.history.id) else { continue }
@@ -170,22 +172,28 @@ public struct RecoveryPoint: Sendable {
             if end.appliedIndex >= latest.appliedIndex { latest = end }
         }
         guard latest.appliedIndex >= lastIndex else { return nil }
-        return [latest, successor(of: latest, among: ranges.filter { !read.contains($0.folder) })].compactMap(\.self)
+        // A history that has ended before this one, as that of a drill, knows nothing later.
+        let end = ranges.filter { read.contains($0.folder) }.map(\.lastUnixMilliseconds).max() ?? 0
+        let folders = Set(ranges.filter { $0.lastUnixMilliseconds >= end }.map(\.folder)).subtracting(read)
+        // The other members of this history have been considered.
+        let further = ranges.filter { folders.contains($0.folder) && !unread.contains($0.folder) }
+        guard let others = ends(of: further) else { return nil }
+        let successor = others.filter { latest.history.dataID != 0 && $0.state.history.dataID == latest.history.dataID }
+            .max { ($0.state.revision, $0.state.auth.revision) < ($1.state.revision, $1.state.auth.revision) }
+        guard let (later, folder) = successor, later.revision >= latest.revision else { return [latest] }
+        guard later.history.ancestors.lack(state.revision, of: state.history.id) else { return [latest, later] }
+        // It has never had all users of this moment, so only its own changes count.
+        let first = ranges.lazy.filter { $0.folder == folder }.compactMap { try? ArchiveFolder.read($0.open()) }.first
+        return first.map { [latest, later.withChangesOfAccess(since: $0.state.auth, appliedTo: latest.auth)] }
     }
 
-    /// The end of the newest history that continues the same data, as after a restore or a forced cluster.
-    private static func successor(of state: CoordinationState, among ranges: [RestorableRange]) -> CoordinationState? {
-        guard state.history.dataID != 0 else { return nil }
-        var (latest, read) = (CoordinationState?.none, Set<ArchiveFolder>())
-        for range in ranges.reversed()
-        where range.lastRevision ?? 0 >= (latest ?? state).revision.number && !read.contains(range.folder) {
-            guard let end = endState(of: range) else { continue }
-            read.insert(range.folder)
-            guard end.history.dataID == state.history.dataID else { continue }
-            let known = latest ?? state
-            if (end.revision, end.auth.revision) > (known.revision, known.auth.revision) { latest = end }
+    /// The last state in each folder; nil if one has none that can be read.
+    private static func ends(of ranges: [RestorableRange]) -> [(state: CoordinationState, folder: ArchiveFolder)]? {
+        var ends: [(state: CoordinationState, folder: ArchiveFolder)] = []
+        for range in ranges.reversed() where !ends.contains(where: { $0.folder == range.folder }) {
+            if let state = endState(of: range) { ends.append((state, range.folder)) }
         }
-        return latest
+        return ends.count == Set(ranges.map(\.folder)).count ? ends : nil
     }
 
     private init(_ target: Target, from range: RestorableRange) throws(ArchiveError) {

@@ -37,7 +37,7 @@ protocol Service: AnyObject, SendableMetatype {
     /// Ends the calls that would last until their clients end them. Clients continue these at another member.
     func endStreams(_ error: RequestError)
 
-    /// Users or roles have changed, and authentication is on: ends the open calls whose users may no longer read their keys.
+    /// Users or roles have changed, and authentication is on: ends the open calls whose logins have ended, or whose users may no longer read their keys.
     /// Called before ``endTurn()``.
     func endCallsWithoutPermission(in auth: AuthStore)
 

@@ -5,7 +5,7 @@
         var row: Row {
             guard
                 let row = coreRow ?? wholeRow ?? clientRow ?? lockRow ?? sweepRow ?? tenantRow ?? foundingRow
-                    ?? memoryRow ?? failoverRow
+                    ?? memoryRow ?? failoverRow ?? accessRow
             else {
                 preconditionFailure("\(id) has no row")
             }

@@ -9,6 +9,7 @@ internal import LinuxSystem
 internal import MVCC
 internal import Observability
 internal import Server
+internal import ServerCommands
 internal import ServerConfiguration
 internal import Simulation
 internal import WholeSimulation
@@ -54,25 +55,47 @@ struct RestoreSource {
         if flags.contains("--keep-registries"), flags.contains("--drop-registries") { return 2 }
         guard let state = stored?.contents.state else { return 1 }
         if keepsRevisions, latest?.contains(where: { $0.revision > state.revision }) != false { return 1 }
-        let mayHaveUsersLater = latest?.contains(where: \.auth.isEnabled) ?? isMoment
-        return !state.auth.isEnabled && mayHaveUsersLater && !flags.contains("--allow-no-auth") ? 1 : 0
+        guard latest == nil else { return 0 }
+        // Nothing says what the later files have taken away.
+        return flags.contains(state.auth.isEnabled ? "--restore-access" : "--allow-no-auth")
+            || (!state.auth.isEnabled && !isMoment) ? 0 : 1
     }
 
     /// The notes about later changes, and whether each is due.
-    fileprivate func notes(about state: CoordinationState) -> [(text: String, isDue: Bool)] {
-        let (ends, hasLogins) = (latest ?? [], state.auth.isEnabled)
-        let hasOtherUsers = ends.contains { $0.auth.users != state.auth.users || $0.auth.roles != state.auth.roles }
-        let lacksUser = ends.contains { end in state.auth.users.contains { end.auth[$0.name] == nil } }
+    fileprivate func notes(about state: CoordinationState, restoredAs auth: AuthStore) -> [(text: String, isDue: Bool)]
+    {
+        let (ends, gainsLogins) = (latest ?? [], auth.isEnabled && !state.auth.isEnabled)
+        let hasOtherUsers = ends.contains { $0.auth.users != auth.users || $0.auth.roles != auth.roles }
         let hasOtherPolicies = ends.contains {
             $0.quotas.quotas != state.quotas.quotas
                 || $0.audit.ranges.map(\.settings) != state.audit.ranges.map(\.settings)
         }
         return [
             ("quotas or audited ranges were changed", hasOtherPolicies),
-            ("users, passwords or permissions were changed", hasLogins && hasOtherUsers),
-            ("deleted users exist again", hasLogins && lacksUser),
-            ("later files cannot be read", hasLogins && latest == nil),
+            ("authentication was enabled after this moment", gainsLogins),
+            ("users or roles differ from the latest ones", state.auth.isEnabled && hasOtherUsers),
+            ("deleted users: ", !gainsLogins && state.auth.users.contains { auth[$0.name] == nil }),
         ]
+    }
+
+    /// What is wrong with the users and roles of the restored cluster.
+    fileprivate func problem(with auth: AuthStore, of moment: AuthStore, flags: [String]) -> String? {
+        let ends = (latest ?? []).map(\.auth)
+        if ends.contains(where: { $0.revokedCount > auth.revokedCount }) { return "accepts a revoked certificate" }
+        if flags.contains(moment.isEnabled ? "--restore-access" : "--allow-no-auth") {
+            return (auth.isEnabled, auth.users, auth.roles) == (moment.isEnabled, moment.users, moment.roles)
+                ? nil : "has other users than it was asked for"
+        }
+        if auth.isEnabled != (moment.isEnabled || ends.contains(where: \.isEnabled)) {
+            return "has the wrong authentication"
+        }
+        guard auth.isEnabled else { return nil }
+        if moment.isEnabled, !auth.allowsNoMore(than: moment) { return "has access from after its moment" }
+        let staysAway = ends.allSatisfy { end in
+            !end.isEnabled
+                || (auth.allowsNoMore(than: end) && auth.users.allSatisfy { end[$0.name]?.credential == $0.credential })
+        }
+        return staysAway ? nil : "has access that was taken away"
     }
 }
 
@@ -113,16 +136,26 @@ extension CommandRunner {
         }
         let keepsRevisions = flags.contains("--keep-revisions")
         let keepsLeases = keepsRevisions || (backup.source != .holdfast && !flags.contains("--expire-leases"))
+        let limited = try RestoredAccess(
+            of: backup.state.auth, later: (source.latest ?? []).map(\.auth),
+            undoesChanges: flags.contains("--restore-access"), mayBeOpen: flags.contains("--allow-no-auth")
+        ).limited
+        let (moment, digest) =
+            limited.map { backup.state.replacingAccess(by: $0, digest: backup.stateDigest) }
+            ?? (backup.state, backup.stateDigest)
         let state =
             keepsRevisions
-            ? try backup.state.restoredAtSameRevision(from: backup.stateDigest)
-            : try backup.state.restored(from: backup.stateDigest, raisedBy: raise, keepingLeases: keepsLeases)
+            ? try moment.restoredAtSameRevision(from: digest)
+            : try moment.restored(from: digest, raisedBy: raise, keepingLeases: keepsLeases)
+        if let problem = source.problem(with: state.auth, of: backup.state.auth, flags: flags) {
+            run.violate(.permission, "the restored cluster \(problem)")
+        }
         // The ID depends on the hash of the state that was written.
         let id = StoredBackup.clusterID(of: cluster, restoredTo: state)
         let (old, new) = (backup.revision.number, state.revision.number)
         let isRecovering = backup.state.view.get(Recovery.key).map { Recovery.end(in: $0.value) > state.time } == true
         let parts =
-            source.notes(about: backup.state) + [
+            source.notes(about: backup.state, restoredAs: state.auth) + [
                 ("(\(String(settings.memberID?.rawValue ?? 0, radix: 16))) of cluster \(String(id, radix: 16)) ", true),
                 ("revision \(old) and its history are kept", keepsRevisions),
                 ("revision \(old) was raised to \(new),", !keepsRevisions),
@@ -178,7 +211,9 @@ extension CommandRunner {
                 "--expire-leases", "--keep-registries", "--drop-registries", "--mark-compacted",
                 "--initial-memory-map-size=1", "--wal-dir=/log",
             ]
-            let flags = some(of: ["--keep-revisions", "--allow-no-auth"], oneIn: 3) + some(of: rare, oneIn: 5)
+            let flags =
+                some(of: ["--keep-revisions", "--allow-no-auth", "--restore-access"], oneIn: 3)
+                + some(of: rare, oneIn: 5)
             var runner = self
             runner.program = pick(["holdfast", "holdfast", "etcdutl"])
             let id = try await runner.restore(

@@ -9,7 +9,9 @@ internal import Workloads
 /// Runs a mirror as a service, which has the faults of clients, and takes over at the moment when the faults end.
 extension Operator {
     func takeOver(after time: Duration, rebuildsFirstSite: Bool) async throws {
-        let second = try world.startSecondSite()
+        var site = try world.startSecondSite()
+        site.user = try world.configuration().user
+        let second = site
         let firstHistory = world.history
         let forcesSecondSite = world.options.has(.forcedCluster)
         let (mayEnd, stepBytes) = (Guarded(false), [200, 1_000, 8_000][run.choose(below: 3)])
@@ -73,7 +75,7 @@ extension Operator {
         commands.instruments.mirrorStepBytes = stepBytes
         while !run.isStopping {
             let result = try await commands.execute(
-                "mirror start", source.configuration.flags(as: "from") + second.flags(as: "to"))
+                "mirror start", source.configuration.flags(as: "from") + second.flags(as: "to").prefix(1))
             if !mayEnd.value { run.violate(.goesOn, "the mirror ended: \(result.errors)") }
             try await sleep(for: .seconds(1))
         }
@@ -102,7 +104,8 @@ extension Operator {
         try await HoldfastClient.connected(with: second) { target in
             func hasCopy() async -> Bool { (try? await SecondSite(target).status())?.revision ?? 0 > 0 }
             guard await hasCopy() else { return nil }
-            let flags = try world.configuration().flags(as: "from") + second.flags(as: "to") + ["--timeout=2s"]
+            let flags =
+                try world.configuration().flags(as: "from") + second.flags(as: "to").prefix(1) + ["--timeout=2s"]
             let result = try await commands.execute("mirror takeover", flags, in: .json)
             guard result.code != 0 else { return result }
             // A late step of the mirror may have begun a new copy.

@@ -142,8 +142,8 @@ extension Operator {
         async throws
     {
         let startStray = world.keepStrayCopy(of: world.memberNames[0])
-        // Without users in the backup, damaged later files ask for the flag too.
-        let flags = world.user == nil ? ["--allow-no-auth"] : []
+        // Damaged later files ask for a decision.
+        let flags = world.user == nil ? ["--allow-no-auth"] : backup.latest == nil ? ["--restore-access"] : []
         let raise: Int64 = commands.pick([0, 0, 1_000, 1 << 41])
         var printed: [UInt64?] = []
         for settings in world.wipeCluster(token: token) {

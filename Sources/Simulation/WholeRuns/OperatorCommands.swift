@@ -10,7 +10,8 @@ enum OperatorCommands {
             "name", "data-dir", "initial-cluster", "initial-cluster-token", "initial-advertise-peer-urls",
             "config-file", "single-member", "to-time", "to-revision", "bump-revision", "keep-revisions",
             "expire-leases",
-            "keep-registries", "drop-registries", "allow-no-auth", "skip-hash-check", "mark-compacted",
+            "keep-registries", "drop-registries", "allow-no-auth", "restore-access", "skip-hash-check",
+            "mark-compacted",
             "initial-memory-map-size", "wal-dir", "identity", "config-file",
         ],
         "make-mirror": [

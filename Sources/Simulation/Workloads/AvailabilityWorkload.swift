@@ -207,7 +207,7 @@ package final class AvailabilityWorkload: Workload {
         guard let phase = host.healthyPhase(at: began) else { return }
         let adapted = phase.lowerBound + Self.adaptationTime
         let latency = phase.upperBound - max(began, adapted)
-        // Each change of users makes a call log in again, after a pause, also without a fault.
+        // Below feature level 7, each change of users makes a call log in again, after a pause, also without a fault.
         let limit = activity == .newClient && !knowsMembers ? Self.searchTimeMax : Self.latencyMax
         if latency > limit, host.lastChangeOfUsers ?? .zero <= began {
             host.violate(

@@ -1,9 +1,11 @@
+internal import Bytes
 internal import EtcdAPI
 internal import Holdfast
+package import HoldfastAPI
 
 /// Gives a new user a permission, and takes it away in one of the five ways, while the user is logged in and watches.
 package final class RevocationWorkload: Workload {
-    /// What is taken away. A new password ends the tokens of a user, but not its watches.
+    /// What is taken away.
     private enum Way: CaseIterable { case permission, grant, role, user, password }
 
     package static let needsAuthentication = true
@@ -42,10 +44,30 @@ package final class RevocationWorkload: Workload {
                 case 0..<3: try await resignWithoutPermission(as: name, $0, worker)
                 case 3: try await leadWithoutReading(as: name, $0, worker)
                 case 4: try await followWithoutLock(key, as: name, $0, worker)
-                default: break
+                default: return try await passName(key, of: name, $0, worker)
                 }
                 try await watch(key, as: name, $0, worker)
             }
+        }
+    }
+
+    /// The name gets a new user. The model says whether its write is taken for a repetition of the old user's.
+    private func passName(_ key: Key, of name: String, _ user: HoldfastClient, _ worker: Worker) async throws {
+        let (users, id) = (worker.client.users, RequestID("install"))
+        try await user.put(key, "installed", id: id)
+        try await users.remove(name)
+        try await users.add(name, password: "second")
+        try await users.grant(name, to: name)
+        var configuration = user.configuration
+        configuration.user = .init(name, password: "second")
+        try await HoldfastClient.connected(with: configuration) { _ = try await $0.put(key, "installed", id: id) }
+        if (try? await user.get(key)) != nil { host.violate(.permission, "a login has passed to the new user \(name)") }
+        // The simulation has no TLS, so nobody has these.
+        do throws(HoldfastError) {
+            _ = try await worker.client.change(.certificatesAccept, .invented(for: name + "-kept", of: name))
+            _ = try await worker.client.change(.certificatesRevoke, .invented(for: name))
+        } catch {
+            guard error.errorClass == .featureLevel else { throw error }
         }
     }
 
@@ -159,7 +181,7 @@ package final class RevocationWorkload: Workload {
         try await withThrowingTaskGroup(of: Void.self) { [host] watching in
             watching.addTask {
                 try await user.withWatch(of: .key(key), after: before) { changes in
-                    for try await batch in changes where !batch.events.isEmpty && way != .password {
+                    for try await batch in changes where !batch.events.isEmpty {
                         host.violate(.permission, "the watch of \(name) got a write from after its revocation")
                     }
                 }
@@ -193,5 +215,15 @@ package final class RevocationWorkload: Workload {
             host.log("\(name) is denied")
         }
         try await worker.pause(upTo: .milliseconds(500))
+    }
+}
+
+extension ClientCertificate {
+    /// One that begins in the future, and whose key follows from a text.
+    package static func invented(for text: String, of user: String = "") -> ClientCertificate {
+        var certificate = ClientCertificate()
+        (certificate.user, certificate.keyHash) = (user, SHA256.of(Array(text.utf8)).bytes)
+        (certificate.begins, certificate.ends) = (1 << 36, 1 << 37)
+        return certificate
     }
 }

@@ -28,7 +28,7 @@ struct SecureConnectionTests {
         let pair = try pair()
         let sent = try pair.echo()
         #expect(pair.clientSide.bytes == sent)
-        #expect(pair.server.peerName == "ann" && pair.client.peerName == "member")
+        #expect(pair.server.peerCertificate?.commonName == "ann" && pair.client.peerCertificate?.commonName == "member")
         #expect(loop.statistics.bytesWritten > 2 * sent.count)
         #expect(pair.client.pendingOutputBytes == 0)
     }

@@ -23,7 +23,7 @@ import Testing
         options.versions = version...version
         let (server, client) = try meet(folder.options(.server, as: .member), options)
         #expect(server.isEstablished && client.isEstablished)
-        #expect(server.peerName == "ann" && client.peerName == "member")
+        #expect(server.peerCertificate?.commonName == "ann" && client.peerCertificate?.commonName == "member")
         let words = (0..<50_000).map { UInt8(truncatingIfNeeded: $0 &* 31) }
         try words.withUnsafeBytes { try client.seal($0) }
         var sealed: [UInt8] = []
@@ -79,7 +79,7 @@ import Testing
         #expect(throws: TLSError.self) {
             try Array("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".utf8).withUnsafeBytes { try server.receive($0) }
         }
-        #expect(server.peerName == nil)
+        #expect(server.peerCertificate?.commonName == nil)
     }
 
     @Test("a context names the file that is missing or invalid, and a suite that does not exist")
@@ -109,7 +109,7 @@ import Testing
             options.skipsCertificateVerification = true
             let (server, client) = (context.accept(), try TLSContext(options).connect(to: "nobody"))
             for _ in 0..<10 where try carry(from: client, to: server) || carry(from: server, to: client) {}
-            return client.peerName
+            return client.peerCertificate?.commonName
         }
         let file = try File.open(folder.certificate(.member), .readWrite)
         let old = try file.read(10_000, at: 0)

@@ -36,7 +36,7 @@ import Testing
             .moveLeader,
             .downgrade, .migrationApply, .migrationDigest, .migrationRules, .upgradeFinish, .auditConfigure,
             .auditRanges, .auditRead,
-            .quotasSet, .quotasClear, .quotasUpdate, .locksFinishRecovery,
+            .quotasSet, .quotasClear, .quotasUpdate, .locksFinishRecovery, .certificatesRevoke, .certificatesAccept,
         ]
         #expect(Set(AnyMethod.all.filter { $0.access == .root }) == root)
         let everybody: Set<AnyMethod> = [

@@ -61,7 +61,7 @@ import Testing
             waits = [try call(.locksWait, place), try call(.lock, LockRequest(name: key, lease: lease))]
         }
         waits.append(try call(.electionObserve, LeaderRequest(name: key)))
-        try member.apply(asRoot(.changePassword(ann, hash: [2]), member))
+        try member.apply(asRoot(.changePassword(UserName("root"), hash: [2]), member))
         #expect(waits.allSatisfy { $0.status == nil })
         try member.apply(asRoot(.revokeRole(RoleName("root"), from: ann), member))
         #expect(waits.allSatisfy { $0.status == .permissionDenied })

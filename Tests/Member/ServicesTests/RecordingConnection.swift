@@ -56,7 +56,7 @@ final class RecordingConnection: CallConnection {
     var memberFacts: any MemberFacts { facts }
 
     let peer = SocketAddress.loopback(port: 1)
-    let certifiedName: String? = nil
+    var certificate: UserCertificate?
     let isOfEtcdGoClient = false
     func methodIndex(of call: CallID) -> Int? { calls[call]?.method }
     func deadline(of call: CallID) -> Instant? { nil }

@@ -53,7 +53,7 @@ import Testing
             case .rootUserNotFound, .rootRoleNotGranted, .userExists, .userNotFound, .roleEmpty, .roleExists,
                 .roleNotFound, .roleNotGranted, .permissionNotGranted, .invalidManagement, .notEnabled,
                 .authenticationFailed, .nameTooLong, .malformedHash, .storeFull, .tooManyTokens, .tooManyRoles,
-                .tooManyPermissions:
+                .tooManyPermissions, .certificateRevoked, .tooManyRevocations:
                 []
             }
         }

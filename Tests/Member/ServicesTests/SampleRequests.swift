@@ -153,6 +153,8 @@ enum SampleRequests {
         .inspectHistory: #"{"name":"\#(key)"}"#,
         .inspectMessages: #"{"name":"ZXZlbnRz"}"#,  // events
         .auditConfigure: #"{"prefix":"dC8="}"#,
+        .certificatesRevoke: #"{"key_hash":"AQAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA="}"#,
+        .certificatesAccept: #"{"user":"root","key_hash":"AgAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA="}"#,
         .quotasSet: #"{"prefix":"eA==","keys":5}"#,
         .quotasUpdate: #"{"quota":{"prefix":"eA==","keys":5},"clear":["bytes"]}"#,
         .quotasClear: #"{"table":"client-ids"}"#,

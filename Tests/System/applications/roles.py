@@ -283,7 +283,7 @@ def test_keepalive_outlasts_a_new_password(lab: Lab) -> None:
     wire.close()
 
 
-def test_holder_outlasts_its_password(lab: Lab) -> None:
+def test_holder_ends_with_its_password(lab: Lab) -> None:
     cluster = lab.cluster(flags=["--bcrypt-cost", "4"]).start()
     cluster[0].enable_authentication("ann", "secret")
     at = ["--endpoints", cluster.endpoints, "--timeout", "60s", "--user"]
@@ -300,14 +300,14 @@ def test_holder_outlasts_its_password(lab: Lab) -> None:
     def renewals() -> float:
         return cluster[0].metrics()["etcd_debugging_lease_renewed_total"]
 
-    for words in ["user passwd ann --new-user-password changed", "user add cy:secret", "quota clear tokens cy"]:
+    for words in ["user add cy:secret", "user passwd cy --new-user-password changed", "quota clear tokens cy"]:
         root(words)
     before = renewals()
     wait_until("it renews its lease, or ends", lambda: renewals() >= before + 4 or not holder.is_running())
-    expect("neither a new password nor the end of another user's tokens ends a holder", holder.is_running())
-    root("quota clear tokens ann")
-    expect("the end of its own tokens does", holder.exit_code(), 1)
-    expect("it names the cause", "authentication failed" in holder.output())
+    expect("neither the password nor the tokens of another user end a holder", holder.is_running())
+    root("user passwd ann --new-user-password changed")
+    expect("its own new password does", holder.exit_code(), 1)
+    expect("it names the cause", "the password has changed" in holder.output())
 
 
 def test_consume(lab: Lab) -> None:

@@ -341,6 +341,8 @@ def users(bench: Bench, count: int) -> None:
         ("Auth/UserRevokeRole", {"name": "new", "role": "role0"}),
         ("Auth/RoleGrantPermission", {"name": "role0", "perm": permission(count)}),
         ("Auth/RoleRevokePermission", {"role": "role0", **prefix("p/00000/")}),
+        ("Certificates/Accept", {"user": "new", "key_hash": encode("a" * 32)}),
+        ("Certificates/Revoke", {"user": "new", "key_hash": encode("a" * 32)}),
         ("Auth/UserDelete", {"name": "new"}), ("Auth/RoleDelete", {"role": "role0"}), ("Auth/AuthDisable", {}),
     ]:
         bench.measure(method, LINEAR, fields, by=root)

@@ -93,9 +93,9 @@ def test_later_runs(lab: Lab) -> None:
     grant = attempt(lab.holdfast, "cert", "issue", "stage", "ann", "--grant=a/", "--cacert=both.crt")
     expect("--grant changes no cluster that only trusts the CA", "this cluster's operator" in grant.stderr)
     shutil.copy("prod/operator/user.crt", "prod/leaked.crt")
-    recipe = example(ROOT / "Sources/Manual/setup.md", "text", "setup fresh")
+    recipe = example(ROOT / "Sources/Manual/setup.md", "text", "--replace-ca 1")
     run("bash", "-ec", f'holdfast() {{ "$0" "$@"; }}\n{recipe}', lab.holdfast)
-    expect("after the recipe for a leaked key only new certificates count",
+    expect("after the replacement of the CAs only new certificates count",
            [verifies("../members/m1/client-ca", file, "sslclient") for file in ["leaked", "operator/user"]],
            [False, True])
     with open("prod/authority/client-ca.crt", "a", encoding="utf-8") as file:
@@ -142,7 +142,7 @@ def test_folders_that_do_not_match(lab: Lab) -> None:
     replace("second", "prod")
     holdfast("setup fresh --members unused=127.0.0.1")
     run("bash", "-c", "cp fresh/authority/client-ca.* prod/authority")
-    expect("a new CA needs a restart", "restart the members" in holdfast("setup prod"))
+    expect("a new CA ends connections", "Copy all folders now" in holdfast("setup prod"))
     replace("prod/members/m1", "first/members/m1")
     holdfast("setup prod")
     expect("an old folder does not bring the old CA back", contents("prod")["members/m1/client-ca.crt"],
@@ -203,7 +203,7 @@ def test_edited_files(lab: Lab) -> None:
     own = bundle.read_text()
     for further in [Authority(lab.folder, "further").file.read_text(), ""]:
         bundle.write_text(own + further)
-        expect("only the removal of a CA needs a restart", "restart the members" in setup(), not further)
+        expect("only the removal of a CA ends connections", "Copy all folders now" in setup(), not further)
     Path("linked").symlink_to("prod/operator/env")
     expect("env works through a link", attempt("bash", "-c", '. ./linked; test -e "$HOLDFAST_CERT"').returncode, 0)
 
@@ -316,12 +316,18 @@ def test_users_and_renewal(lab: Lab) -> None:
 
     for kind in ["user", "role"]:
         call(operator, kind, "delete", "shop")
+    call(operator, "cert", "issue", folder, "shop", "--grant", "new/")
     expect("a deleted user's key gets no new permissions",
-           "earlier certificates" in call(operator, "cert", "issue", folder, "shop", "--grant", "new/").stderr)
+           [call(user, "put", "new/a", "1").returncode == 0 for user in ["moved", f"{folder}/users/shop"]],
+           [False, True])
 
     check = call(operator, "check")
     expect("`check` warns of both certificates", (check.returncode, check.stdout.count(".crt expires on")), (1, 2))
+    expect("and of those of users", "a certificate of the user" in check.stdout)
     run(lab.holdfast, "setup", folder, "--days", 730)
+    for user, own in [("root", operator), ("shop", f"{folder}/users/shop")]:
+        run(lab.holdfast, "cert", "issue", folder, user, "--days", 730)
+        call(own, "get", "new/a")
     wait_until("a renewal ends the warning", lambda: call(operator, "check").returncode == 0)
     run(lab.holdfast, "setup", folder, "--members", "m2=127.0.0.2")
     expect("a running member keeps its folder", "in use" in call(operator, "setup", folder, "--remove", "m1").stderr)

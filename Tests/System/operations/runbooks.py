@@ -256,7 +256,7 @@ def test_moment_before_authentication(lab: Lab) -> None:
         run(lab.holdfast, *words.split(), "--endpoints", member.endpoint, "--timeout", "60s")
     member.stop()
     restore = [lab.holdfast, "snapshot", "restore", "backups", "--to-revision", str(revision), *lab.member().identity()]
-    expect("it needs a flag", "--allow-no-auth" in attempt(*restore).stderr)
+    expect("it keeps authentication", "authentication is enabled" in run(*restore[:6], "--single-member"))
     expect("the result says so", "authentication is not enabled" in run(*restore, "--allow-no-auth"))
 
 

@@ -60,14 +60,17 @@ def test_users_are_mirrored(lab: Lab) -> None:
         first.kill()
         second.kill()
         second.launch("--force-new-cluster").process.wait_for_output("keeps its copy")
-        done = at_second(second, "takeover", "--force", *TIMEOUT)
+        if not server.is_etcd:
+            holdfast(second, "user passwd ann --new-user-password new --user root:secret")
+        expect("it needs a login", at_second(second, "takeover", "--force", *TIMEOUT).returncode, 1)
+        done = at_second(second, "takeover", "--force", "--user", "root:secret", *TIMEOUT)
         expect("the takeover says that clients must log in", "Authentication is enabled" in done.stdout)
         expect("nobody else can read", "user name is empty" in rejection(second.get, "key"))
         second.log_in("root", "secret")
         expect("root can", second.get("key"), "value")
         if not server.is_etcd:
             expect("the quota holds", "the quota of" in rejection(second.put, "tenant/b"))
-            second.log_in("ann", "hers")
+            second.log_in("ann", "new")
 
 
 def test_users_that_cannot_be_read(lab: Lab) -> None:

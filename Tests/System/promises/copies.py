@@ -101,8 +101,9 @@ def test_restore_of_earlier_moment(lab: Lab) -> None:
     restore = "holdfast snapshot restore backups --single-member --to-revision"
     sh.until(f"{restore} {revision + 1} --data-dir latest")
     sh.fails(f"{restore} {revision} --data-dir kept --keep-revisions", "fencing tokens twice")
-    sh.fails("holdfast snapshot restore $(ls backups/*/*.backup | head -1) --single-member", "--allow-no-auth")
-    expect("it names deleted users", "admin" in sh(f"{restore} {revision} --data-dir earlier | grep 'exist again'"))
+    oldest = sh("holdfast snapshot restore $(ls backups/*/*.backup | head -1) --single-member")
+    expect("an earlier backup gets authentication", "authentication is enabled" in oldest)
+    expect("it names deleted users", "admin" in sh(f"{restore} {revision} --data-dir earlier | grep 'stays away'"))
 
 
 def test_alarm_after_migration(lab: Lab) -> None:
@@ -398,7 +399,7 @@ def test_users_of_a_later_history(lab: Lab) -> None:
     sh.member.start("--force-new-cluster").process.wait_for_output("backup verified")
     sh.log_in_as_root()
     sh.until(f"{restore} {sh.member.put('new')} --data-dir latest")
-    sh.fails(f"{restore} {old} --data-dir open", "--allow-no-auth")
+    sh(f"{restore} {old} --data-dir protected | grep 'authentication is enabled'")
 
 
 def test_errors_name_the_site(lab: Lab) -> None:

@@ -89,6 +89,8 @@ public struct ReadAuditRequest: DescribedMessage {
     public var limit: UInt64 = 0
     /// Whether the member may respond from its own, possibly stale, state.
     public var serializable = false
+    /// Only the changes of users, roles, certificates, quotas and members. They are also among the records of all keys.
+    public var access = false
 
     public init() {}
 
@@ -96,6 +98,7 @@ public struct ReadAuditRequest: DescribedMessage {
     public static let fields: MessageFields<Self> = [
         .bytes(1, "name", \.name), .bool(2, "exact", \.exact), .uint64(3, "milliseconds", \.milliseconds),
         .uint64(4, "before", \.before), .uint64(5, "limit", \.limit), .bool(6, "serializable", \.serializable),
+        .bool(7, "access", \.access),
     ]
 }
 
@@ -125,7 +128,8 @@ public struct ReadAuditResponse: DescribedMessage {
 public struct AuditEntry: DescribedMessage {
     /// The first 64 KiB.
     public var key: [UInt8] = []
-    /// create, update, delete; revoke or expire, for a key that ended with its lease; configure, disable or clear, for a change of the range itself
+    /// create, update, delete; revoke or expire, for a key that ended with its lease; configure, disable or clear, for a change of the range itself;
+    /// access, for a `change` without a key
     public var action = ""
     public var revision: Int64 = 0
     /// Empty while authentication is off.
@@ -145,6 +149,8 @@ public struct AuditEntry: DescribedMessage {
     public var value: [UInt8] = []
     public var hasPrevious = false
     public var previous: [UInt8] = []
+    /// What was done to users, roles, certificates, quotas or members, such as `deleted the user "ann"`.
+    public var change = ""
 
     public init() {}
 
@@ -156,6 +162,7 @@ public struct AuditEntry: DescribedMessage {
         .uint64(9, "cluster_milliseconds", \.clusterMilliseconds), .string(10, "request_id", \.requestID),
         .int64(11, "lease", \.lease), .uint64(12, "value_bytes", \.valueBytes), .bool(13, "has_value", \.hasValue),
         .bytes(14, "value", \.value), .bool(15, "has_previous", \.hasPrevious), .bytes(16, "previous", \.previous),
+        .string(17, "change", \.change),
     ]
 }
 

@@ -1,3 +1,4 @@
+internal import ClusterSetup
 internal import Holdfast
 internal import HoldfastAPI
 internal import JSON
@@ -20,7 +21,7 @@ struct MirrorCommand: TwoClusterCommand {
         group: "mirror", "keep a second site up to date, and take over there",
         details: """
             The second site is a new cluster, which serves no clients until the takeover. The flags for TLS and users apply to the first site; those that begin with
-            --dest- apply to the second. Users, roles and quotas take effect at the takeover; the audit log is not mirrored. To copy keys into a cluster that is in use, see `make-mirror`.
+            --dest- apply to the second. A second site without authentication gets the users of the first at once, and --user then applies to it too. Quotas and audited ranges take effect at the takeover. To copy keys into a cluster that is in use, see `make-mirror`.
             """,
         [
             entry(
@@ -91,17 +92,28 @@ struct MirrorCommand: TwoClusterCommand {
 
     var changesData: Bool { if case .takeOver = goal { true } else { false } }
 
+    private var logsIn: Bool { if case .status = goal { false } else { true } }
+
     func run(in context: CommandContext) async throws -> ExitCode {
         var (first, second) = (context, context)
         second.options = try await destination.options(context)
+        if logsIn, second.options.user == nil, second.options.security.certificateFile == nil {
+            second.options.user = context.options.user
+        }
+        let certificates = [first, second].map { site in
+            site.options.security.certificateFile.flatMap { try? CertificateFile($0) }
+        }
+        let userOfSecondSite = second.options.user?.name ?? certificates[1]?.user
         (first.options.clusterRole, second.options.clusterRole) = ("the first site", "the second site")
         try await second.withClient { [context = first] target in
             let site = SecondSite(target)
             switch goal {
-            case .start(let options):
+            case .start(var options):
+                options.userOfSecondSite = userOfSecondSite
+                if let own = certificates[0], own.issuer != certificates[1]?.issuer { context.note(Self.otherCA) }
                 let observer = MirrorObserver(note: { context.note($0) }, showProgress: { context.showProgress($0) })
                 try await context.withClient(of: sourceEndpoints) { source in
-                    try await context.interruption.cancelling {
+                    try await context.interruption.cancelling { [options] in
                         try await site.follow(source, options, observer)
                     }
                 }
@@ -120,6 +132,9 @@ struct MirrorCommand: TwoClusterCommand {
         }
         return .done
     }
+
+    private static let otherCA =
+        "this command has no certificate of the first site's CA for the second site. Unless that trusts the CA, a takeover locks out the clients with certificates: see `holdfast setup --site`"
 
     private static let copiesAgain = "A new copy is not complete yet. Until it is, a takeover uses the old one."
 

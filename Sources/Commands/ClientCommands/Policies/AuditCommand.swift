@@ -9,6 +9,7 @@ struct AuditCommand: ClientCommand {
     private static let since = Flag("since", .duration, "only writes of this last time, such as 2h")
     private static let limit = Flag("limit", .number(in: 1...Int.max), "at most N records, the newest (default: 100)")
     private static let isExact = Flag("exact", "PREFIX is a whole key")
+    private static let access = Flag("access", "only changes of users, roles, certificates, quotas and members")
     private static let isJSON = Flag("json", "same as -w json")
     private static let keep = Flag("keep", .duration, "for configure: delete records at this age (default: 30d)")
     private static let size = Flag(
@@ -18,15 +19,17 @@ struct AuditCommand: ClientCommand {
         "values", "for configure: also record the new and the replaced value; --values=false ends that")
 
     static let entry = CommandEntry(
-        "audit", ["[configure|disable|ranges|show]", "[PREFIX]"], "show who changed keys, and when",
+        "audit", ["[configure|disable|ranges|show]", "[PREFIX]"], "show who changed keys or access, and when",
         details: """
             `audit configure PREFIX` begins to record every write to these keys, or changes the settings that it names; "" is all keys. A new range takes the others from the range around it. `audit disable PREFIX` ends a range, and
-            `audit ranges` lists the prefixes. `audit PREFIX`, or `audit show PREFIX`, prints the records, newest first. With authentication, all need the role root.
+            `audit ranges` lists the prefixes. `audit PREFIX`, or `audit show PREFIX`, prints the records, newest first.
+            Changes of users, roles, certificates, quotas and members are always recorded, and printed without a PREFIX. With authentication, all need the role root.
             """,
-        flags: [since, limit, isExact, isJSON, keep, size, keepsValues],
+        flags: [since, limit, isExact, access, isJSON, keep, size, keepsValues],
         examples: [
             .init("audit configure config/ --keep 90d --values", "record the writes below config/ with their values"),
             .init("audit config/ --since 2h", "who changed the configuration"),
+            .init("audit --access", "who changed users, roles or members"),
         ]
     ) { line throws(UsageError) in
         let verb = ["configure", "disable", "ranges", "show"].first { $0 == line.word(0) }
@@ -38,6 +41,9 @@ struct AuditCommand: ClientCommand {
         let hasSettings = [keep.name, size.name, keepsValues.name].contains { line.flags[$0] != nil }
         guard verb == "configure" || !hasSettings else {
             throw line.problem("--keep, --size and --values belong to `audit configure`")
+        }
+        guard try !line.has(access) || (prefix == nil && (verb ?? "show") == "show") else {
+            throw line.problem("--access only selects records, and takes no PREFIX")
         }
         guard verb == "configure" || verb == "disable" else {
             return verb == "ranges" ? AuditRangesCommand() : try AuditCommand(prefix ?? [], line)
@@ -93,7 +99,7 @@ struct AuditCommand: ClientCommand {
     private let isJSON: Bool
 
     private init(_ prefix: [UInt8], _ line: ParsedArguments) throws(UsageError) {
-        (request.name, request.exact) = (prefix, try line.has(Self.isExact))
+        (request.name, request.exact, request.access) = (prefix, try line.has(Self.isExact), try line.has(Self.access))
         request.milliseconds = try line.value(of: Self.since).map(Self.milliseconds) ?? 0
         (count, isJSON) = (try line.value(of: Self.limit) ?? 100, try line.has(Self.isJSON))
     }
@@ -118,7 +124,7 @@ struct AuditCommand: ClientCommand {
             Lines(entries.flatMap(Self.lines)), json: .array(entries.map(Self.json)),
             table: TextTable(
                 ["time", "who", "action", "key", "revision"],
-                entries.map { [Self.time($0), Self.author($0), $0.action, Escapes.quoted($0.key), "\($0.revision)"] }))
+                entries.map { [Self.time($0), Self.author($0), $0.action, Self.subject($0), "\($0.revision)"] }))
         if wasDisabled {
             context.note(
                 "warning: a range around these keys was disabled or configured in this time, so writes may be missing unless another range has recorded them"
@@ -126,7 +132,9 @@ struct AuditCommand: ClientCommand {
         }
         if last.next != 0 { context.note("there may be older records: raise --limit") }
         if last.lostThroughUnixMilliseconds > 0 { context.note(Self.loss(last.lostThroughUnixMilliseconds)) }
-        if entries.isEmpty || request.exact, !last.audited {
+        if request.access, !last.audited {
+            context.note("changes of access are recorded after `holdfast upgrade finish`")
+        } else if entries.allSatisfy({ !$0.change.isEmpty }) || request.exact, !last.audited {
             context.note("writes to these keys are not recorded: see `holdfast help audit`")
         } else if !last.audited, !request.name.isEmpty {
             context.note("not all writes to these keys are recorded now: see `holdfast audit ranges`")
@@ -144,8 +152,14 @@ struct AuditCommand: ClientCommand {
         Timestamp(millisecondsSince1970: Int64(clamping: entry.unixMilliseconds)).text
     }
 
+    private static func subject(_ entry: AuditEntry) -> String {
+        entry.change.isEmpty ? Escapes.quoted(entry.key) : VisibleText.cell(entry.change)
+    }
+
     private static func author(_ entry: AuditEntry) -> String {
-        guard entry.action != "expire" else { return "the cluster" }
+        guard entry.action != "expire", entry.change.isEmpty || entry.member != 0 || !entry.user.isEmpty else {
+            return "the cluster"
+        }
         let details = [("from", entry.address), ("with the certificate", entry.certificate)].filter { !$0.1.isEmpty }
         return VisibleText.cell(
             ([entry.user.isEmpty ? "a client" : "user \(entry.user)"] + details.map { "\($0) \($1)" }).joined(
@@ -164,6 +178,7 @@ struct AuditCommand: ClientCommand {
             case "configure": "configured the audit of \(key)"
             case "clear": "deleted the audit records of \(key)"
             case "disable": "disabled the audit of \(key)"
+            case "access": subject(entry)
             default: "\(VisibleText.cell(entry.action)) \(key)"
             }
         let request = entry.requestID.isEmpty ? "" : " (request \(VisibleText.cell(entry.requestID)))"
@@ -177,7 +192,8 @@ struct AuditCommand: ClientCommand {
         return .members([
             "time": .text(time(entry)), "cluster_milliseconds": .unsigned(entry.clusterMilliseconds),
             "action": .text(entry.action),
-            "key": .bytes(entry.key), "revision": .number(entry.revision), "user": text(entry.user),
+            "key": entry.change.isEmpty ? .bytes(entry.key) : nil, "change": text(entry.change),
+            "revision": .number(entry.revision), "user": text(entry.user),
             "certificate": text(entry.certificate), "address": text(entry.address),
             "member": entry.member == 0 ? nil : .text(String(entry.member, radix: 16)),
             "request_id": text(entry.requestID),

@@ -7,9 +7,9 @@ internal import LinuxSystem
 /// The group of `cert` commands.
 enum CertificateCommands {
     static let group = CommandEntry(
-        group: "cert", "make and inspect certificates",
+        group: "cert", "make, revoke and inspect certificates",
         [
-            CertificateIssueCommand.entry,
+            CertificateIssueCommand.entry, CertificateRevokeCommand.entry, CertificateAcceptCommand.entry,
             CommandEntry(
                 local: "show", ["FILE"], "print what a certificate or a key is, and when it expires",
                 examples: [.init("cert show /etc/holdfast/server.crt", "the certificate of this member")]
@@ -53,25 +53,17 @@ private struct CertificateIssueCommand: ClientCommand {
     let prefix: String?
     let days: Int64?
 
-    private var needsOperator: String {
-        "--grant needs the variables of this cluster's operator. Load them with: . \(ShellWord.quoted("\(path)/operator/env"))"
-    }
-
     var formats: [OutputFormat] { [.simple] }
 
     func run(in context: CommandContext) async throws -> ExitCode {
         let directory = try SetupDirectory(path)
-        guard prefix == nil || context.options.security.trustedCAFile.map(directory.isTrusted(by:)) == true else {
-            throw CommandError(
-                "\(needsOperator)\nNothing was changed."
-            )
-        }
+        if prefix != nil { try directory.requireOperator(of: path, for: "--grant", context) }
         try directory.check(user: user)
+        var revoked: [CertificateFile] = []
         if let prefix {
             do {
                 try await context.withClient { client in
-                    if try await !client.users.list().contains(user) { try directory.check(newUser: user) }
-                    try await add(granting: Array(prefix.utf8), client)
+                    revoked = try await add(granting: Array(prefix.utf8), directory, client)
                     for role in try await client.users.roles(of: user) where role != user {
                         context.note("warning: \(user) also has the role \(role.printable), and so has the certificate")
                     }
@@ -81,15 +73,17 @@ private struct CertificateIssueCommand: ClientCommand {
                     )
                 }
             } catch let error as HoldfastError where error.code == .permissionDenied {
-                throw CommandError("\(needsOperator)\nNothing was changed.")
+                throw SetupDirectory.needsOperator(of: path, for: "--grant")
             } catch let error as HoldfastError {
                 throw CommandError(
                     error, after: "the user may have been added", "Run the command again to complete the user.")
             }
         }
-        let (folder, expires) = try directory.issue(for: user, days: days)
+        let (folder, expires) = try directory.issue(for: user, days: days, revokes: !revoked.isEmpty)
         var lines = Lines("Wrote \(folder). The certificate expires on \(expires).")
+        if !revoked.isEmpty { lines.add("The user is new, so the earlier certificates of this name are revoked.") }
         if let prefix {
+            try await context.withClient { try await $0.accept(newest: try directory.certificates(of: user)) }
             lines.add("User \(user) may read and write the keys and locks that begin with \(prefix)")
         }
         try context.write(lines)
@@ -97,7 +91,11 @@ private struct CertificateIssueCommand: ClientCommand {
     }
 
     /// The user gets its role while that is empty, so a run that was interrupted can be repeated.
-    private func add(granting prefix: [UInt8], _ client: HoldfastClient) async throws {
+    ///
+    /// - Returns: the certificates that it has revoked, because they are older than the user.
+    private func add(granting prefix: [UInt8], _ directory: SetupDirectory, _ client: HoldfastClient) async throws
+        -> [CertificateFile]
+    {
         let users = client.users
         let (exists, roleExists) = (try await users.list().contains(user), try await users.roles().contains(user))
         for other in roleExists ? try await users.list() : [] where other != user {
@@ -106,6 +104,7 @@ private struct CertificateIssueCommand: ClientCommand {
                 "the user \(other.printable) has the role \(user), and would get the permission too. Choose another name, or use `holdfast role grant-permission`.\nNothing was changed."
             )
         }
+        let earlier = exists ? [] : try directory.certificates(of: user)
         if try await !(exists ? users.roles(of: user) : []).contains(user) {
             if roleExists, try await !users.permissions(of: user).isEmpty {
                 throw CommandError(
@@ -113,6 +112,7 @@ private struct CertificateIssueCommand: ClientCommand {
                 )
             }
             let password = String(decoding: Base64.url.encode(SystemRandom.bytes(24)), as: UTF8.self)
+            try await client.revoke(earlier)
             if !exists { try await users.add(user, password: password) }
             if !roleExists { try await users.addRole(user) }
             try await users.grant(user, to: user)
@@ -120,5 +120,6 @@ private struct CertificateIssueCommand: ClientCommand {
         try await users.grantPermission(.readAndWrite, on: .prefix(Key(prefix)), to: user)
         let locks = ProtectedResource(kind: .lock, name: prefix, isPrefix: true)
         _ = try await ResourcePermissionCommand(role: user, resource: locks, access: .readWrite).grant(with: client)
+        return earlier
     }
 }

@@ -10,12 +10,12 @@ struct AuthCommand: ClientCommand {
         case disable
     }
 
-    private static let addsRoot = Flag("add-root", "first add the user root")
+    private static let addsRoot = Flag("add-root", "first add the user root, or give it its first password")
 
     static let group = CommandEntry(
         group: "auth", "turn authentication on or off",
         details: """
-            Authentication is off in a new cluster: every client may do everything. Create the user root before you turn it on:
+            Authentication is off in a new cluster, unless `holdfast setup` has made it: every client may do everything. Create the user root before you turn it on:
               holdfast user add root
               holdfast auth enable
               holdfast --user root auth status
@@ -66,6 +66,8 @@ struct AuthCommand: ClientCommand {
     }
 
     /// Any client may have added root while authentication was off. Once it is on, the command can be repeated with the same password.
+    ///
+    /// A cluster of `setup` begins with a root that has no password.
     private func checkExistingRoot(_ password: PasswordInput, _ client: HoldfastClient, _ context: CommandContext)
         async throws
     {
@@ -75,6 +77,9 @@ struct AuthCommand: ClientCommand {
                 _ = try await client.ask(.authenticate, request)
                 return
             } catch {
+                if error.code == .failedPrecondition, error.etcdError == nil {
+                    return try await client.users.changePassword(of: "root", to: request.password)
+                }
                 guard ![.unavailable, .cancelled, .limit].contains(error.kind) else { throw error }
             }
         }

@@ -54,7 +54,9 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
         static let mapSize = Flag("initial-memory-map-size", .text("N"), "no effect: there is no memory map")
         static let logDirectory = Flag("wal-dir", .text("DIRECTORY"), "no effect: the log is always in --data-dir")
         static let allowsNoAuthentication = Flag(
-            "allow-no-auth", "restore a moment from before authentication was enabled")
+            "allow-no-auth", "leave authentication off, although it was enabled after the restored moment")
+        static let restoresAccess = Flag(
+            "restore-access", "also undo later changes of users, passwords and roles; certificates stay revoked")
 
         /// The flags of `serve` that identify the member and its directory.
         static let ofServe = [name, directory, cluster, token, peerURLs]
@@ -64,7 +66,8 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
         Flags.ofServe + [
             Flags.configuration, Flags.isSingle, Flags.time, Flags.revision, Flags.raise, Flags.keepsRevisions,
             Flags.expiresLeases,
-            Flags.keepsRegistries, Flags.dropsRegistries, Flags.allowsNoAuthentication, Flags.skipsHash,
+            Flags.keepsRegistries, Flags.dropsRegistries, Flags.allowsNoAuthentication, Flags.restoresAccess,
+            Flags.skipsHash,
             Flags.marksCompacted, Flags.mapSize,
             Flags.logDirectory, IdentityFiles.flag,
         ]
@@ -80,6 +83,7 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
                 Revisions go on from the microseconds since 1970, so that none is used twice, and older ones are compacted.
                 Leases of a Holdfast backup are deleted with their keys; those of an etcd snapshot start with their full TTL.
                 Sequences and the offsets of topics jump too. Request IDs that were used after the backup may be used again.
+                Access that later files in the backup directory have taken away stays away.
                 """,
             flags: flags,
             examples: [
@@ -101,6 +105,7 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
     let keepsRevisions: Bool
     let ignoresLogDirectory: Bool
     private let allowsNoAuthentication: Bool
+    private let restoresAccess: Bool
     private let keepsRegistries: Bool
     private let dropsRegistries: Bool
     private let expiresLeases: Bool
@@ -113,6 +118,7 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
         identities = try IdentityFiles(given)
         ignoresLogDirectory = given.contains(Flags.logDirectory)
         allowsNoAuthentication = try given.has(Flags.allowsNoAuthentication)
+        restoresAccess = try given.has(Flags.restoresAccess)
         if let path = try given.value(of: Flags.configuration) {
             for flag in Flags.ofServe + [Flags.isSingle] as [any FlagDescription] {
                 try given.reject([Flags.configuration, flag])
@@ -184,7 +190,7 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
         let reading = BackupFile.Options(
             hash: checksHash ? .required : .ignored, keepsOutdatedRegistries: keepsRegistries)
         let identities = try identities.read()
-        let stored =
+        var stored =
             if let target { try StoredBackup(file, at: target, identities: identities) } else {
                 try StoredBackup(file, reading, identities: identities)
             }
@@ -196,12 +202,16 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
             )
         }
         if keepsRevisions { try checkIsLatest(stored, among: latest) }
+        let backup = stored.contents.state
         // A single backup is what people fall back on when the other files are damaged.
-        let ignoresLater = latest == nil && target == nil && !stored.contents.state.auth.isEnabled
-        var warnings: [String] = []
-        for end in latest?.map(Optional.some) ?? [nil] where !ignoresLater {
-            let known = warnings
-            warnings += try compare(stored.contents.state, with: end).filter { !known.contains($0) }
+        let ignoresLater = latest == nil && target == nil && !backup.auth.isEnabled
+        let access = try RestoredAccess(
+            of: backup.auth, later: ignoresLater ? [] : latest?.map(\.auth), undoesChanges: restoresAccess,
+            mayBeOpen: allowsNoAuthentication)
+        stored.access = access.limited
+        var warnings = access.notes
+        if latest?.contains(where: { Self.hasOtherPolicies(backup, $0) }) == true {
+            warnings.append("quotas or audited ranges were changed after this moment: repeat those changes")
         }
         let continuation: StoredBackup.Continuation =
             keepsRevisions
@@ -242,36 +252,8 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
         )
     }
 
-    /// Rejects what the later files show to be unsafe, and returns notes.
-    ///
-    /// - Parameter latest: nil if the later files cannot be read.
-    private func compare(_ state: CoordinationState, with latest: CoordinationState?) throws -> [String] {
-        if !allowsNoAuthentication, !state.auth.isEnabled, latest?.auth.isEnabled != false {
-            let cause =
-                latest == nil
-                ? "later files are damaged or need another --identity, and may enable authentication"
-                : "authentication was enabled after this moment"
-            throw SnapshotError(
-                "\(cause), so everybody could use the restored cluster. Add --allow-no-auth, and enable it again before clients come; nothing was changed"
-            )
-        }
-        var notes: [String] = []
-        if let latest,
-            latest.quotas.quotas != state.quotas.quotas
-                || latest.audit.ranges.map(\.settings) != state.audit.ranges.map(\.settings)
-        {
-            notes.append("quotas or audited ranges were changed after this moment: repeat those changes")
-        }
-        guard state.auth.isEnabled else { return notes }
-        guard let latest else {
-            return notes + ["later files cannot be read, and may have changes of users that you must repeat"]
-        }
-        // A restore raises the revision of users without a change.
-        guard latest.auth.users != state.auth.users || latest.auth.roles != state.auth.roles else { return notes }
-        let deleted = state.auth.users.filter { latest.auth[$0.name] == nil }.map { UsageError.quoted($0.name.text) }
-        return notes + [
-            "users, passwords or permissions were changed after this moment: repeat those changes before clients come"
-        ]
-            + (deleted.isEmpty ? [] : ["deleted users exist again: \(deleted.joined(separator: ", "))"])
+    private static func hasOtherPolicies(_ state: CoordinationState, _ latest: CoordinationState) -> Bool {
+        latest.quotas.quotas != state.quotas.quotas
+            || latest.audit.ranges.map(\.settings) != state.audit.ranges.map(\.settings)
     }
 }

@@ -11,6 +11,12 @@ internal import MVCC
 public struct AuditLog: Sendable {
     public static let rangesMax = 64
 
+    /// No client's key begins like this.
+    public static let accessPrefix = SystemKeyspace.prefix + Array("access/".utf8)
+
+    /// The newest changes of access. It has no settings that could turn it off, and is not among the ``ranges``.
+    private(set) var access = AuditRange(
+        AuditSettings(prefix: accessPrefix, milliseconds: AuditSettings.millisecondsMax, bytes: 4 << 20))
     /// In ascending order of prefixes.
     public private(set) var ranges: [AuditRange] = []
     /// The number of the last record.
@@ -148,6 +154,15 @@ public struct AuditLog: Sendable {
         droppedCount += ranges[position].trim(at: time, sparesRecords: sparesRecords)
     }
 
+    mutating func noteAccess(_ text: String, at time: UInt64, revision: Revision, hasAuthor: Bool) {
+        last += 1
+        let key = Self.accessPrefix + text.utf8.prefix(WriteRecord.keyBytesMax - Self.accessPrefix.count)
+        let author = hasAuthor ? author : WriteRecord.Author()
+        access.append(
+            WriteRecord(time: time, number: last, key: key, action: .access, revision: revision, author: author))
+        access.trim(at: time, sparesRecords: false)
+    }
+
     /// Deletes the records that are too old, and the disabled ranges that have none left. Call this for every entry.
     mutating func expire(at time: UInt64) {
         guard ranges.indices.contains(where: { ranges[$0].isExpired(at: time) }) else { return }
@@ -168,7 +183,7 @@ public struct AuditLog: Sendable {
         ranges.filter { name.starts(with: $0.settings.prefix) || (!isExact && $0.settings.prefix.starts(with: name)) }
     }
 
-    /// Records of the keys with a prefix, or of one key, newest first.
+    /// Records of the keys with a prefix, or of one key, newest first. The changes of access are among those of all keys.
     ///
     /// - Parameters:
     ///   - before: only records with a lower number.
@@ -178,7 +193,7 @@ public struct AuditLog: Sendable {
         of name: [UInt8], isExact: Bool, before: UInt64 = .max, since: UInt64 = 0, atMost countMax: Int
     ) -> (records: [WriteRecord], next: UInt64?, wasDisabled: Bool) {
         var wasDisabled = false
-        let related = ranges(of: name, isExact: isExact)
+        let related = ranges(of: name, isExact: isExact) + (name.isEmpty || name == Self.accessPrefix ? [access] : [])
         var left = related.map { $0.count(before: before) }
         func head(_ range: Int) -> (time: UInt64, number: UInt64) {
             left[range] > 0 ? related[range].records.head(at: left[range] - 1) : (0, 0)
@@ -259,13 +274,16 @@ public struct AuditLog: Sendable {
     mutating func readRecords(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
         let position = Int(try reader.byte())
         guard position < ranges.count else { throw CommandReader.Malformed() }
-        repeat {
-            let (encoded, count) = (try reader.bytes(), ranges[position].count)
-            let before = count > 0 ? ranges[position].records.head(at: count - 1).number : 0
-            guard let record = WriteRecord(decoding: encoded), record.number > before, record.number <= last else {
-                throw CommandReader.Malformed()
-            }
-            ranges[position].append(record)
-        } while !reader.cursor.isAtEnd
+        try ranges[position].read(&reader, through: last)
+    }
+
+    func encodeAccess() -> [UInt8] {
+        var bytes: [UInt8] = []
+        for place in 0..<access.count { bytes.appendLengthPrefixed(access.records[place]) }
+        return bytes
+    }
+
+    mutating func readAccess(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
+        try access.read(&reader, through: last)
     }
 }

@@ -1,3 +1,5 @@
+internal import Bytes
+
 /// The settings and the records of one audited prefix. Each range has its own limits, so a busy one displaces no records of the others.
 public struct AuditRange: Sendable {
     /// The memory that a record needs beside its bytes.
@@ -23,6 +25,16 @@ public struct AuditRange: Sendable {
         if record.value == nil, record.previous == nil, withoutValues == count { withoutValues += 1 }
         if count == 0 { oldest = record.time }
         bytes += records.append(record) + Self.recordOverheadBytes
+    }
+
+    /// Appends the records that end a section of a snapshot. `last` is the highest number that one may have.
+    mutating func read(_ reader: inout CommandReader, through last: UInt64) throws(CommandReader.Malformed) {
+        repeat {
+            let before = count > 0 ? records.head(at: count - 1).number : 0
+            guard let record = WriteRecord(decoding: try reader.bytes()), record.number > before, record.number <= last
+            else { throw CommandReader.Malformed() }
+            append(record)
+        } while !reader.cursor.isAtEnd
     }
 
     /// Deletes the records that are too old, and the oldest ones while all are too large. The newest may exceed the size alone.

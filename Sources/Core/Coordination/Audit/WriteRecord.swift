@@ -14,6 +14,8 @@ public struct WriteRecord: Hashable, Sendable {
         case configure, disable
         /// An operator deleted the records of the range.
         case clear
+        /// Users, roles, certificates, quotas or members were changed. The key is ``AuditLog/accessPrefix`` and a text that says how.
+        case access
     }
 
     /// Who sent a command. Members add the origin only while they know of an audited range.

@@ -17,4 +17,10 @@ public enum AuthLimits {
     public static let tokensPerUserMax = 1_024
     /// Tokens of all users. Above this: ``AuthError/tooManyTokens``.
     public static let tokensMax = 65_536
+    /// Keys of revoked certificates. At this number the expired ones are forgotten; if there are none: ``AuthError/tooManyRevocations``.
+    public static let revokedKeysMax = 65_536
+    /// Accepted certificates of one user. Above this, the one that was accepted first is rejected again.
+    public static let acceptedKeysMax = 64
+    /// Names of deleted users. Above this, the older half is forgotten, and every new user counts as a namesake of those.
+    static let deletedNamesMax = 16_384
 }

@@ -13,14 +13,15 @@ public struct AuthStore: Hashable, Sendable {
     /// In ascending order of names.
     public internal(set) var roles: [AuthRole] = []
     var tokens = TokenTable()
+    var record: AccessRecord?
     /// The bytes that count towards ``AuthLimits/recordBytesMax``.
     var recordBytes = 0
 
     public init() {}
 
-    /// Whether nothing was ever changed. Such a store is not written into snapshots.
     public var tokenCount: Int { tokens.count }
 
+    /// Whether nothing was ever changed. Such a store is not written into snapshots.
     var isPristine: Bool { self == AuthStore() }
 
     public subscript(user: UserName) -> AuthUser? {
@@ -37,6 +38,10 @@ public struct AuthStore: Hashable, Sendable {
     public func token(_ digest: SHA256Digest, at time: UInt64) -> AuthToken? {
         guard let token = tokens[digest], token.expiry > time else { return nil }
         return token
+    }
+
+    mutating func countRecordBytes() {
+        recordBytes = users.reduce(0) { $0 + $1.recordBytes } + roles.reduce(0) { $0 + $1.recordBytes }
     }
 
     // MARK: Binary search
@@ -59,13 +64,13 @@ public struct AuthStore: Hashable, Sendable {
 
 /// Encodes users, roles and tokens as a section of a snapshot:
 ///
-///     enabled (1 byte) · revision · users: count · each · roles: count · each
-///     · users with tokens: count · name · count · digest (32 bytes), index, lifetime, expiry of each
+///     flags (1 enabled, 2 has a record) · revision · users: count · each · roles: count · each
+///     · users with tokens: count · name · count · digest (32 bytes), index, lifetime, expiry of each · ``AccessRecord``
 ///
 /// Names and digests are in ascending order. Users and roles have the same format as in commands.
 extension AuthStore {
     func encode() -> [UInt8] {
-        var bytes: [UInt8] = [isEnabled ? 1 : 0]
+        var bytes: [UInt8] = [(isEnabled ? 1 : 0) | (record == nil ? 0 : 2)]
         bytes.appendVarint(revision.number)
         bytes.appendVarint(UInt64(users.count))
         for user in users { bytes.append(user) }
@@ -81,11 +86,13 @@ extension AuthStore {
                 for number in [token.index, token.lifetime, token.expiry] { bytes.appendVarint(number) }
             }
         }
+        record?.encode(to: &bytes)
         return bytes
     }
 
     init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
-        isEnabled = try reader.flags(1) != 0
+        let flags = try reader.flags(3)
+        isEnabled = flags & 1 != 0
         revision = AuthRevision(try reader.varint())
         for _ in 0..<(try reader.varint()) { users.append(try reader.user()) }
         for _ in 0..<(try reader.varint()) { roles.append(try reader.role()) }
@@ -99,7 +106,8 @@ extension AuthStore {
                 tokens.restore(token, digest)
             }
         }
-        recordBytes = users.reduce(0) { $0 + $1.recordBytes } + roles.reduce(0) { $0 + $1.recordBytes }
+        if flags & 2 != 0 { record = try AccessRecord(&reader) }
+        countRecordBytes()
         guard zip(users, users.dropFirst()).allSatisfy({ $0.name < $1.name }),
             zip(roles, roles.dropFirst()).allSatisfy({ $0.name < $1.name }),
             users.allSatisfy({ user in zip(user.roles, user.roles.dropFirst()).allSatisfy { $0 < $1 } })

@@ -77,6 +77,10 @@ extension CoordinationState {
         for id in ended { if let lease = leases[id] { table.insert(id, lease) } }
         table.attach(attached)
         replaceStore(with: view)
+        // etcd has no place for the record.
+        var auth = auth
+        auth.record = self.auth.record
+        auth.outdateLogins()
         (leases, self.auth) = (table, auth)
         buildIndexes()
         for id in ended {
@@ -93,7 +97,7 @@ extension AuthStore {
     public init(isEnabled: Bool, revision: AuthRevision, users: [AuthUser], roles: [AuthRole]) throws(AuthError) {
         self.init()
         (self.isEnabled, self.revision, self.users, self.roles) = (isEnabled, revision, users, roles)
-        recordBytes = users.reduce(0) { $0 + $1.recordBytes } + roles.reduce(0) { $0 + $1.recordBytes }
+        countRecordBytes()
         try checkRoom(for: 0)
         let names = users.map(\.name.utf8) + roles.map(\.name.utf8)
         guard names.allSatisfy({ $0.count <= AuthLimits.nameBytesMax }) else { throw .nameTooLong }

@@ -16,6 +16,7 @@ extension CoordinationState {
     ///
     /// - The revision is higher by at least `raise`. The first leader raises it further with its ``TimeOfDay``, so the state has this
     ///   release's feature level. Nothing before that revision can be read or watched.
+    /// - Tokens have ended.
     /// - Unless `keepingLeases`, all leases have ended. The keys that were attached to them are deleted, and their lock delays, quarantines and a ``Recovery`` begin.
     ///
     /// See ``restoredAtSameRevision(from:)`` for everything else.
@@ -64,6 +65,8 @@ extension CoordinationState {
             new.recoveryMilliseconds = history.longestHoldMilliseconds
         }
         var restored = self
+        // The old cluster may have ended them since.
+        if first != nil { restored.auth.tokens.removeAll() }
         restored.begin(new, at: time)
         // The first leader raises a counter that follows the time of day, unless the revisions stay.
         func raised(_ counter: UInt64) -> UInt64 {

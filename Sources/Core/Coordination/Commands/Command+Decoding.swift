@@ -35,22 +35,20 @@ extension Command {
         return level
     }
 
-    /// Whether an encoded command can take a permission or a login away. Only its kind and its principal are read.
+    /// Whether an encoded command can take a permission or a login away. Only its kind and what precedes it are read.
     public static func mayRestrictAccess(_ command: ArraySlice<UInt8>) -> Bool {
         command.withUnsafeBytes { buffer in
             var reader = CommandReader(cursor: ByteCursor(buffer))
-            var kind = try? reader.byte()
-            if kind == CommandFormat.Kind.authorised.rawValue {
-                guard (try? reader.byte()) != nil, (try? reader.principal()) != nil else { return false }
-                kind = try? reader.byte()
+            while let kind = (try? reader.byte()).flatMap(CommandFormat.Kind.init) {
+                switch kind {
+                // A grant replaces the permission for the same range.
+                case .authEnable, .authDeleteUser, .authChangePassword, .authRevokeRole, .authDeleteRole,
+                    .authGrantPermission, .authRevokePermission, .revokeCertificate:
+                    return true
+                default: guard (try? reader.byte()) != nil, reader.skipsToCommand(behind: kind) else { return false }
+                }
             }
-            switch kind.flatMap(CommandFormat.Kind.init) {
-            // A grant replaces the permission for the same range.
-            case .authEnable, .authDeleteUser, .authChangePassword, .authRevokeRole, .authDeleteRole,
-                .authGrantPermission, .authRevokePermission:
-                return true
-            default: return false
-            }
+            return false
         }
     }
 
@@ -91,6 +89,7 @@ extension Command {
         case .migration: return .migration(try MigrationCommand(&reader))
         case .policy: return .policy(try PolicyCommand(&reader))
         case .quotaUpdate: return .policy(.updateQuota(try QuotaUpdate(&reader)))
+        case .memberRequest: return .policy(.memberRequest(try reader.bytes()))
         case .reclaim, .reclaimKeys:
             let reclaim = try Reclaim(&reader)
             guard reclaim.kind == kind else { throw CommandReader.Malformed() }
@@ -110,7 +109,7 @@ extension Command {
             return .registry(command, hasTransaction ? try reader.transaction(reusing: &own) : nil)
         case .authorised, .conditional, .authEnable, .authDisable, .authAddUser, .authDeleteUser, .authChangePassword,
             .authGrantRole, .authRevokeRole, .authAddRole, .authDeleteRole, .authGrantPermission, .authRevokePermission,
-            .authAuthenticate, .authExtendToken:
+            .authAuthenticate, .authExtendToken, .certified, .revokeCertificate, .acceptCertificate, .noteCertificate:
             guard let command = try reader.authCommand(of: kind) else { throw CommandReader.Malformed() }
             return .auth(command)
         }

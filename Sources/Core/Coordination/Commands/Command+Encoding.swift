@@ -128,10 +128,11 @@ extension Command {
 
 extension [UInt8] {
     mutating func append(authorising principal: Principal) {
-        append(atMost: 22 + principal.user.utf8.count) {
-            $0.begin(.authorised)
+        append(atMost: 30 + principal.user.utf8.count) {
+            $0.begin(principal.certificateKey == 0 ? .authorised : .certified)
             $0.writeLengthPrefixed(principal.user.utf8)
             $0.writeVarint(principal.revision.number)
+            if principal.certificateKey != 0 { $0.writeBigEndian(principal.certificateKey) }
         }
     }
 

@@ -19,7 +19,8 @@ public enum CommandBatch {
                     .topic,
                     .hold, .unique, .partitions, .oneLock:
                     return true
-                case .authorised, .attributed: guard reader.skipsToCommand(behind: kind) else { return false }
+                case .authorised, .certified, .attributed:
+                    guard reader.skipsToCommand(behind: kind) else { return false }
                 default: return false
                 }
             }

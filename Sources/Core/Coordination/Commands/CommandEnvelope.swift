@@ -48,9 +48,12 @@ public struct CommandEnvelope: Sendable {
                 origin = try WriteOrigin(&reader, reusing: &fields)
                 if let error = reader.read(&kind) { return error }
             }
-            if kind == .authorised {
+            if kind == .authorised || kind == .certified {
                 let user = UserName(utf8: try reader.bytes(cachedIn: &fields.user))
-                principal = Principal(user, at: AuthRevision(try reader.varint()))
+                let revision = AuthRevision(try reader.varint())
+                let key = kind == .certified ? try reader.bigEndian(UInt64.self) : 0
+                guard kind == .authorised || key != 0 else { throw CommandReader.Malformed() }
+                principal = Principal(user, at: revision, certificateKey: key)
                 guard !reader.isAt(.authorised) else { throw CommandReader.Malformed() }
                 if let error = reader.read(&kind) { return error }
             }

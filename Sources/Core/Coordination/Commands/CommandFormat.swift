@@ -49,6 +49,12 @@ enum CommandFormat {
         case authRevokePermission = 43
         case authAuthenticate = 44
         case authExtendToken = 45
+        /// Like ``authorised``, with the key of the principal's certificate (8 bytes).
+        case certified = 46
+        case revokeCertificate = 47
+        case acceptCertificate = 48
+        case noteCertificate = 49
+        case memberRequest = 50
         /// Requests to registries: a byte that says whether a client's transaction follows at the end, and the request.
         case fence = 64
         case topic = 65
@@ -96,7 +102,8 @@ enum CommandFormat {
             .authDeleteRole, .authGrantPermission, .authRevokePermission, .authAuthenticate, .authExtendToken, .fence,
             .topic, .hold, .unique, .partitions, .migration, .policy, .attributed, .reclaim, .timeOfDay, .batch,
             .unicodeNames, .partitionLoad, .keepLock, .partitionSuccessor, .nameRules, .reclaimKeys, .topicUpdate,
-            .partitionUpdate, .quotaUpdate, .namespaceUpdate, .breakLease, .oneLock, .deadline:
+            .partitionUpdate, .quotaUpdate, .namespaceUpdate, .breakLease, .oneLock, .deadline, .certified,
+            .revokeCertificate, .acceptCertificate, .noteCertificate, .memberRequest:
             1
         }
     }
@@ -119,6 +126,8 @@ enum CommandFormat {
         case .topicUpdate, .partitionUpdate, .quotaUpdate, .namespaceUpdate: Feature.updates.level
         case .breakLease, .oneLock: Feature.oneLock.level
         case .deadline: Feature.deadlines.level
+        case .certified, .revokeCertificate, .acceptCertificate, .noteCertificate, .memberRequest:
+            Feature.accessRecord.level
         }
     }
 

@@ -71,6 +71,8 @@ extension CommandReader {
     mutating func skipsToCommand(behind kind: CommandFormat.Kind) -> Bool {
         switch kind {
         case .authorised: cursor.skipLengthPrefixed() != nil && cursor.readVarint() != nil
+        case .certified:
+            cursor.skipLengthPrefixed() != nil && cursor.readVarint() != nil && cursor.readSlice(8) != nil
         case .attributed: WriteOrigin.skip(in: &cursor)
         case .conditional: (try? Conditions(&self)) != nil
         default: false

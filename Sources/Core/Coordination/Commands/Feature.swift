@@ -31,6 +31,9 @@ public enum Feature: CaseIterable, Sendable {
     case tenants
     /// Followers tell each other that they miss the leader. Earlier releases cannot read that.
     case earlySuspicion
+    /// Logins and request IDs belong to one life of a user, and certificates can be revoked: `AccessRecord`. The audit log records changes
+    /// of access, and a mirror uses the users of its first site at once.
+    case accessRecord
 
     /// The feature level that introduced it. It never changes after a release.
     @inlinable
@@ -38,7 +41,7 @@ public enum Feature: CaseIterable, Sendable {
         switch self {
         case .updates, .nestedAuditRanges, .lastingCorruptAlarms, .oneLock, .deadlines, .fencedAdministration,
             .takeoverAncestors, .sweeps, .entryBudget, .tenants, .earlySuspicion,
-            .newCopyBesideOld, .defaultRetention:
+            .newCopyBesideOld, .defaultRetention, .accessRecord:
             7
         }
     }

@@ -36,6 +36,11 @@ public struct Ancestors: Hashable, Sendable {
 
     subscript(cursor: Cursor) -> Ancestor? { all.last { cursor.isOf(history: $0.id) } }
 
+    /// Whether a restore has left that history before this revision.
+    public func lack(_ revision: Revision, of history: UInt64) -> Bool {
+        all.contains { $0.id == history && $0.revision < revision }
+    }
+
     /// Those of a second site that takes over from the history of the cursor, with a copy of this revision.
     static func takingOver(from source: Cursor, at revision: Revision) -> Ancestors {
         let ids = source.origin == source.history ? [source.history] : [source.origin, source.history]

@@ -2,6 +2,7 @@
     internal import Mutations
 #endif
 
+internal import Bytes
 internal import MVCC
 
 /// An empty cluster whose revisions begin at the time of day, as those of a restored one do. So it repeats no number of a cluster that it replaces.
@@ -20,6 +21,16 @@ extension CoordinationState {
         #if Mutations
             if hasMutation(.foundsAtFirstRevision) { state.history.awaitsRevision = false }
         #endif
+        return state
+    }
+
+    /// The same with authentication. The user root has no password until one is set, so it logs in with a certificate.
+    public static var foundedWithRoot: CoordinationState {
+        var (state, changes) = (founded, StableHash())
+        let commands: [AuthCommand] = [
+            .addUser(.root, .unsetPassword), .addRole(.root), .grantRole(.root, to: .root), .enable,
+        ]
+        for command in commands { _ = state.auth.apply(command, index: 1, time: 0, unixSeconds: 0, &changes) }
         return state
     }
 

@@ -71,5 +71,6 @@ extension CoordinationState {
             if hasMutation(.restoreKeepsAuthRevision) { return }
         #endif
         auth.revision = AuthRevision(raised(auth.revision.number))
+        auth.outdateLogins()
     }
 }

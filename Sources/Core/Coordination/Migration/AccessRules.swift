@@ -3,31 +3,46 @@
 #endif
 
 internal import Bytes
+internal import MVCC
 
-/// The users, roles and quotas of a cluster. They are not keys, so no watch reports their changes.
+/// The users, roles, quotas and audited ranges of a cluster. They are not keys, so no watch reports their changes.
 public struct AccessRules: Hashable, Sendable {
     /// Without tokens.
     public let auth: AuthStore
     let quotas: [Quota]
+    /// The enabled ranges. From ``Feature/accessRecord`` on.
+    let audited: [AuditSettings]
 
-    public init(auth: AuthStore, quotas: [Quota] = []) {
+    /// Precedes audited ranges in the format. The flags of users and roles are lower.
+    private static let auditedMark: UInt8 = 128
+
+    public init(auth: AuthStore, quotas: [Quota] = [], audited: [AuditSettings] = []) {
         var auth = auth
         auth.tokens = TokenTable()
-        (self.auth, self.quotas) = (auth, quotas)
+        (self.auth, self.quotas, self.audited) = (auth, quotas, audited)
     }
+
+    /// Whether only a cluster with ``Feature/accessRecord`` can take them.
+    public var needsAccessRecord: Bool { auth.record != nil || !audited.isEmpty }
 
     /// Changes with the rules, within one history. Never 0.
     public var version: UInt64 {
         var (hash, bytes) = (StableHash(), [UInt8(auth.isEnabled ? 1 : 0)])
         bytes.appendVarint(auth.revision.number)
         for quota in quotas { quota.encode(to: &bytes) }
+        for range in audited { range.encode(to: &bytes) }
         hash.add(bytes)
         return max(hash.value, 1)
     }
 
-    /// The format: users and roles, then the quotas, both as in a snapshot.
+    /// The format: each audited range after a mark, users and roles, then the quotas, all as in a snapshot.
     public func encode() -> [UInt8] {
-        var bytes = auth.encode()
+        var bytes: [UInt8] = []
+        for range in audited {
+            bytes.append(Self.auditedMark)
+            range.encode(to: &bytes)
+        }
+        bytes += auth.encode()
         for quota in quotas { quota.encode(to: &bytes) }
         return bytes
     }
@@ -35,9 +50,15 @@ public struct AccessRules: Hashable, Sendable {
     public init?(decoding bytes: [UInt8]) {
         let rules: Self? = bytes.withUnsafeBytes { buffer in
             var reader = CommandReader(cursor: ByteCursor(buffer))
-            guard let auth = try? AuthStore(&reader) else { return nil }
-            return reader.cursor.isAtEnd
-                ? Self(auth: auth) : (try? QuotaTable(&reader)).map { Self(auth: auth, quotas: $0.quotas) }
+            var audited: [AuditSettings] = []
+            while reader.cursor.rest.first == Self.auditedMark {
+                guard (try? reader.byte()) != nil, let range = try? AuditSettings(&reader) else { return nil }
+                audited.append(range)
+            }
+            guard let auth = try? AuthStore(&reader),
+                let quotas = reader.cursor.isAtEnd ? [] : (try? QuotaTable(&reader))?.quotas
+            else { return nil }
+            return Self(auth: auth, quotas: quotas, audited: audited)
         }
         guard let rules else { return nil }
         self = rules
@@ -45,7 +66,10 @@ public struct AccessRules: Hashable, Sendable {
 }
 
 extension CoordinationState {
-    public var accessRules: AccessRules { AccessRules(auth: auth, quotas: quotas.quotas) }
+    public var accessRules: AccessRules {
+        let audited = allows(.accessRecord) ? audit.ranges.map(\.settings).filter(\.isEnabled) : []
+        return AccessRules(auth: auth, quotas: quotas.quotas, audited: audited)
+    }
 
     /// Whether clients must log in: now, or after the takeover if this is a mirror.
     public var willAuthenticate: Bool { mirrorsUsers || auth.isEnabled }
@@ -55,9 +79,34 @@ extension CoordinationState {
         if case .copying(let copy) = migration { copy.rules?.auth.isEnabled == true } else { false }
     }
 
+    /// Lets the rules of the first site protect its copy. A second site with authentication of its own keeps its users until the takeover.
+    mutating func protect(_ copy: inout MigrationCopy, by rules: AccessRules) {
+        let followed = copy.users(of: rules, beside: auth)
+        copy.rules = rules
+        guard allows(.accessRecord) else { return }
+        #if Mutations
+            if rules.auth.isEnabled, !auth.isEnabled, hasMutation(.copyNeedsNoLogin) { return }
+        #endif
+        if rules.auth.isEnabled, copy.lendsUsers || !auth.isEnabled {
+            auth.follow(followed)
+            copy.lendsUsers = true
+        } else {
+            auth.addRevocations(of: rules.auth)
+            removeLentUsers(of: &copy)
+        }
+    }
+
+    mutating func removeLentUsers(of copy: inout MigrationCopy) {
+        if copy.lendsUsers { auth.follow(AuthStore()) }
+        copy.lendsUsers = false
+    }
+
     /// Takes the rules of another cluster, whose keys follow. Authentication stays enabled if either cluster has it.
     mutating func adopt(_ rules: AccessRules) {
         for quota in rules.quotas { _ = quotas.set(quota, in: view) }
+        for range in rules.audited {
+            _ = audit.configure(range, at: time, revision: revision, sparesRecords: true, considersOuter: false)
+        }
         var other = rules.auth
         if allows(.lastingAuthentication), !other.isEnabled,
             auth.isEnabled || (other.users.isEmpty && other.roles.isEmpty)
@@ -69,6 +118,20 @@ extension CoordinationState {
         #endif
         // So that no token of an old user passes for a new user of the same name.
         if !auth.isPristine { other.revision = AuthRevision(max(other.revision.number, auth.revision.number &+ 1)) }
+        other.addRevocations(of: auth)
+        other.outdateLogins()
         auth = other
+    }
+}
+
+extension MigrationCopy {
+    /// A password that was set at the second site lasts until the first site sets another.
+    func users(of next: AccessRules, beside own: AuthStore) -> AuthStore {
+        guard lendsUsers, let rules else { return next.auth }
+        return next.auth.keepingPasswords(of: own, setSince: rules.auth)
+    }
+
+    func rules(forTakeoverOf own: AuthStore) -> AccessRules? {
+        rules.map { AccessRules(auth: users(of: $0, beside: own), quotas: $0.quotas, audited: $0.audited) }
     }
 }

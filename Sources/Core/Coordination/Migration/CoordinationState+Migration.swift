@@ -85,11 +85,13 @@ extension CoordinationState {
                 keys.compact(to: Revision(keys.last.revision))
             }
         case .rules:
-            guard let rules = AccessRules(decoding: copy.tables) else {
+            guard let rules = AccessRules(decoding: copy.tables), allows(.accessRecord) || !rules.needsAccessRecord
+            else {
                 migration = .copying(copy)
                 throw Self.contradiction
             }
-            (copy.rules, copy.tables) = (rules, [])
+            copy.tables = []
+            protect(&copy, by: rules)
         case .report(let report):
             let now = time(at: place)
             copy.mirror = copy.newKeys == nil ? MirrorState(report, at: now) : copy.mirror?.aged(by: report, at: now)
@@ -97,7 +99,9 @@ extension CoordinationState {
             if copy.complete > .zero { copy.keys.compact(to: copy.complete) }
         case .compact(let revision): copy.keys.compact(to: revision)
         case .tables(let piece): copy.tables += piece
-        case .abort: return returnToFounding(at: place)
+        case .abort:
+            removeLentUsers(of: &copy)
+            return returnToFounding(at: place)
         case .finish(let revision, let grace):
             guard open(copy, at: revision, leasesFrom: Lease.deadline(grace, from: time(at: place))) else {
                 migration = .copying(copy)

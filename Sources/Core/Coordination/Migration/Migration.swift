@@ -56,8 +56,10 @@ public struct MigrationCopy: Sendable {
 
     /// Nil for a migration from etcd.
     public internal(set) var mirror: MirrorState?
-    /// Those of a mirror's first site. They take effect at the takeover.
+    /// Those of a mirror's first site.
     var rules: AccessRules?
+    /// Whether the cluster has the users and roles of these rules already, because it had no authentication of its own.
+    var lendsUsers = false
 
     public var view: StoreView { keys.view }
 
@@ -72,7 +74,7 @@ public struct MigrationCopy: Sendable {
 }
 
 /// The section of a snapshot: 1 · source · revision for a finished migration, otherwise
-/// flags (2 has rules, 4 has a new copy) · source · attempt · steps · complete · revision and order of the last version · the same for the new copy
+/// flags (2 has rules, 4 has a new copy, 8 lends its users) · source · attempt · steps · complete · revision and order of the last version · the same for the new copy
 /// · tables · rules · for a mirror its state. The copied keys take the place of the store, and those of a new copy follow as a second store.
 extension Migration {
     func encode() -> [UInt8] {
@@ -81,7 +83,7 @@ extension Migration {
         case .finished(let source, let revision):
             for field in [1, source, UInt64(revision.number)] { bytes.appendVarint(field) }
         case .copying(let copy):
-            let flags: UInt64 = (copy.rules == nil ? 0 : 2) | (copy.newKeys == nil ? 0 : 4)
+            let flags: UInt64 = (copy.rules == nil ? 0 : 2) | (copy.newKeys == nil ? 0 : 4) | (copy.lendsUsers ? 8 : 0)
             for field in [flags, copy.source, copy.attempt, copy.steps, UInt64(copy.complete.number)] {
                 bytes.appendVarint(field)
             }
@@ -98,7 +100,7 @@ extension Migration {
 
     /// A copy has no keys until `MigrationCopy.with(_:)`.
     init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
-        let (kind, source) = (try reader.flags(7), try reader.varint())
+        let (kind, source) = (try reader.flags(15), try reader.varint())
         guard kind & 1 == 0 else {
             guard kind == 1 else { throw CommandReader.Malformed() }
             self = .finished(source: source, revision: try reader.revision(atLeast: .initial))
@@ -110,7 +112,7 @@ extension Migration {
             KeyspaceImport(
                 resuming: StoreView(), after: (try reader.revision(atLeast: .zero).number, try reader.uint32()))
         }
-        copy.keys = try keys()
+        (copy.keys, copy.lendsUsers) = (try keys(), kind & 8 != 0)
         if kind & 4 != 0 { copy.newKeys = try keys() }
         copy.tables = try reader.bytes()
         if kind & 2 != 0 {

@@ -132,7 +132,7 @@ extension CoordinationState {
         let whole =
             view.revision <= complete
             ? view : allows(.takeoverKeepsRevisions) ? view.undoingLastRevision() : withOldValues(of: complete, view)
-        var new = NewHistory(keys: whole, rules: copy.rules)
+        var new = NewHistory(keys: whole, rules: copy.rules(forTakeoverOf: auth))
         migration = .finished(source: source, revision: complete)
         guard allows(.takeoverHistory) else { return takeOverAtLevel4(new.keys, complete) }
         if let theirs = mirror.report.details?.sourceMilliseconds, theirs > 0, theirs < mirror.reportedAt / 1_000_000 {

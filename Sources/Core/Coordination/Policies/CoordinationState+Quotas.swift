@@ -20,6 +20,7 @@ extension CoordinationState {
             allows(.tenants) && !quota.isOfUser && !quotas.quotas.contains { $0.subject == quota.subject }
             && count.ranges().reduce(0) { $0 + view.count($1) } > registryBounds.keysPerSweep
         let rejection = quotas.set(quota, in: view, readsKeys: !readsLater)
+        if rejection == nil { recordAccess(quota.auditText, at: place) }
         guard readsLater, rejection == nil else {
             return finish(rejection.map(CommandResult.rejected) ?? .policy, at: place, about: payload)
         }

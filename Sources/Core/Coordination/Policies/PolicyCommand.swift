@@ -9,6 +9,8 @@ public enum PolicyCommand: Hashable, Sendable {
     /// Changes some limits of a quota. One without limits is deleted.
     case updateQuota(QuotaUpdate)
     case reclaim(Reclaim)
+    /// Records who asks for a change of the members, which the entry of that change does not say. The text follows "asked to".
+    case memberRequest([UInt8])
 
     /// The maximum length of a prefix or a user's name.
     public static let nameBytesMax = 1_024
@@ -19,6 +21,7 @@ public enum PolicyCommand: Hashable, Sendable {
         case .audit, .quota: .policy
         case .updateQuota: .quotaUpdate
         case .reclaim(let reclaim): reclaim.kind
+        case .memberRequest: .memberRequest
         }
     }
 
@@ -32,6 +35,7 @@ public enum PolicyCommand: Hashable, Sendable {
             quota.encode(to: &bytes)
         case .updateQuota(let update): update.encode(to: &bytes)
         case .reclaim(let reclaim): reclaim.encode(to: &bytes)
+        case .memberRequest(let text): bytes.appendLengthPrefixed(text)
         }
     }
 
@@ -74,6 +78,9 @@ extension CoordinationState {
         case .quota(let quota): return set(quota, at: place, about: payload, &budget)
         case .updateQuota(let update): return set(update.quota(after: quotas), at: place, about: payload, &budget)
         case .reclaim(let reclaim): rejection = apply(reclaim, at: place)
+        case .memberRequest(let text):
+            recordAccess("asked to \(String(decoding: text, as: UTF8.self))", at: place)
+            rejection = nil
         }
         return finish(rejection.map(CommandResult.rejected) ?? .policy, at: place, about: payload)
     }

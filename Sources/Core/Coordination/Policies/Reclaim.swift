@@ -77,7 +77,10 @@ public enum Reclaim: Hashable, Sendable {
 
 extension CoordinationState {
     mutating func apply(_ reclaim: Reclaim, at place: Place) -> RegistryError? {
-        if case .clear(.tokens, let user) = reclaim { tokenClears.add(user) }
+        if case .clear(.tokens, let user) = reclaim {
+            tokenClears.add(user)
+            recordAccess("ended the tokens of \(user?.utf8.quoted ?? "all users")", at: place)
+        }
         switch reclaim {
         case .registryHistory(let revision): compactRegistries(before: revision)
         case .clientIDs(let kept): operations.evictClients(toBytes: Int(clamping: kept))

@@ -256,21 +256,33 @@ public struct ClientRequestTable: Sendable {
                 .limit, "too many request IDs were removed within a day; retry when they have expired",
                 current: Int64(RemovedNames.namesMax(ofAnyExpiry: ofAnyExpiry)))
         }
-        var removed: [(text: [UInt8], user: UserName, expires: UInt64)] = []
-        for shard in names.shards {
-            for (name, operations) in shard {
-                for (place, operation) in operations.enumerated().reversed() where user == nil || operation.user == user
-                {
-                    if operation.expires > time { removed.append((name.text, operation.user, operation.expires)) }
-                    removeName(name, at: place)
-                }
-            }
-        }
+        var removed = takeNames(of: user)
+        removed.removeAll { $0.expires <= time }
         #if Mutations
             if !removed.isEmpty, hasMutation(.forgetsRemovedRequestIDs) { removed = [] }
             let ofAnyExpiry = ofAnyExpiry && !hasMutation(.removedRequestIDHasOneExpiry)
         #endif
         removedNames.add(removed, ofAnyExpiry: ofAnyExpiry)
+        return nil
+    }
+
+    /// For a user who can send no request again.
+    mutating func removeAll(of user: UserName) {
+        if usage(of: user).clients > 0 { removeClients(of: user) }
+        if usage(of: user).names > 0 { _ = takeNames(of: user) }
+    }
+
+    private mutating func takeNames(of user: UserName?) -> [(text: [UInt8], user: UserName, expires: UInt64)] {
+        var removed: [(text: [UInt8], user: UserName, expires: UInt64)] = []
+        for shard in names.shards {
+            for (name, operations) in shard {
+                for (place, operation) in operations.enumerated().reversed() where user == nil || operation.user == user
+                {
+                    removed.append((name.text, operation.user, operation.expires))
+                    removeName(name, at: place)
+                }
+            }
+        }
         // Stale elements would make this member differ from one that began with a snapshot.
         expiring = DeadlineHeap()
         for shard in names.shards {
@@ -278,7 +290,7 @@ public struct ClientRequestTable: Sendable {
                 for operation in operations { expiring.add(name, at: operation.expires) }
             }
         }
-        return nil
+        return removed
     }
 
     private static func idleUntil(_ time: UInt64) -> UInt64 {

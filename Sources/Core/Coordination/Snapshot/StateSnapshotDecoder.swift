@@ -219,6 +219,7 @@ public struct StateSnapshotDecoder: Sendable {
         case .audit where audit == nil: audit = try AuditLog(settings: &reader)
         case .auditRecords where audit != nil: try audit?.readRecords(&reader)
         case .auditLosses where audit != nil: try audit?.readLosses(&reader)
+        case .accessAudit where audit?.access.count == 0: try audit?.readAccess(&reader)
         case .removedNames where operations?.removedNames.count == 0:
             operations?.removedNames = try RemovedNames(&reader)
         case .issued where operations == nil:
@@ -226,7 +227,8 @@ public struct StateSnapshotDecoder: Sendable {
             operations?.issued = try reader.varint()
         case .operations where operations != nil: try operations?.read(&reader)
         case .place, .members, .grants, .leases, .alarms, .auth, .issued, .operations, .registryHistory,
-            .pledges, .migration, .quotas, .audit, .auditRecords, .removedNames, .auditLosses, .history, .end:
+            .pledges, .migration, .quotas, .audit, .auditRecords, .removedNames, .auditLosses, .history, .accessAudit,
+            .end:
             throw CommandReader.Malformed()
         }
         guard reader.cursor.isAtEnd, place?.appliedIndex ?? 0 <= StateSnapshotFormat.indexMax else {

@@ -48,6 +48,7 @@ public struct StateSnapshotEncoder: Sendable {
         audit = state.audit
         if !audit.isPristine { head.append(section: .audit, audit.encodeSettings()) }
         if let losses = audit.encodeLosses() { head.append(section: .auditLosses, losses) }
+        if audit.access.count > 0 { head.append(section: .accessAudit, audit.encodeAccess()) }
         checksum.add(head)
         store =
             if case .copying(let copy) = state.migration { SnapshotEncoder(copy.view) } else {

@@ -17,11 +17,12 @@
 ///     auth:    users, roles and tokens                                 absent if there were never any
 ///     migration: see ``Migration``; while it copies, the store is the copy, and a new copy follows it     absent if there was none
 ///     quotas:  each ``Quota``, in the order of the table                absent if there is none
-///     audit:   number of the last record (varint) · settings of each range     absent if no range was ever audited
+///     audit:   number of the last record (varint) · settings of each range     absent if there never was a record
 ///     audit records: position of a range (1 byte) · ``WriteRecord``s, each with its length; about a megabyte in each section
 ///     removed names: last expiry · hash of each (8 bytes each, ascending)     absent if there is none; from feature level 5
 ///     audit losses: for each range, the time of the newest record that was deleted early, or 0 (varints)     the same
 ///     history: see ``ClusterHistory``     absent before the first ``TimeOfDay`` or restore; from feature level 5
+///     access audit: the ``WriteRecord``s of changes of access, each with its length     absent if there is none; from feature level 7
 ///
 /// Later releases add further sections. A release rejects a snapshot with a tag that it does not know:
 /// without that part, its state would differ from that of other members.
@@ -47,6 +48,7 @@ enum StateSnapshotFormat {
         case removedNames = 22
         case auditLosses = 23
         case history = 24
+        case accessAudit = 25
     }
 
     /// The maximum applied index that a decoder accepts, so that counting on from it does not overflow.

@@ -187,7 +187,10 @@ public struct CoordinationState: Sendable {
             return forget(finish(.rejected(rejection), at: place, about: payload))
         }
         if case .put(let put) = envelope.command { return execute(put, at: place) }
-        if case .policy = envelope.command { audit.attribute(to: envelope) }
+        switch envelope.command {
+        case .policy, .auth: audit.attribute(to: envelope)
+        default: break
+        }
         let progress = execute(
             envelope.command, by: user, under: envelope.conditions.fences, at: place, about: payload, &budget)
         return underWay == nil ? progress : remember(progress)
@@ -251,18 +254,6 @@ public struct CoordinationState: Sendable {
         }
     }
 
-    private mutating func change(_ command: AuthCommand, at place: Place) -> ApplyProgress {
-        var changes = StableHash()
-        let result = auth.apply(command, index: place.index, time: max(time, place.stamp), &changes)
-        extendHash(at: place, changes: changes)
-        let response: CommandResult =
-            switch result {
-            case .success(let response): .auth(response)
-            case .failure(let rejection): .denied(rejection)
-            }
-        return .done(Outcome(result: .success(response), revision: revision))
-    }
-
     /// Continues the entry that is being applied.
     public mutating func continueApply(budget: inout Int) -> ApplyProgress {
         guard let place = unfinished else { unreachable("only an entry that is being applied is continued") }
@@ -314,6 +305,7 @@ public struct CoordinationState: Sendable {
     /// Earlier members that are not among them are removed forever.
     public mutating func configure(index: UInt64, term: UInt64, stamp: UInt64, memberIDs: [UInt64]) {
         checkFollows(index: index, term: term)
+        recordMembers(memberIDs, at: Place(index: index, term: term, stamp: stamp))
         members.configure(memberIDs)
         alarms.keep(for: memberIDs)
         var changes = StableHash()

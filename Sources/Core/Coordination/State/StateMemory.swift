@@ -33,7 +33,8 @@ extension CoordinationState {
         memory.leases = leases.memoryBytes + lockTable.memoryBytes
         (memory.clientIDs, memory.requestIDs) = (operations.clientMemoryBytes, operations.nameMemoryBytes)
         memory.audit = audit.bytes
-        memory.auth = 2 * auth.recordBytes + 256 * auth.tokens.count
+        memory.auth = 2 * auth.recordBytes + 256 * auth.tokens.count + (auth.record?.memoryBytes ?? 0)
+        memory.auth += audit.access.bytes
         return memory
     }
 }

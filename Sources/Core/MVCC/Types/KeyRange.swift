@@ -39,6 +39,14 @@ public struct KeyRange: Hashable, Sendable {
     @inlinable public var isSingleKey: Bool { end.isEmpty }
     @inlinable public var isOpenEnded: Bool { end.count == 1 && end[0] == 0 }
 
+    /// The keys that are in both ranges; nil if there are none. Neither range may be a single key.
+    public func overlap(_ other: KeyRange) -> KeyRange? {
+        let start = Self.precedes(key, other.key) ? other.key : key
+        let endsFirst = other.isOpenEnded || (!isOpenEnded && Self.precedes(end, other.end))
+        let both = KeyRange(key: start, end: endsFirst ? end : other.end)
+        return both.isOpenEnded || Self.precedes(start, both.end) ? both : nil
+    }
+
     public func contains(_ other: [UInt8]) -> Bool {
         if isSingleKey { return other == key }
         return !Self.precedes(other, key) && (isOpenEnded || Self.precedes(other, end))

@@ -38,6 +38,8 @@ void copenssl_context_require_certificate(copenssl_context *context);
 int copenssl_context_revoke(copenssl_context *context, const void *lists, size_t count);
 // Rejects certificates that have none of these zero-terminated names, as a host among the alternative names or as the common name.
 int copenssl_context_allow(copenssl_context *context, const char *names, size_t length, int are_hosts);
+// Whether these CAs, lists and names accept a chain from copenssl_session_peer. Its dates do not count.
+int copenssl_context_accepts(copenssl_context *context, const char *chain);
 // Gets the seconds until the validity of the context's certificate begins and ends. Returns 0 if there is no certificate.
 int copenssl_context_validity(copenssl_context *context, int64_t *begins, int64_t *ends);
 // Suites of TLS 1.2 as OpenSSL names them, separated by colons.
@@ -55,8 +57,8 @@ int copenssl_new_key(const char *curve, char *text, size_t count);
 // and alternative names, in DER, or empty. A CA has no usage. Without the issuer's certificate it is self-signed.
 int copenssl_issue(
     const char *field, const char *name, const uint8_t *usage, size_t usage_count, const uint8_t *hosts, size_t hosts_count,
-    uint64_t serial, int64_t seconds, const char *key_text, const char *issuer_text, const char *issuer_key_text, char *text,
-    size_t count);
+    uint64_t serial, int64_t backdated, int64_t seconds, const char *key_text, const char *issuer_text, const char *issuer_key_text,
+    char *text, size_t count);
 
 typedef struct {
     int is_ca, is_for_servers, is_for_clients;
@@ -64,10 +66,15 @@ typedef struct {
     int64_t begins, ends;
     uint8_t key_hash[32];
     size_t hosts_count;
+    // Zero-terminated; empty if there is no usable one.
+    char common_name[256];
 } copenssl_certificate;
 
 // Reads the first certificate. Each of the three names has room for `count` bytes. The hosts are in DER.
 int copenssl_describe(const char *text, copenssl_certificate *fields, char *subject, char *issuer, uint8_t *hosts, size_t count);
+
+// Makes a list that revokes all certificates of a text. It is due for an update when its issuer expires.
+int copenssl_revocation_list(const char *revoked, const char *issuer_text, const char *issuer_key_text, char *text, size_t count);
 
 // MARK: Encryption
 
@@ -106,8 +113,8 @@ size_t copenssl_session_take(copenssl_session *session, void *bytes, size_t coun
 const char *copenssl_session_rejection(copenssl_session *session);
 // Whether the peer's certificate is for this name or numeric address.
 int copenssl_session_is_for(copenssl_session *session, const char *name);
-// The common name in the peer's certificate; its length, 0 for none or one that does not fit.
-size_t copenssl_session_common_name(copenssl_session *session, char *name, size_t count);
+// Reads the peer's certificate, and writes it with its CAs in PEM. Returns 0 without one. The fields lack the usages and the hosts.
+int copenssl_session_peer(copenssl_session *session, copenssl_certificate *fields, char *chain, size_t count);
 
 // MARK: Signatures
 

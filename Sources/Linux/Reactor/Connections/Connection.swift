@@ -1,7 +1,7 @@
 internal import Bytes
 internal import Determinism
 public import LinuxSystem
-internal import TLS
+public import TLS
 
 /// A TCP connection of an event loop. The handler receives the input; output is buffered and written once per turn.
 ///
@@ -95,8 +95,8 @@ public final class Connection {
     /// Whether it uses TLS. A port that accepts both kinds knows that after the first bytes.
     public var isSecure: Bool { tls != nil }
 
-    /// The common name in the peer's certificate; nil without TLS or without a certificate.
-    public var peerName: String? { tls?.peerName }
+    /// Nil without TLS or without a certificate.
+    public var peerCertificate: PeerCertificate? { tls?.peerCertificate }
 
     /// The local address.
     public func localAddress() -> SocketAddress? { try? socket?.localAddress() }

@@ -16,7 +16,7 @@ final class IncomingLink: ConnectionHandler {
     }
 
     private let links: PeerLinks
-    private let connection: Connection
+    let connection: Connection
     private var phase = Phase.awaitingPreface
     private var decoder = FrameDecoder()
     private var assembler = FrameAssembler()

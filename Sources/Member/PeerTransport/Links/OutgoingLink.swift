@@ -56,6 +56,11 @@ final class OutgoingLink: ConnectionHandler {
         if case .linked = phase { true } else { false }
     }
 
+    /// Nil unless it is linked.
+    var connection: Connection? {
+        if case .linked(let connection, _) = phase { connection } else { nil }
+    }
+
     var pendingBytes: Int {
         if case .linked(let connection, _) = phase { connection.pendingOutputBytes + queue.bytes } else { 0 }
     }

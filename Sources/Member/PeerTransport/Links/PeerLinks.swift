@@ -108,6 +108,17 @@ extension PeerLinks {
         incoming.removeValue(forKey: member)?.end()
     }
 
+    /// Closes the connections whose certificates were revoked or have lost their CA. Both sides connect again, with their present ones.
+    public func closeUntrusted() {
+        let connections =
+            peers.compactMap { outgoing[$0]?.connection }
+            + incoming.keys.sorted().compactMap { incoming[$0]?.connection }
+        for connection in connections where connection.peerCertificate?.isStillTrusted() == false {
+            log("closed the connection with \(connection.peer): its certificate is no longer trusted")
+            connection.close()
+        }
+    }
+
     public func isLinked(to member: MemberID) -> Bool { outgoing[member]?.isLinked ?? false }
 
     /// The address of the latest attempt. When the link is established, that is where the peer was reached.

@@ -2,6 +2,7 @@ internal import GRPC
 internal import HPACK
 internal import HTTP2
 internal import LinuxSystem
+internal import TLS
 
 /// The protocol side of a ``GRPCSession``: it turns a connection's bytes into calls, and responses into bytes.
 ///
@@ -10,8 +11,7 @@ internal import LinuxSystem
 protocol CallTransport: AnyObject {
     /// The client's address.
     var peer: SocketAddress { get }
-    /// The common name in the client's certificate.
-    var certifiedName: String? { get }
+    var certificate: PeerCertificate? { get }
     /// Whether the client uses TLS.
     var isSecure: Bool { get }
 

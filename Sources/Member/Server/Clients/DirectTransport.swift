@@ -5,6 +5,7 @@ internal import HoldfastAPI
 internal import LinuxSystem
 internal import Reactor
 internal import Services
+internal import TLS
 
 /// gRPC over a socket or a JSON link of the caller's event loop.
 final class DirectTransport: CallTransport {
@@ -45,8 +46,8 @@ final class DirectTransport: CallTransport {
     var peer: SocketAddress { carrier.peer }
 
     /// Calls of the JSON API have none, because they arrived over HTTP.
-    var certifiedName: String? {
-        if case .socket(let connection) = carrier { connection.peerName } else { nil }
+    var certificate: PeerCertificate? {
+        if case .socket(let connection) = carrier { connection.peerCertificate } else { nil }
     }
 
     var isSecure: Bool {

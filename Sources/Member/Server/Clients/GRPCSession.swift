@@ -8,6 +8,7 @@ internal import HoldfastAPI
 internal import LinuxSystem
 internal import Reactor
 internal import Services
+internal import TLS
 
 /// One client connection that speaks gRPC. It passes calls from its ``CallTransport`` to the member, and their responses back.
 final class GRPCSession: ConnectionHandler, CallConnection {
@@ -16,6 +17,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     let scope: HTTPSession.Scope
     unowned let member: MemberServer
     let transport: any CallTransport
+    let certificate: UserCertificate?
     private var isDirty = false
     private(set) var hasEnded = false
     /// The member has removed this session.
@@ -49,7 +51,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     ) {
         self.number = number
         self.scope = scope
-        self.transport = transport
+        (self.transport, certificate) = (transport, transport.certificate.map(UserCertificate.init))
         self.member = member
         let peer = transport.peer
         let account = given ?? MemoryAccount(in: member.host.memory, of: "\(peer)")
@@ -58,7 +60,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
             Reservation(for: .calls, in: account), Reservation(for: .requests, in: account),
             Reservation(for: .responses, in: account), Reservation(for: .responses, in: account)
         )
-        if ownsAccount { account.close = { [weak self] in self?.evict() } }
+        if ownsAccount { account.close = { [weak self] in self?.disconnect() } }
         markDirty()
     }
 
@@ -84,8 +86,8 @@ final class GRPCSession: ConnectionHandler, CallConnection {
 
     func closed(_ connection: Reactor.Connection, _ reason: CloseReason) { end() }
 
-    /// Ends the connection and its calls at once, because the member needs their memory.
-    private func evict() {
+    /// Ends the connection and its calls at once.
+    func disconnect() {
         transport.disconnect()
         end()
     }
@@ -183,8 +185,6 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     }
 
     var peer: SocketAddress { transport.peer }
-
-    var certifiedName: String? { transport.certifiedName }
 
     /// Sends a response. If it is the stored result of an earlier attempt, a trailer says so.
     func respond(_ call: CallID, _ message: [UInt8], again replay: Outcome.Replay, fence: String?) {
@@ -345,6 +345,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     @inline(never)
     private func beginFirst(_ call: CallID) {
         hasRequested = true
+        if let certificate { member.host.note(certificate) }
         isOfEtcdGoClient = !isOfJSONClient && transport.fields(of: call)?.isOfEtcdGoClient == true
     }
 

@@ -1,5 +1,7 @@
+internal import Coordination
 internal import Determinism
 internal import EtcdAPI
+internal import GRPC
 internal import HTTP1
 internal import HoldfastAPI
 internal import JSONAPI
@@ -8,6 +10,7 @@ internal import Reactor
 internal import Replica
 internal import ServerConfiguration
 internal import Services
+internal import TLS
 internal import WebSocket
 
 /// Health, metrics and calls as JSON: a connection that speaks HTTP/1.1, or one request over HTTP/2.
@@ -30,7 +33,7 @@ final class HTTPSession: ConnectionHandler, JSONClient {
     let scope: Scope
     /// The client's address.
     let peer: SocketAddress
-    private var nameOverHTTP2: String?
+    private var certificateOverHTTP2: PeerCertificate?
     private var isSecureOverHTTP2 = false
     private unowned let member: MemberServer
     private let carrier: Carrier
@@ -68,7 +71,7 @@ final class HTTPSession: ConnectionHandler, JSONClient {
 
     convenience init(_ exchange: PlainExchange, of session: GRPCSession, scope: Scope, member: MemberServer) {
         self.init(session.number, .exchange(exchange), session.peer, scope, session.account, member)
-        (nameOverHTTP2, isSecureOverHTTP2) = (session.certifiedName, session.transport.isSecure)
+        (certificateOverHTTP2, isSecureOverHTTP2) = (session.transport.certificate, session.transport.isSecure)
     }
 
     private init(
@@ -88,9 +91,11 @@ final class HTTPSession: ConnectionHandler, JSONClient {
 
     // MARK: The connection
 
-    var certifiedName: String? {
-        if case .connection(let connection) = carrier { connection.peerName } else { nameOverHTTP2 }
+    var certificate: PeerCertificate? {
+        if case .connection(let connection) = carrier { connection.peerCertificate } else { certificateOverHTTP2 }
     }
+
+    func disconnect() { if case .connection(let connection) = carrier { connection.close() } }
 
     private var isSecure: Bool {
         if case .connection(let connection) = carrier { connection.isSecure } else { isSecureOverHTTP2 }
@@ -314,6 +319,11 @@ final class HTTPSession: ConnectionHandler, JSONClient {
         commonFields = route == nil ? member.settings.origins.fields(for: request) : []
         if case .call = route { isCall = true }
         if let rejection = browserRejection(of: request, isForPage: route != nil) { return respond(rejection) }
+        if let certificate, let error = member.host.revocationError(of: UserCertificate(certificate)) {
+            var rejection = JSONAPIError(code: error.code.rawValue, message: error.message)
+            rejection.outcome = outcomeIfRejected.rawValue
+            return respond(rejection)
+        }
         if let route {
             commonFields = member.page.fields
             hasLink = hasLink || isCall

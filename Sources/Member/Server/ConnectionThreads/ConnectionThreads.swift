@@ -76,9 +76,9 @@ final class ConnectionThreads {
 
     private func receive(_ arrival: InboundBatch.Arrival, from thread: ConnectionThread) {
         switch arrival {
-        case .http2(let key, let peer, let name, let isSecure):
+        case .http2(let key, let peer, let certificate, let isSecure):
             let transport = ThreadedTransport(
-                key, peer: peer, certifiedName: name, isSecure: isSecure, thread, member.grpcLimits)
+                key, peer: peer, certificate: certificate, isSecure: isSecure, thread, member.grpcLimits)
             let session = member.makeGRPCSession(over: transport)
             thread.sessions.set((session, transport), for: key)
             if member.process.isLeaving { session.shutDown() }

@@ -141,7 +141,7 @@ final class ConnectionWorker: @unchecked Sendable {
         connection.observeOutput = { [weak opened] in opened?.outputHasChanged(to: $0) }
         connections.set(opened, for: lastKey)
         batch.arrivals.append(
-            .http2(lastKey, connection.peer, certifiedName: connection.peerName, isSecure: connection.isSecure))
+            .http2(lastKey, connection.peer, connection.peerCertificate, isSecure: connection.isSecure))
         return opened
     }
 

@@ -3,6 +3,7 @@ internal import HPACK
 internal import LinuxSystem
 internal import Reactor
 internal import Synchronization
+internal import TLS
 
 /// What one turn of a connection thread has for the member's loop. The bytes of all messages share one allocation.
 ///
@@ -50,7 +51,7 @@ final class InboundBatch: @unchecked Sendable {
 
     /// What has become of a connection that the member gave to the thread. Comes before its events.
     enum Arrival {
-        case http2(Key, SocketAddress, certifiedName: String?, isSecure: Bool)
+        case http2(Key, SocketAddress, PeerCertificate?, isSecure: Bool)
         /// The member's loop serves HTTP/1.1 itself. The bytes were read already.
         case http1(DetachedConnection, [UInt8])
         case unserved(SniffingSession.Unserved)

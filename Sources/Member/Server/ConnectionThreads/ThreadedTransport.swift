@@ -3,6 +3,7 @@ internal import GRPC
 internal import HPACK
 internal import HTTP2
 internal import LinuxSystem
+internal import TLS
 
 /// The member's side of a connection that a connection thread serves. It never waits for that thread.
 ///
@@ -22,7 +23,7 @@ final class ThreadedTransport: CallTransport {
     }
 
     let peer: SocketAddress
-    let certifiedName: String?
+    let certificate: PeerCertificate?
     let isSecure: Bool
     private let key: InboundBatch.Key
     private let thread: ConnectionThread
@@ -52,13 +53,13 @@ final class ThreadedTransport: CallTransport {
     private var cancelling: [UInt64] = []
 
     init(
-        _ key: InboundBatch.Key, peer: SocketAddress, certifiedName: String?, isSecure: Bool,
+        _ key: InboundBatch.Key, peer: SocketAddress, certificate: PeerCertificate?, isSecure: Bool,
         _ thread: ConnectionThread,
         _ limits: GRPC.Limits
     ) {
         self.key = key
         self.peer = peer
-        self.certifiedName = certifiedName
+        self.certificate = certificate
         self.isSecure = isSecure
         self.thread = thread
         self.limits = limits

@@ -2,12 +2,13 @@ internal import HTTP1
 internal import JSONAPI
 internal import LinuxSystem
 internal import Services
+internal import TLS
 
 /// A client of the JSON API. It receives the responses of one call at a time.
 protocol JSONClient: AnyObject {
     var peer: SocketAddress { get }
-    /// The common name in the client's certificate. It is no login here: a browser sends its certificate for any web page.
-    var certifiedName: String? { get }
+    /// It is no login here: a browser sends its certificate for any web page.
+    var certificate: PeerCertificate? { get }
     /// Whether the client reads less than it is sent.
     var isCongested: Bool { get }
     /// The account for the memory of its calls.
@@ -27,6 +28,6 @@ protocol JSONClient: AnyObject {
 }
 
 extension JSONClient {
-    var certifiedName: String? { nil }
+    var certificate: PeerCertificate? { nil }
     func maySendMore() {}
 }

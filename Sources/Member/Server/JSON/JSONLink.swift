@@ -157,7 +157,7 @@ final class JSONLink {
             return reject(request, .unavailable, "too many concurrent calls")
         }
         let hasOnlyCertificate =
-            !request.hasToken && member.host.node.state.auth.isEnabled && owner?.certifiedName != nil
+            !request.hasToken && member.host.node.state.auth.isEnabled && owner?.certificate != nil
         current = Exchange(call: call, method: request.method, hasOnlyCertificate: hasOnlyCertificate)
         for message in request.messages { client.send(call, message) }
         if !request.staysOpen { client.halfClose(call) }

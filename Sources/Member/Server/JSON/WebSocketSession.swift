@@ -6,6 +6,7 @@ internal import JSONAPI
 internal import LinuxSystem
 internal import Reactor
 internal import Services
+internal import TLS
 internal import WebSocket
 
 /// One call as JSON over WebSocket, as in etcd's gateway. Each message from the client contains requests.
@@ -151,7 +152,7 @@ final class WebSocketSession: JSONClient {
 
     // MARK: Responses
 
-    var certifiedName: String? { connection.peerName }
+    var certificate: PeerCertificate? { connection.peerCertificate }
     var peer: SocketAddress { connection.peer }
     var isCongested: Bool { connection.isCongested }
 

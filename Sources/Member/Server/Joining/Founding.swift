@@ -10,17 +10,21 @@ internal import ServerConfiguration
 
 /// The first start of an initial member: by `--initial-cluster-state new`, or by a ``ServerConfiguration/FoundingFile``.
 enum Founding {
-    /// The identity that the file in the data directory gives this member; nil without that file.
-    @_optimize(none)
-    static func identity(byFileOf settings: ServerSettings) throws(StartError) -> MemberIdentity? {
-        let bytes: [UInt8]
+    private static func fileText(of settings: ServerSettings) throws(StartError) -> String? {
         do throws(SystemError) {
-            bytes = try File.contents(of: path(settings), bytesMax: FoundingFile.bytesMax) ?? []
+            let bytes = try File.contents(of: path(settings), bytesMax: FoundingFile.bytesMax)
+            return String(decoding: bytes ?? [], as: UTF8.self)
         } catch {
             if error.errno == .noSuchFile { return nil }
             throw StartError("--data-dir: \(error)", code: 1)
         }
-        guard let cluster = try? FoundingFile(String(decoding: bytes, as: UTF8.self))?.cluster(for: settings),
+    }
+
+    /// The identity that the file in the data directory gives this member; nil without that file.
+    @_optimize(none)
+    static func identity(byFileOf settings: ServerSettings) throws(StartError) -> MemberIdentity? {
+        guard let text = try fileText(of: settings) else { return nil }
+        guard let cluster = try? FoundingFile(text)?.cluster(for: settings),
             let origin = MemberIdentity(bootstrapping: cluster, as: settings.name, way: .founded)
         else {
             throw StartError(
@@ -43,8 +47,15 @@ enum Founding {
                 "directory": .text(directory.absolutePath ?? directory.path),
             ])
         guard origin.way == .founded else { return try MemberStartup.keep(origin, in: directory) }
+        let hasRoot = try fileText(of: settings).flatMap(FoundingFile.init)?.hasRoot == true
+        guard !hasRoot || settings.authenticatesByCertificate else {
+            throw StartError(
+                "the cluster begins with authentication, and its user root logs in with a certificate; nothing was changed; set client-cert-auth",
+                code: 1)
+        }
         do throws(SnapshotError) {
-            try RestoredDirectory.commit(.founded, as: origin, in: directory, settings, limits: limits)
+            try RestoredDirectory.commit(
+                hasRoot ? .foundedWithRoot : .founded, as: origin, in: directory, settings, limits: limits)
             try SnapshotError.translating { () throws(SystemError) in _ = try AtomicDirectorySwap.finish(in: directory)
             }
         } catch {

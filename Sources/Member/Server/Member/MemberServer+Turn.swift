@@ -15,6 +15,7 @@ extension MemberServer {
         connectionThreads?.receive()
         followTimeOfDay()
         host.drainInputs { step($0) }
+        if host.revokedCount != revokedCountAtLastCheck { closeUntrustedSessions() }
         host.endTurn()
         observeTurn?(host)
         backups?.collect()

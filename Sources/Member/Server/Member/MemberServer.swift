@@ -28,6 +28,7 @@ final class MemberServer {
     let host: ServiceHost
     let disk: DiskThreads
     let links: PeerLinks
+    var revokedCountAtLastCheck = 0
     let observeTurn: (@Sendable (ServiceHost) -> Void)?
 
     /// Messages that are sent after this turn's responses.
@@ -109,6 +110,8 @@ final class MemberServer {
 
     func everySecond() {
         checkSessions()
+        closeUntrustedSessions()
+        links.closeUntrusted()
         ports.everySecond()
         host.everySecond()
         backups?.everySecond()

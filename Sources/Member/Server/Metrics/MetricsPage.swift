@@ -11,6 +11,7 @@ internal import Reactor
 internal import Replica
 internal import ServerConfiguration
 internal import Services
+internal import TLS
 
 /// `/metrics`: counters, and values that are read on request. Names, types and labels that etcd has mean the same here.
 /// Metrics of etcd that do not apply to this server are left out.
@@ -37,9 +38,10 @@ struct MetricsPage: MemberPart {
         }
         let token = request.value(of: "authorization").map { Array($0.trimmingPrefix("Bearer ").utf8) }
         // A browser sends its certificate for any web page.
-        let name = request.value(of: "origin") == nil ? session.certifiedName : nil
+        let certificate = request.value(of: "origin") == nil ? session.certificate.map(UserCertificate.init) : nil
         return (
-            host.consumerReport(token: token, certifiedName: name), host.quotaReports(token: token, certifiedName: name)
+            host.consumerReport(token: token, certificate: certificate),
+            host.quotaReports(token: token, certificate: certificate)
         )
     }
 

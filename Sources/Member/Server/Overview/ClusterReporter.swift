@@ -259,7 +259,10 @@ final class ClusterReporter: MemberPart {
         } else if node.state.isMigrating {
             report.problems.append(Finding(.warning, "no clients are served until `holdfast migrate` has finished."))
         }
-        report.problems += (member.backupProblems + member.process.certificates.problems).map { Finding(.warning, $0) }
+        let ofUsers = member.expiringCertificatesOfUsers(at: Certificates.now)
+        report.problems += (member.backupProblems + member.process.certificates.problems + ofUsers).map {
+            Finding(.warning, $0)
+        }
         report.peerURLs = node.raft.configuration.addresses.first { $0.member == id }?.peerURLs ?? []
         if case let recorded = report.peerURLs, !recorded.isEmpty,
             let own = member.settings.statedPeerURLs, case let stated = own.map(\.description),

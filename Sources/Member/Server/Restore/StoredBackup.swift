@@ -16,6 +16,9 @@ package struct StoredBackup {
     /// How the contents were rebuilt, if they are a moment of scheduled backups.
     package private(set) var point: RecoveryPoint?
 
+    /// The users and roles to restore, if they are not those of the contents.
+    package var access: AuthStore?
+
     private static let databasePath = "member/snap/db"
 
     /// Whether the path is a backup directory, or the folder of a member in one.
@@ -128,11 +131,13 @@ package struct StoredBackup {
     }
 
     func state(_ continuation: Continuation, digest: SHA256Digest) throws(SnapshotError) -> CoordinationState {
+        let (state, digest) =
+            access.map { contents.state.replacingAccess(by: $0, digest: digest) } ?? (contents.state, digest)
         do throws(CoordinationState.RestoreError) {
             switch continuation {
-            case .sameRevision: return try contents.state.restoredAtSameRevision(from: digest)
+            case .sameRevision: return try state.restoredAtSameRevision(from: digest)
             case .newHistory(let raise, let keepsLeases):
-                return try contents.state.restored(from: digest, raisedBy: raise, keepingLeases: keepsLeases)
+                return try state.restored(from: digest, raisedBy: raise, keepingLeases: keepsLeases)
             }
         } catch {
             throw SnapshotError("\(path): its revision cannot be raised by that much")

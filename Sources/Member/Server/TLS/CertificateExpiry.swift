@@ -6,7 +6,7 @@ struct CertificateExpiry {
     enum Kind: String { case own = "certificate", trusted = "ca" }
     enum State { case good, begins, endsSoon, ended }
 
-    private static let warningSeconds: Int64 = 14 * 86_400
+    static let warningSeconds: Int64 = 14 * 86_400
 
     let file: String
     let kind: Kind

@@ -46,7 +46,7 @@ final class Certificates {
         }
     }
 
-    /// Loads files that have changed. Existing connections are kept.
+    /// Loads files that have changed. Within a second, the member closes the connections that these would reject.
     @_optimize(none)
     func refresh() {
         for context in [clients, peers, dialling].compactMap(\.self) {
@@ -64,7 +64,7 @@ final class Certificates {
         logExpiries()
     }
 
-    private static var now: Int64 { Int64(Clocks.realtime() / 1_000_000_000) }
+    static var now: Int64 { Int64(Clocks.realtime() / 1_000_000_000) }
 
     /// For `check` and the web page.
     var problems: [String] {

@@ -53,6 +53,7 @@ extension ServiceHost {
             try deferUntilRead(index, message, call)
             return .deferred
         }
+        if flags.revokedCount > 0, let error = call.certificate.flatMap(revocationError) { throw error }
         if isAuthEnabled {
             do throws(RequestError) {
                 try checkAccess(method.access, call)

@@ -18,7 +18,7 @@ internal import ServerConfiguration
 ///
 ///     call ─► linearizable read ─► queue ─► thread: bcrypt ─► log entry ─► response
 ///                     ▲                                           │
-///                     └───── users changed meanwhile: retry ◄─────┘
+///                     └───── user changed meanwhile: retry ◄──────┘
 ///
 /// Only the member that receives the call has the password. It is never written to a log.
 extension AuthService {
@@ -68,6 +68,9 @@ extension AuthService {
         guard let user = auth[name] else { return .check(nil, else: cost, at: auth.revision) }
         switch user.credential {
         case .noPassword: throw RequestError.passwordForNoPasswordUser
+        case .unsetPassword:
+            throw RequestError(
+                .failedPrecondition, "holdfast: this user has no password yet; set one with: holdfast user passwd")
         case .password(let hash): return .check(BcryptHash(text: hash), else: cost, at: auth.revision)
         }
     }
@@ -119,8 +122,11 @@ extension AuthService {
                 try member.whileFencesHold(call, as: name) { [unowned self] () throws(RequestError) in
                     try requestToken(job.task, for: name, at: revision, call)
                 }
-            case (.login, .checked(false, let revision)):
-                guard member.node.state.auth.revision == revision else { return checkAgain(job.task, call) }
+            case (.login(let name, _), .checked(false, let revision)):
+                let auth = member.node.state.auth
+                guard auth[name] == nil || auth.isCurrent(Principal(name, at: revision)) else {
+                    return checkAgain(job.task, call)
+                }
                 failures.note(call.peer.origin, now: member.loop.now)
                 throw member.loginError(.authenticationFailed, call)
             case (.login, .hashed), (.addUser, .checked), (.changePassword, .checked):
@@ -138,7 +144,7 @@ extension AuthService {
         }
     }
 
-    /// Users have changed since the password was checked, so it is checked again.
+    /// The user has changed since the password was checked, so it is checked again.
     private func checkAgain(_ task: PasswordTask, _ call: Call) {
         guard case .login(let name, let attempts) = task.goal, attempts < PasswordTask.attemptsMax else {
             return call.fail(RequestError(EtcdError.authOldRevision))
@@ -160,7 +166,7 @@ extension AuthService {
             let nanoseconds = UInt64(clamping: lifetime.components.seconds) * 1_000_000_000
             new = AuthCommand.NewToken(digest: CallToken.digest(of: letters), lifetime: nanoseconds)
         }
-        // If users change before the entry is applied, the password is checked again.
+        // If the user changes before the entry is applied, the password is checked again.
         let credential = member.node.state.auth[name]?.credential.tag ?? 0
         let command = Command.auth(.authenticate(name, checkedAt: revision, new))
         let completion = { [unowned self] (outcome: Outcome) throws(RequestError) in

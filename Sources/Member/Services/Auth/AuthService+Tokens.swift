@@ -12,17 +12,18 @@ internal import ServerConfiguration
 extension AuthService {
     /// The user of the call's token, or else of the client's certificate; nil if the call has neither. An invalid token is rejected.
     func principal(of call: Call) throws(RequestError) -> Principal? {
-        try principal(token: call.token, certifiedName: call.certifiedName)
+        try principal(token: call.token, certificate: call.certificate)
     }
 
     @inline(__always)
-    func principal(token: @autoclosure () -> [UInt8]?, certifiedName: @autoclosure () -> String?) throws(RequestError)
+    func principal(token: @autoclosure () -> [UInt8]?, certificate: @autoclosure () -> UserCertificate?)
+        throws(RequestError)
         -> Principal?
     {
         let member = member
         guard let text = token() else {
-            guard member.settings.authenticatesByCertificate, let name = certifiedName() else { return nil }
-            return Principal(UserName(name), at: member.node.state.auth.revision)
+            guard member.settings.authenticatesByCertificate, let certificate = certificate() else { return nil }
+            return try principal(of: certificate)
         }
         let known = checkedTokens.find(text)
         let moment = CheckedTokens.Moment(now: member.loop.now, appliedIndex: member.flags.appliedIndex)
@@ -51,12 +52,13 @@ extension AuthService {
             // A call with a token from ahead has waited for a read, so this one is from another history.
             guard AuthRevision(token.revision) <= member.node.state.auth.revision else { return nil }
             guard member.node.state.auth.revision.number - token.revision < Self.historyDistance else { return nil }
-            if AuthRevision(token.revision) < member.node.state.auth.revision, let tag = token.credential,
-                let user = member.node.state.auth[UserName(token.username)], user.credential.tag != tag
-            {
-                return nil
+            let auth = member.node.state.auth
+            let signed = Principal(UserName(token.username), at: AuthRevision(token.revision))
+            if let user = auth[signed.user] {
+                guard !auth.hasEnded(signed), token.credential.map({ $0 == user.credential.tag }) ?? true
+                else { return nil }
             }
-            return Principal(UserName(token.username), at: AuthRevision(token.revision))
+            return auth.isCurrent(signed) ? Principal(signed.user, at: auth.revision) : signed
         case .simple(let token):
             let member = member
             let time = member.node.clusterTime(at: member.loop.now)

@@ -15,6 +15,8 @@ final class AuthService: Service {
     let tokens: TokenIssuer
     /// Tokens whose validity is being extended through the log.
     var extending: Set<SHA256Digest> = []
+    /// Users whose new certificates are being logged.
+    var noting: Set<UserName> = []
 
     var passwords = PasswordQueue()
     /// The calls of the queued passwords.
@@ -57,7 +59,7 @@ final class AuthService: Service {
             },
             member.listing(.authStatus, status), member.listing(.userGet, user), member.listing(.userList, users),
             member.listing(.roleGet, role), member.listing(.roleList, roles),
-        ]
+        ] + routesOfCertificates
     }
 
     func cancelled(_ call: Call) {

@@ -145,7 +145,7 @@ final class BatchConnection: CallConnection {
 
     var memberFacts: any MemberFacts { stream.memberFacts }
     var peer: SocketAddress { stream.peer }
-    var certifiedName: String? { stream.certifiedName }
+    var certificate: UserCertificate? { stream.certificate }
     var isOfEtcdGoClient: Bool { false }
     func methodIndex(of call: CallID) -> Int? { parts[place(of: call)].method }
     func deadline(of call: CallID) -> Instant? { deadline }

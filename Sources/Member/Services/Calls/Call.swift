@@ -78,8 +78,8 @@ public struct Call: Hashable {
     /// Whether the client is etcd's library for Go, as in etcdctl and Kubernetes.
     var isOfEtcdGoClient: Bool { connection.isOfEtcdGoClient }
 
-    /// The common name in the client's certificate.
-    var certifiedName: String? { connection.certifiedName }
+    /// Nil for calls of the JSON API too.
+    var certificate: UserCertificate? { connection.certificate }
 
     // MARK: One response
 

@@ -11,7 +11,7 @@ public protocol CallConnection: AnyObject {
     // MARK: What the client has sent
 
     var peer: SocketAddress { get }
-    var certifiedName: String? { get }
+    var certificate: UserCertificate? { get }
     var isOfEtcdGoClient: Bool { get }
     func methodIndex(of call: CallID) -> Int?
     func deadline(of call: CallID) -> Instant?

@@ -182,6 +182,12 @@ extension RequestError {
                 "holdfast: the cluster has its maximum of \(AuthLimits.tokensMax) auth tokens; retry when some have expired",
                 .wait
             )
+        case .certificateRevoked: self.init(.permissionDenied, "holdfast: this certificate is revoked; use a new one")
+        case .tooManyRevocations:
+            self.init(
+                .resourceExhausted,
+                "holdfast: \(AuthLimits.revokedKeysMax) certificates are revoked and have not expired; replace their CA"
+            )
         case .tooManyRoles:
             self.init(.resourceExhausted, "holdfast: a user has at most \(AuthLimits.rolesPerUserMax) roles")
         case .tooManyPermissions:

@@ -62,6 +62,10 @@ extension ClusterService {
             }
         }
         let change = MembershipChange([step], fences: try member.loggedFences(of: call))
+        if member.flags.recordsAccess {
+            let request = Command.policy(.memberRequest(Array(step.auditText.utf8)))
+            member.propose(try member.authorised(request, call))
+        }
         member.submit(.changeMembership(change), call, .reply(completion))
     }
 
@@ -93,5 +97,18 @@ extension ClusterService {
             }
         }
         return Set(urls).sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
+    }
+}
+
+extension MembershipChange.Step {
+    fileprivate var auditText: String {
+        func name(_ member: MemberID) -> String { String(member.rawValue, radix: 16) }
+        return switch self {
+        case .addVoter(let member, let urls): "add the member \(name(member)) at \(urls.joined(separator: ","))"
+        case .addLearner(let member, let urls): "add the learner \(name(member)) at \(urls.joined(separator: ","))"
+        case .promote(let member): "promote the learner \(name(member))"
+        case .remove(let member): "remove the member \(name(member))"
+        case .update(let member, let urls): "move the member \(name(member)) to \(urls.joined(separator: ","))"
+        }
     }
 }

@@ -102,7 +102,7 @@ extension EtcdLocksService {
     /// Checks the caller's present permissions.
     private func checkReadable(_ range: KeyRange, _ waiting: QueueCall) throws(RequestError) {
         try member.checkReliable()
-        if let error = member.node.state.auth.openCallError(range, of: waiting.user) { throw error }
+        if let error = member.node.state.auth.openCallError(range, of: waiting.caller) { throw error }
     }
 
     private func leaderResponse(_ keyValue: MVCC.KeyValue) -> [UInt8] {

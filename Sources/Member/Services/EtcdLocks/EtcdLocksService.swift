@@ -125,15 +125,15 @@ final class EtcdLocksService: Service {
         _ task: QueueCall.Task, bytes: Int, _ phase: QueueCall.Phase, _ call: Call
     ) throws(RequestError) -> QueueCall {
         try member.checkReliable()
-        let user = try member.user(of: call)
-        guard waiters.share.admits(of: user) else {
+        let caller = try member.caller(of: call)
+        guard waiters.share.admits(of: caller?.user) else {
             let text =
                 "holdfast: this member has its maximum of \(EtcdLockWaiters.callsMax) calls that wait for locks and elections, or this user its share of them; use another member"
             throw RequestError(.resourceExhausted, text)
         }
         // The call itself is counted with a small request.
         if bytes > Self.smallRequestBytes { try call.hold(bytes) }
-        let waiting = QueueCall(task, call, user: user, phase: phase)
+        let waiting = QueueCall(task, call, caller: caller, phase: phase)
         if let deadline = call.deadline {
             waiting.deadline = member.loop.schedule(at: deadline) { [unowned self, unowned waiting] in
                 end(waiting, RequestError(.deadlineExceeded, "context deadline exceeded"))
@@ -190,7 +190,7 @@ final class EtcdLocksService: Service {
     /// Other calls are checked when their entry is applied, or their read has succeeded.
     func endCallsWithoutPermission(in auth: AuthStore) {
         for waiting in waiters.ordered where waiting.place != nil || waiting.phase == .following {
-            if let error = auth.openCallError(waiting.queue.range, of: waiting.user) { end(waiting, error) }
+            if let error = auth.openCallError(waiting.queue.range, of: waiting.caller) { end(waiting, error) }
         }
     }
 

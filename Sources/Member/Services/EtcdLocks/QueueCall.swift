@@ -43,7 +43,8 @@ final class QueueCall {
     /// The client's metadata requests an error while there is no leader.
     let requiresLeader: Bool
     /// The caller, while authentication is enabled.
-    let user: UserName?
+    let caller: Caller?
+    var user: UserName? { caller?.user }
     /// Whether the member grants a lease for this call, which no other call can know.
     let hasOwnLease: Bool
     var phase: Phase
@@ -69,12 +70,12 @@ final class QueueCall {
     }
 
     init(
-        _ task: Task, _ call: Call, user: UserName?, phase: Phase
+        _ task: Task, _ call: Call, caller: Caller?, phase: Phase
     ) {
         self.task = task
         self.call = call
         id = call.requestID
-        self.user = user
+        self.caller = caller
         requiresLeader = call.requiresLeader
         (self.phase, hasOwnLease) = (phase, phase == .granting)
         switch task {

@@ -18,7 +18,8 @@ struct LockWait {
     /// It waits for one after the other.
     let names: [LockName]
     let token: Int64
-    var user: UserName?
+    var caller: Caller?
+    var user: UserName? { caller?.user }
     /// The response of Take. Its entry is applied, so whatever ends the wait, it succeeds.
     var taken: (response: TakeResponse, replay: Outcome.Replay)?
     var timer: TimerID?
@@ -69,7 +70,7 @@ extension FencedLocksService {
 
     private func add(_ wait: LockWait) throws(RequestError) {
         var wait = wait
-        wait.user = try member.user(of: wait.call)
+        wait.caller = try member.caller(of: wait.call)
         guard waits.share.admits(of: wait.user) else {
             throw RequestError(
                 .resourceExhausted,
@@ -120,7 +121,7 @@ extension FencedLocksService {
 
     func endCallsWithoutPermission(in auth: AuthStore) {
         for wait in ordered {
-            let errors = wait.names.compactMap { auth.openCallError($0.range, of: wait.user) }
+            let errors = wait.names.compactMap { auth.openCallError($0.range, of: wait.caller) }
             if let error = errors.first { end(wait, error) }
         }
     }

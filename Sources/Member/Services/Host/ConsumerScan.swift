@@ -42,8 +42,8 @@ public struct ConsumerReport {
 
 extension ServiceHost {
     /// Names the consumers of the topics that the client with these credentials may read. An invalid token counts as none.
-    public func consumerReport(token: [UInt8]?, certifiedName: String?) -> ConsumerReport {
-        let (knowsUsers, principal) = readerOfMetrics(token: token, certifiedName: certifiedName)
+    public func consumerReport(token: [UInt8]?, certificate: UserCertificate?) -> ConsumerReport {
+        let (knowsUsers, principal) = readerOfMetrics(token: token, certificate: certificate)
         let auth = node.state.auth
         return ConsumerReport(consumerLags()) { lag in
             knowsUsers && auth.readError(Topic(Array(lag.topic.utf8))?.keys ?? Topic.all, principal) == nil
@@ -51,8 +51,8 @@ extension ServiceHost {
     }
 
     /// The member may have topics and quotas, and not yet know the users that protect their names.
-    func readerOfMetrics(token: [UInt8]?, certifiedName: String?) -> (knowsUsers: Bool, principal: Principal?) {
-        let principal = isAuthEnabled ? try? services.auth.principal(token: token, certifiedName: certifiedName) : nil
+    func readerOfMetrics(token: [UInt8]?, certificate: UserCertificate?) -> (knowsUsers: Bool, principal: Principal?) {
+        let principal = isAuthEnabled ? try? services.auth.principal(token: token, certificate: certificate) : nil
         return (condition.unmet.isDisjoint(with: [.joined, .permissions, .noMigration]), principal)
     }
 

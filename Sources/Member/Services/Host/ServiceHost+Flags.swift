@@ -10,6 +10,9 @@ struct ReplicaFlags {
     var mayBeBehindToken = true
     var hasQuotas = false
     var isAudited = false
+    /// Whether the cluster has ``Coordination/Feature/accessRecord``.
+    var recordsAccess = false
+    var revokedCount = 0
     /// Whether clients are better served by another member.
     var isImpaired = false
     var appliedIndex: UInt64 = 0
@@ -29,6 +32,7 @@ extension ServiceHost {
             isAuthEnabled: node.state.auth.isEnabled,
             mayBeBehindToken: node.state.auth.revision != .initial || !node.raft.isLeader,
             hasQuotas: !node.state.quotas.isEmpty, isAudited: node.state.audit.isRecording,
+            recordsAccess: node.state.allows(.accessRecord), revokedCount: node.state.auth.revokedCount,
             // No member can be faster than a slow leader.
             isImpaired: node.impairment.map { !$0.isOnlySlow || !node.raft.isLeader } == true
                 || !condition.unmet.isDisjoint(with: .ownData),

@@ -19,23 +19,12 @@ extension ServiceHost {
 
     /// Lets the services check their open calls, if the last step has changed users or roles.
     func checkOpenCalls() {
-        defer { hasSkippedEntries = false }
         let version = PermissionsVersion(isEnabled: node.state.auth.isEnabled, revision: node.state.auth.revision)
         guard version != permissionsVersion else { return }
-        let (auth, earlier) = (node.state.auth, checkedUsers)
-        let mayHaveMissedDeletion =
-            hasSkippedEntries && version.revision.number > permissionsVersion.revision.number + 1
-        (permissionsVersion, checkedUsers) = (version, auth.users)
-        // Calls keep their user while authentication is off, so deletions count then too.
+        permissionsVersion = version
+        let auth = node.state.auth
+        // Leases keep their renewers while authentication is off, so deletions count then too.
         for service in auth.isEnabled ? services.all : [services.lease] { service.endCallsWithoutPermission(in: auth) }
-        guard mayHaveMissedDeletion || !auth.isEnabled else { return }
-        let error = RequestError(.unavailable, "holdfast: the user of this call was deleted or changed; log in again")
-        for user in earlier {
-            // A snapshot does not show whether a user has a new password, or is a new user with the same name.
-            if let now = auth[user.name], !mayHaveMissedDeletion || now.credential == user.credential { continue }
-            for service in services.all { service.endWaitingCalls(of: user.name, error) }
-            services.watch.endStreams(of: user.name, error)
-        }
     }
 
     func principal(of call: Call) throws(RequestError) -> Principal? { try services.auth.principal(of: call) }
@@ -50,6 +39,7 @@ extension ServiceHost {
     /// Adds the user while authentication is enabled, and the origin if the audit log may need that.
     func attribute(_ envelope: inout CommandEnvelope, to call: Call) throws(RequestError) {
         if isAuthEnabled { envelope.principal = try principal(of: call) ?? Principal(UserName(""), at: .none) }
+        if !flags.recordsAccess { envelope.principal?.certificateKey = 0 }
         addOrigin(to: &envelope, of: call)
     }
 
@@ -57,7 +47,7 @@ extension ServiceHost {
     func addOrigin(to envelope: inout CommandEnvelope, of call: Call) {
         guard needsOrigin(envelope.command) else { return }
         if lastOrigin?.connection != call.connectionNumber {
-            let (address, certificate) = (call.peer.description, call.certifiedName ?? "")
+            let (address, certificate) = (call.peer.description, call.certificate?.user.text ?? "")
             let origin = WriteOrigin(
                 member: id.rawValue, unixMilliseconds: 0, address: address, certificate: certificate)
             lastOrigin = (call.connectionNumber, origin)
@@ -69,6 +59,9 @@ extension ServiceHost {
     private func needsOrigin(_ command: Command) -> Bool {
         switch command {
         case .policy(.audit), .policy(.reclaim(.clear(.audit, _))): true
+        case .auth, .policy(.quota), .policy(.updateQuota), .policy(.memberRequest),
+            .policy(.reclaim(.clear(.tokens, _))):
+            flags.recordsAccess
         case .put, .deleteRange, .transaction, .revokeLease, .breakLease, .registry(_, .some),
             .registry(.hold(.leave), _):
             flags.isAudited
@@ -124,12 +117,5 @@ extension ServiceHost {
         guard isAuthEnabled else { return }
         let auth = node.state.auth
         if let rejection = rule(auth, try principal(of: call)) { throw RequestError(rejection) }
-    }
-}
-
-extension AuthStore {
-    /// The error if the user of an open call may not read these keys now. Such a call may outlive its token.
-    func openCallError(_ range: KeyRange, of user: UserName?) -> RequestError? {
-        readError(range, user.map { Principal($0, at: revision) }).map { RequestError($0) }
     }
 }

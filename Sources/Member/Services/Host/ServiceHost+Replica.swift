@@ -63,7 +63,6 @@ extension ServiceHost {
     public func step(_ input: Replica.Input, now: Instant, boottime: Instant?) -> Replica.Effects {
         checkOpenCalls()
         let effects = node.step(input, now: now, boottime: boottime)
-        for case .restoredFromLeader in effects.events { hasSkippedEntries = true }
         if effects.hasMoreWork { inputs.hasMoreWork = true }
         for case .configurationChanged(let configuration) in effects.events {
             condition.isLearner = configuration.learners.contains(id)

@@ -44,7 +44,9 @@ extension ServiceHost {
         switch command {
         case .alarm: break
         // A mirror's own users protect its copy, perhaps for years.
-        case .auth(.changePassword) where isMigrating: break
+        case .auth(.changePassword) where isMigrating, .auth(.revokeCertificate) where isMigrating,
+            .auth(.acceptCertificate) where isMigrating:
+            break
         case .transaction, .registry:
             try checkReliable()
             if isAuthEnabled { try requireVisibleKeys(in: command, call) }

@@ -46,9 +46,6 @@ public final class ServiceHost {
     var revisionWaitsSeen = Revision.zero
     /// Users and roles at the last check of the open calls.
     var permissionsVersion = PermissionsVersion()
-    var checkedUsers: [AuthUser] = []
-    /// Whether a snapshot was installed since that check.
-    var hasSkippedEntries = false
     /// Since when there has been no leader for streams that require one.
     var leaderlessSince: Instant?
     var hasHadLeader = false

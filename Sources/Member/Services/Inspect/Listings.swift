@@ -157,13 +157,3 @@ extension InspectRequest {
     /// `from` for lists that continue at a number.
     var number: UInt64? { from.count == 8 ? from.reduce(0) { $0 << 8 | UInt64($1) } : nil }
 }
-
-extension KeyRange {
-    /// The keys that are in both ranges; nil if there are none. Neither range may be a single key.
-    func overlap(_ other: KeyRange) -> KeyRange? {
-        let start = Self.precedes(key, other.key) ? other.key : key
-        let endsFirst = other.isOpenEnded || (!isOpenEnded && Self.precedes(end, other.end))
-        let both = KeyRange(key: start, end: endsFirst ? end : other.end)
-        return both.isOpenEnded || Self.precedes(start, both.end) ? both : nil
-    }
-}

@@ -46,8 +46,8 @@ extension LeaseService {
             try member.check(stream.fences, of: stream.call)
             guard member.isAuthEnabled else { return nil }
             let (auth, attached) = (member.node.state.auth, member.node.state.leases.attached)
-            let known = stream.user ?? renewers.user(of: lease, with: stream.call.token)
-            var principal = known.map { Principal($0, at: auth.revision) }
+            let known = stream.login ?? renewers.login(of: lease, with: stream.call.token)
+            var principal = known.flatMap { auth.hasLifeEnded($0) ? nil : Principal($0.user, at: auth.revision) }
             #if Mutations
                 if principal != nil, hasMutation(.newPasswordEndsKeepAlive) { principal = nil }
             #endif
@@ -55,8 +55,8 @@ extension LeaseService {
             if isNew { principal = try member.principal(of: stream.call) }
             guard let rejection = auth.renewalError(lease, attached, principal) else {
                 if isNew, let principal, principal.revision == auth.revision {
-                    stream.user = principal.user
-                    renewers.note(lease, of: principal.user, with: stream.call.token, among: member.node.state.leases)
+                    stream.login = principal
+                    renewers.note(lease, of: principal, with: stream.call.token, among: member.node.state.leases)
                 }
                 return nil
             }
@@ -70,12 +70,12 @@ extension LeaseService {
     }
 
     /// A user who is added again under the same name is another one.
-    func endCallsWithoutPermission(in auth: AuthStore) { forgetUsers { auth[$0] == nil } }
+    func endCallsWithoutPermission(in auth: AuthStore) { forgetLogins(where: auth.hasLifeEnded) }
 
     /// Their renewals need a valid token again.
-    func forgetUsers(where isGone: (UserName) -> Bool) {
-        keepAlives.forgetUsers(where: isGone)
-        renewers.forgetUsers(where: isGone)
+    func forgetLogins(where isGone: (Principal) -> Bool) {
+        keepAlives.forgetLogins(where: isGone)
+        renewers.forgetLogins(where: isGone)
     }
 
     func halfClosed(_ call: Call) {

@@ -75,7 +75,7 @@ final class LeaseService: Service {
         if member.isAuthEnabled, member.node.state.leases[lease] == nil, let principal = try member.principal(of: call),
             principal.revision == member.node.state.auth.revision
         {
-            renewers.note(lease, of: principal.user, with: call.token, among: member.node.state.leases)
+            renewers.note(lease, of: principal, with: call.token, among: member.node.state.leases)
         }
     }
 
@@ -95,15 +95,15 @@ final class LeaseService: Service {
 
     /// A token that still renews a lease after a new password may also revoke it. Otherwise its locks would stay for a TTL.
     ///
-    /// The entry is rejected if this member has missed a change of users or roles.
+    /// The entry is rejected if this member has missed a change of the user.
     private func renewerWithoutLogin(of lease: LeaseID, _ call: Call) -> Principal? {
         guard member.isAuthEnabled, !call.hasConditions, (try? member.principal(of: call)) == nil,
-            let user = renewers.user(of: lease, with: call.token)
+            let login = renewers.login(of: lease, with: call.token), !member.node.state.auth.hasLifeEnded(login)
         else { return nil }
         #if Mutations
             if hasMutation(.newPasswordPreventsRevocation) { return nil }
         #endif
-        return Principal(user, at: member.node.state.auth.revision)
+        return Principal(login.user, at: member.node.state.auth.revision)
     }
 
     /// With authentication, leases may take half of the store's memory.
@@ -123,7 +123,7 @@ final class LeaseService: Service {
         shares.everySecond()
         let clears = member.node.state.tokenClears
         guard tokenClears != clears.count else { return }
-        forgetUsers { clears.includes($0, after: tokenClears) }
+        forgetLogins { clears.includes($0.user, after: tokenClears) }
         tokenClears = clears.count
     }
 
@@ -194,8 +194,8 @@ struct KeepAliveStreams {
     }
 
     /// Their streams need a valid token again.
-    func forgetUsers(where isGone: (UserName) -> Bool) {
-        for stream in streams.values where stream.user.map(isGone) == true { stream.user = nil }
+    func forgetLogins(where isGone: (Principal) -> Bool) {
+        for stream in streams.values where stream.login.map(isGone) == true { stream.login = nil }
     }
 
     mutating func open(_ stream: LeaseStream) { streams[stream.id] = stream }

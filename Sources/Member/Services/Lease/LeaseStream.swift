@@ -10,8 +10,8 @@ final class LeaseStream {
     let id: RequestID
     /// The fencing tokens of the call, on which each renewal depends.
     let fences: [Fence]
-    /// Set by the first renewal with a valid token. The stream then outlives that token, like other open calls.
-    var user: UserName?
+    /// Set by the first renewal with a valid token. The stream then outlives that token and its password, but not its user.
+    var login: Principal?
     /// How many keepalives have no response yet.
     private var waiting = 0
     /// The client sends no more requests. The stream ends with the last response.

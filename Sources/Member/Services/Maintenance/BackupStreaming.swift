@@ -11,13 +11,20 @@ public struct BackupStreaming: ResponseStream {
     private var writer: EtcdSnapshotWriter
     private var hasBody = false
     public private(set) var isFinished = false
+    public private(set) var idleReason = StreamIdleReason.working
+    /// Returns the error once the caller may no longer have the backup.
+    private let denial: () -> RequestError?
     public var keepsState: Bool { true }
 
-    init(_ state: CoordinationState, clusterID: UInt64) {
-        writer = EtcdSnapshotWriter(state, clusterID: clusterID)
+    init(_ state: CoordinationState, clusterID: UInt64, denial: @escaping () -> RequestError? = { nil }) {
+        (writer, self.denial) = (EtcdSnapshotWriter(state, clusterID: clusterID), denial)
     }
 
     public mutating func next() -> [UInt8]? {
+        if let error = denial() {
+            idleReason = .rejected(error)
+            return nil
+        }
         switch writer.next(bytesMax: Self.pieceBytes) {
         case .counting, .ended: return nil
         case .piece(let bytes, let remaining):

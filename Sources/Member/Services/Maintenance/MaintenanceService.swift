@@ -134,7 +134,13 @@ extension MaintenanceService {
                 .resourceExhausted,
                 "holdfast: this member already sends its maximum of \(Self.backupsMax) snapshots; retry later", .wait)
         }
-        call.stream(BackupStreaming(state, clusterID: member.clusterID))
+        let caller = try member.caller(of: call)
+        call.stream(
+            BackupStreaming(state, clusterID: member.clusterID) { [unowned member] in
+                let auth = member.node.state.auth
+                return auth.loginError(of: caller)
+                    ?? auth.adminError(caller.map(auth.principal)).map { RequestError($0) }
+            })
     }
 
     /// Metadata with the value 1: send a backup in spite of a CORRUPT alarm.

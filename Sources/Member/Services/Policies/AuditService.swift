@@ -112,14 +112,16 @@ final class AuditService: Service {
         let (clusterNow, unixNow) = (now / 1_000_000, Clocks.realtime() / 1_000_000)
         let age = request.milliseconds == 0 ? .max : request.milliseconds
         let page = audit.records(
-            of: request.name, isExact: request.exact, before: request.before == 0 ? .max : request.before,
+            of: request.access ? AuditLog.accessPrefix : request.name, isExact: request.exact && !request.access,
+            before: request.before == 0 ? .max : request.before,
             since: (clusterNow - min(age, clusterNow)) * 1_000_000,
             atMost: member.slice(Int(request.limit == 0 ? Self.entriesMax : min(request.limit, Self.entriesMax))))
         var response = ReadAuditResponse()
         (response.header, response.next, response.audited) = (
-            member.header(), page.next ?? 0, audit.covers(request.name)
+            member.header(), page.next ?? 0, request.access ? member.flags.recordsAccess : audit.covers(request.name)
         )
-        response.lostThroughUnixMilliseconds = lostThrough(audit.ranges(of: request.name, isExact: request.exact))
+        let ranges = request.access ? [] : audit.ranges(of: request.name, isExact: request.exact)
+        response.lostThroughUnixMilliseconds = lostThrough(ranges)
         response.wasDisabled = page.wasDisabled
         // Cluster time stands still while there is no leader, so a record may be older than it says.
         response.entries = page.records.map { AuditEntry($0, clusterNow: clusterNow, unixNow: unixNow) }
@@ -134,6 +136,7 @@ extension AuditEntry {
         func text(_ bytes: [UInt8]?) -> String { String(decoding: bytes ?? [], as: UTF8.self) }
         let origin = record.author.origin
         (key, action, revision) = (record.key, Self.name(of: record.action), record.revision.number)
+        if record.action == .access { (key, change) = ([], text(Array(key.dropFirst(AuditLog.accessPrefix.count)))) }
         (user, requestID) = (text(record.author.user), text(record.author.requestID))
         (member, address, certificate) = (origin?.member ?? 0, text(origin?.address), text(origin?.certificate))
         clusterMilliseconds = record.time / 1_000_000
@@ -154,6 +157,7 @@ extension AuditEntry {
         case .configure: "configure"
         case .disable: "disable"
         case .clear: "clear"
+        case .access: "access"
         }
     }
 }

@@ -29,8 +29,8 @@ extension ServiceHost {
     }
 
     /// Names the quotas that `quota list` shows to the client with these credentials. An invalid token counts as none.
-    public func quotaReports(token: [UInt8]?, certifiedName: String?) -> [QuotaReport] {
-        let (knowsUsers, principal) = readerOfMetrics(token: token, certifiedName: certifiedName)
+    public func quotaReports(token: [UInt8]?, certificate: UserCertificate?) -> [QuotaReport] {
+        let (knowsUsers, principal) = readerOfMetrics(token: token, certificate: certificate)
         return quotaReports().map { report in
             var report = report
             report.isNamed = knowsUsers && shows(report.quota, to: principal)

@@ -7,7 +7,8 @@ final class Subscription {
     let id: RequestID
     let call: Call
     /// The subscriber, while authentication is enabled.
-    let user: UserName?
+    let caller: Caller?
+    var user: UserName? { caller?.user }
     /// The client's metadata requests an error while there is no leader.
     let requiresLeader: Bool
     var reader: TopicReader
@@ -16,10 +17,10 @@ final class Subscription {
     /// ``SubscriptionTable`` has removed this subscription.
     var hasEnded = false
 
-    init(_ reader: TopicReader, _ call: Call, user: UserName?) {
+    init(_ reader: TopicReader, _ call: Call, caller: Caller?) {
         id = call.requestID
         self.call = call
-        self.user = user
+        self.caller = caller
         requiresLeader = call.requiresLeader
         self.reader = reader
     }

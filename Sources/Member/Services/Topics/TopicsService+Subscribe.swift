@@ -19,8 +19,8 @@ extension TopicsService {
     /// Requires a linearizable read before: the subscriber then receives everything that was acknowledged before its request.
     func subscribe(_ starts: [Topic: TopicStart], _ call: Call) throws(RequestError) {
         let view = member.node.state.view
-        let user = try member.user(of: call)
-        guard subscriptions.share.admits(starts.count, of: user) else {
+        let caller = try member.caller(of: call)
+        guard subscriptions.share.admits(starts.count, of: caller?.user) else {
             throw RequestError(
                 .resourceExhausted,
                 "holdfast: this member has its maximum number of subscribed topics, or this user its share of them; use another member"
@@ -33,7 +33,7 @@ extension TopicsService {
         } catch {
             throw RequestError(error)
         }
-        let subscription = Subscription(reader, call, user: user)
+        let subscription = Subscription(reader, call, caller: caller)
         subscriptions.enter(subscription, at: view)
         call.beginResponse()
         // A reader needs a cursor for its start too.
@@ -97,7 +97,7 @@ extension TopicsService {
     func endCallsWithoutPermission(in auth: AuthStore) {
         for subscription in subscriptions.ordered {
             let errors = subscription.reader.topics.compactMap {
-                auth.openCallError($0.messages, of: subscription.user)
+                auth.openCallError($0.messages, of: subscription.caller)
             }
             if let error = errors.first { end(subscription, error) }
         }

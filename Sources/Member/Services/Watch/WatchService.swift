@@ -192,8 +192,8 @@ extension WatchService {
     func watchError(_ range: KeyRange, on stream: WatchStream) -> RequestError? {
         guard member.isAuthEnabled else { return nil }
         do throws(RequestError) {
-            let principal = try member.principal(of: stream.call)
-            stream.user = principal?.user
+            stream.caller = try member.caller(of: stream.call)
+            let principal = stream.caller?.principal
             if let rejection = member.node.state.auth.readError(range, principal) { return RequestError(rejection) }
             return member.hiddenKeysError(range, principal)
         } catch {
@@ -210,17 +210,17 @@ extension WatchService {
         }
     }
 
-    func endStreams(of user: UserName, _ error: RequestError) {
-        for stream in writer.ordered where stream.user == user { endWatch(stream, error) }
-    }
-
     func endCallsWithoutPermission(in auth: AuthStore) {
         for stream in writer.ordered {
+            if let error = auth.loginError(of: stream.caller) {
+                endWatch(stream, error)
+                continue
+            }
             for number in watchers.numbers(of: stream.id) {
                 guard let range = watchers.interest(of: number, of: stream.id)?.range,
                     let reason =
-                        (auth.openCallError(range, of: stream.user)
-                        ?? member.hiddenKeysError(range, stream.user.map { Principal($0, at: auth.revision) }))?
+                        (auth.openCallError(range, of: stream.caller)
+                        ?? member.hiddenKeysError(range, stream.caller.map(auth.principal)))?
                         .rpcText
                 else { continue }
                 watchers.remove(number, of: stream.id)

@@ -12,7 +12,8 @@ final class WatchStream {
     /// The client's metadata requests an error while there is no leader.
     let requiresLeader: Bool
     /// The caller, if a watcher has been created while authentication is enabled.
-    var user: UserName?
+    var caller: Caller?
+    var user: UserName? { caller?.user }
     /// The watcher that gets only the changes of one member of a partition group.
     var follower: (watchID: Int64, member: PartitionFollower)?
     /// The client has not read what was sent. Nothing more is sent before it has.

@@ -203,6 +203,15 @@ extension CommandScript {
         try await write("delete") { $0 == .policy(.quota(Quota(subject))) }
     }
 
+    private func auditAccess() async throws {
+        let level = try await worker.client.ask(.upgradeStatus, UpgradeRequest()).featureLevel
+        try await change(["role", "add", name])
+        try await read(["audit", "--access", "--limit=1000"]) { [name] in
+            level < Feature.accessRecord.level || $0.column("change", of: "").contains("added the role \"\(name)\"")
+        }
+        try await change(["role", "delete", name])
+    }
+
     func audit() async throws {
         guard !worker.host.hasTinyStore else { throw earlyEnd }
         let (prefix, keepsValues) = (name + "/", !worker.pickFlags([], ["--values"]).isEmpty)
@@ -237,6 +246,7 @@ extension CommandScript {
         try await read(["audit", "show", prefix + "a", "--limit=2", "--since=1h"]) { [records] in
             $0.has(.list(Array(records.prefix(2))))
         }
+        if worker.wants("audit --access") { try await auditAccess() }
         guard worker.wants("audit --json") else { return }
         try await run(
             CommandLineCall(["audit", prefix + "ab", "--json"], formats: [.simple]) { [records] _, result in

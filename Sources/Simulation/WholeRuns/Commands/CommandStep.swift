@@ -172,7 +172,7 @@ struct CommandStep: Sendable {
         script(1, needsRoot: true, "quota clear sequences") { try await $0.clearSequence() },
         script(
             2, needsRoot: true,
-            "audit show --since --limit --exact --json; audit configure --keep --size --values; audit ranges; audit disable"
+            "audit show --since --limit --exact --access --json; audit configure --keep --size --values; audit ranges; audit disable"
         ) {
             try await $0.audit()
         },

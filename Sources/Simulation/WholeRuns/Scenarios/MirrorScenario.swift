@@ -31,8 +31,11 @@ struct MirrorScenario {
         let hasUsers = prefix.isEmpty || source.user == nil || commands.happens(oneIn: 2)
         let flags =
             try await (hasUsers ? sites.flags() : flagsOfReader()) + (prefix.isEmpty ? [] : ["--prefix=\(prefix)"])
+        // From its first step on, the copy is protected by the users of the first site.
+        if hasUsers, destination.user == nil { destination.user = source.user }
         let first = try await commands.running("mirror start", flags) { command in
             try await catchUp()
+            if destination.user != nil { try await commands.expect(1, "mirror drop", ["--to=\(destination.endpoint)"]) }
             try await tryRejectedCommands()
             try await catchUp()
             commands.require(!command.hasEnded, "a rejected command has ended the mirror")

@@ -3,6 +3,7 @@ internal import BackupArchive
 internal import Coordination
 internal import EtcdFiles
 internal import Holdfast
+internal import HoldfastAPI
 internal import LinuxSystem
 internal import MVCC
 internal import Server
@@ -88,15 +89,30 @@ struct RestoreScenario {
         if !commands.happens(oneIn: 4) { try await commands.enableAuthentication(at: site) }
         try await site.connected { client in
             try await client.users.add("guest", password: "guest")
+            try await client.users.addRole("guest")
+            try await client.users.grant("guest", to: "guest")
+            try await client.users.grantPermission(.readAndWrite, on: .prefix("a"), to: "guest")
             revisions.append(try await client.put("between", "").number)
-            switch commands.run.choose(below: 3) {
-            case 0: try await client.users.remove("guest")
-            case 1: try await client.users.addRole("guest")
-            default: break
-            }
+            for _ in 0..<commands.run.choose(below: 4) { try? await changeGuest(client) }
             revisions.append(try await client.put("after", "").number)
         }
         return revisions
+    }
+
+    /// It fails if an earlier change has made it impossible.
+    private func changeGuest(_ client: HoldfastClient) async throws {
+        let users = client.users
+        switch commands.run.choose(below: 8) {
+        case 0: try await users.remove("guest")
+        case 1: try await users.addRole("other")
+        case 2: try await users.changePassword(of: "guest", to: "new")
+        case 3: try await users.revoke("guest", from: "guest")
+        case 4: try await users.grantPermission(.read, on: .prefix("a"), to: "guest")
+        case 5:
+            try await users.grantPermission(.readAndWrite, on: .prefix(commands.pick(["", "ab", "b"])), to: "guest")
+        case 6: try await users.revokePermission(on: .prefix("a"), from: "guest")
+        default: _ = try await client.change(.certificatesRevoke, .invented(for: "guest"))
+        }
     }
 
     private func restoreVariants(of file: String) async throws {

@@ -19,7 +19,8 @@ final class ClusterModel {
         for moment in history.moments[(before + 1)...] {
             switch moment.command {
             case .auth(.authenticate), .auth(.extendToken): break
-            case .auth: lastChangeOfUsers = time
+            case .auth where moment.featureLevel < Feature.accessRecord.level, .auth(.enable), .auth(.disable):
+                lastChangeOfUsers = time
             case .policy(.reclaim(.clear(.tokens, _))): lastClearOfTokens = time
             default: break
             }

@@ -311,7 +311,7 @@ import TimeTestKit
     }
 
     @Test(
-        "signed tokens carry the revision that they were made at, and are rejected after any change of users",
+        "signed tokens outlast the changes of others, and end with their password",
         arguments: [JSONWebToken.Algorithm.hs256, .hs512, .es256])
     func signed(algorithm: JSONWebToken.Algorithm) throws {
         try ServedMember.withDirectory { directory in
@@ -328,9 +328,12 @@ import TimeTestKit
                 #expect(user.token?.split(separator: ".").count == 3)
                 #expect(try user.put("k") == "ok")
                 #expect(try root.reported(.roleAdd, AuthRoleAddRequest(name: "another")) == "ok")
-                #expect(try user.put("k") == "etcdserver: revision of auth store is old")
-                #expect(try user.get("k") == "etcdserver: revision of auth store is old")
-                try user.login("u", "the user's password")
+                #expect(try user.put("k") == "ok")
+                #expect(
+                    try root.reported(.userChangePassword, AuthUserChangePasswordRequest(name: "u", password: "new"))
+                        == "ok")
+                #expect(try user.put("k") == Self.invalid)
+                try user.login("u", "new")
                 #expect(try user.put("k") == "ok")
                 user.token?.removeLast()
                 #expect(try user.put("k") == Self.invalid)

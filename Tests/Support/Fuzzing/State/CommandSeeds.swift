@@ -7,7 +7,8 @@ enum CommandSeeds {
     /// Short logs, each complete from its first entry.
     static let stories: [[Command]] = [
         keys, leases, topics + fences, claims, partitions, users, members, migration, mirror, policies,
-        operations, nameRules, updates, Array((keys + leases + topics + claims + partitions + users).prefix(60)),
+        operations, nameRules, updates, certificates,
+        Array((keys + leases + topics + claims + partitions + users).prefix(60)),
     ]
 
     private static func text(_ text: String) -> [UInt8] { Array(text.utf8) }
@@ -169,6 +170,17 @@ enum CommandSeeds {
             .authorised(Principal(root, at: AuthRevision(9)), .auth(.disable)),
             .auth(.revokePermission(KeyRange(key: key, end: text("kf")), from: reader)),
             .auth(.revokeRole(reader, from: ann)), .auth(.deleteRole(reader)), .auth(.deleteUser(ann)),
+        ]
+    }()
+
+    private static let certificates: [Command] = {
+        let ann = UserName("ann")
+        let certificate = UserCertificate(of: ann, keyHash: [1], CertificateValidity(begins: 1, ends: 1 << 33))
+        return [
+            .auth(.addUser(ann, .noPassword)), .auth(.deleteUser(ann)), .auth(.addUser(ann, .noPassword)),
+            .auth(.acceptCertificate(certificate)), .auth(.noteCertificate(certificate)),
+            .authorised(Principal(ann, at: AuthRevision(5), certificateKey: certificate.key), keys[0]),
+            .auth(.revokeCertificate(certificate)), .policy(.memberRequest(text("remove the member 1"))),
         ]
     }()
 

@@ -1,7 +1,3 @@
-#if Mutations
-    internal import Mutations
-#endif
-
 public import MVCC
 
 /// The permissions of principals. What no rule here allows is denied. While authentication is off, everything is allowed.
@@ -108,18 +104,19 @@ extension AuthStore {
         }
     }
 
-    /// The error if the principal is not root. As in etcd, the principal's revision does not matter: the user must be root now.
+    /// The error if the principal is not root. Without an ``AccessRecord``, the principal's revision does not matter, as in etcd.
     public func adminError(_ principal: Principal?) -> AuthError? {
         guard isEnabled else { return nil }
         guard let principal, !principal.user.isEmpty else { return .userEmpty }
-        return self[principal.user]?.isRoot == true ? nil : .permissionDenied
+        guard self[principal.user]?.isRoot == true else { return .permissionDenied }
+        return record == nil || isCurrent(principal) ? nil : .oldRevision
     }
 
     /// The error if the principal is not an existing user.
     public func anyUserError(_ principal: Principal?) -> AuthError? {
         guard isEnabled else { return nil }
         guard let principal, !principal.user.isEmpty else { return .userEmpty }
-        return self[principal.user] == nil ? .permissionDenied : nil
+        return hasLifeEnded(principal) ? .permissionDenied : nil
     }
 
     /// The error if the principal may not see the roles of a user. Root may see all roles, and each user its own.
@@ -146,15 +143,6 @@ extension AuthStore {
         guard place < users.count, users[place].name == principal.user else { return .permissionDenied }
         return users[place].isRoot || isPermitted(RolesOfUser(names: users[place].roles, all: roles))
             ? nil : .permissionDenied
-    }
-
-    /// Whether users and roles are unchanged since the principal was authenticated.
-    private func isCurrent(_ principal: Principal) -> Bool {
-        let isCurrent = principal.revision >= revision
-        #if Mutations
-            if !isCurrent, hasMutation(.checksPermissionsByOldRevision) { return true }
-        #endif
-        return isCurrent
     }
 }
 

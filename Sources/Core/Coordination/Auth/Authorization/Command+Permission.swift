@@ -102,9 +102,9 @@ extension AuthCommand {
     /// A user who has presented a password or a token needs no other permission to get a token or to extend it.
     var requirement: RequiredPermission {
         switch self {
-        case .authenticate, .extendToken: .membership
+        case .authenticate, .extendToken, .noteCertificate: .membership
         case .enable, .disable, .addUser, .deleteUser, .changePassword, .grantRole, .revokeRole, .addRole, .deleteRole,
-            .grantPermission, .revokePermission:
+            .grantPermission, .revokePermission, .revokeCertificate, .acceptCertificate:
             .administration
         }
     }

@@ -18,6 +18,9 @@ extension AuthCommand {
         case .revokePermission: .authRevokePermission
         case .authenticate: .authAuthenticate
         case .extendToken: .authExtendToken
+        case .revokeCertificate: .revokeCertificate
+        case .acceptCertificate: .acceptCertificate
+        case .noteCertificate: .noteCertificate
         }
     }
 
@@ -51,6 +54,9 @@ extension AuthCommand {
                 bytes.appendVarint(token.lifetime)
             }
         case .extendToken(let digest): bytes += digest.bytes
+        case .revokeCertificate(let certificate), .acceptCertificate(let certificate),
+            .noteCertificate(let certificate):
+            certificate.encode(to: &bytes)
         }
     }
 }
@@ -86,10 +92,6 @@ extension [UInt8] {
 }
 
 extension CommandReader {
-    mutating func principal() throws(Malformed) -> Principal {
-        Principal(try userName(), at: AuthRevision(try varint()))
-    }
-
     /// Reads the body of a command that is an ``AuthCommand``; nil for other kinds.
     mutating func authCommand(of kind: CommandFormat.Kind) throws(Malformed) -> AuthCommand? {
         switch kind {
@@ -118,7 +120,10 @@ extension CommandReader {
             return .authenticate(
                 user, checkedAt: checked, AuthCommand.NewToken(digest: try digest(), lifetime: try varint()))
         case .authExtendToken: return .extendToken(try digest())
-        case .pledgeVote: return nil
+        case .revokeCertificate: return .revokeCertificate(try UserCertificate(&self))
+        case .acceptCertificate: return .acceptCertificate(try UserCertificate(&self))
+        case .noteCertificate: return .noteCertificate(try UserCertificate(&self))
+        case .pledgeVote, .certified, .memberRequest: return nil
         case .put, .deleteRange, .transaction, .compact, .publish, .raiseFeatureLevel, .authorised, .grantLease,
             .revokeLease, .renewLeases, .expireLeases, .deferLeases, .stamp, .timeOfDay, .batch, .alarm, .checkpoint,
             .compareStates,

@@ -19,6 +19,12 @@ public enum AuthCommand: Hashable, Sendable {
     case authenticate(UserName, checkedAt: AuthRevision, NewToken?)
     /// Extends the lifetime of a token that was used.
     case extendToken(SHA256Digest)
+    /// Rejects every certificate with this key.
+    case revokeCertificate(UserCertificate)
+    /// Lets a certificate name its user, although it begins before that name was deleted.
+    case acceptCertificate(UserCertificate)
+    /// A member has seen a user's new certificate, and all members can warn before it expires.
+    case noteCertificate(UserCertificate)
 
     /// A token for the token table. Self-contained tokens are not stored there.
     public struct NewToken: Hashable, Sendable {

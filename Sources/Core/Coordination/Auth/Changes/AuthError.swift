@@ -3,7 +3,7 @@ public enum AuthError: UInt8, Error, Hashable, Sendable, CaseIterable {
     /// The request names no user.
     case userEmpty = 1
     case permissionDenied = 2
-    /// Users or roles have changed since the user of the request was authenticated.
+    /// The login of the request is outdated: see ``AuthStore/isCurrent(_:)``.
     case oldRevision = 3
     case rootUserNotFound = 4
     case rootRoleNotGranted = 5
@@ -24,4 +24,6 @@ public enum AuthError: UInt8, Error, Hashable, Sendable, CaseIterable {
     case tooManyTokens = 19
     case tooManyRoles = 20
     case tooManyPermissions = 21
+    case certificateRevoked = 22
+    case tooManyRevocations = 23
 }

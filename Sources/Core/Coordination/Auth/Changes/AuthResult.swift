@@ -3,6 +3,6 @@ public enum AuthResult: Hashable, Sendable {
     case done
     /// The password is accepted, with the current revision of users and roles and the index of the entry.
     case authenticated(AuthRevision, index: UInt64)
-    /// The password must be checked again, because users or roles have changed since the check.
+    /// The password must be checked again, because the user has changed since the check.
     case checkAgain
 }

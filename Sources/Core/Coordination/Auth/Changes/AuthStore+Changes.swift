@@ -2,10 +2,11 @@ internal import Bytes
 
 /// Applies ``AuthCommand``s. Every changed record is added to the hash that members compare.
 extension AuthStore {
-    /// `index` is the index of the entry, and `time` its cluster time.
+    /// `index` is the index of the entry, and `time` its cluster time. `unixSeconds` is nil while the cluster keeps no ``AccessRecord``.
     mutating func apply(
-        _ command: AuthCommand, index: UInt64, time: UInt64, _ hash: inout StableHash
+        _ command: AuthCommand, index: UInt64, time: UInt64, unixSeconds: UInt64?, _ hash: inout StableHash
     ) -> Result<AuthResult, AuthError> {
+        let earlier = revision
         var result = AuthResult.done
         do throws(AuthError) {
             switch command {
@@ -24,11 +25,19 @@ extension AuthStore {
                 result = try authenticate(user, checkedAt: checked, token, index: index, time: time, &hash)
             case .extendToken(let digest):
                 if let token = tokens.extend(digest, at: time) { add(token, digest, to: &hash) }
+            case .revokeCertificate(let certificate):
+                try revoke(certificate, unixSeconds: unixSeconds ?? 0)
+                hash.add(certificate.key)
+            case .acceptCertificate(let certificate):
+                try accept(certificate)
+                hash.add(certificate.key)
+            case .noteCertificate(let certificate): note(certificate)
             }
         } catch {
             hash.add(UInt64(error.rawValue))
             return .failure(error)
         }
+        if let unixSeconds, revision != earlier { noteLives(after: command, from: earlier, unixSeconds: unixSeconds) }
         hash.add(isEnabled ? 1 : 0)
         hash.add(revision.number)
         return .success(result)
@@ -53,7 +62,7 @@ extension AuthStore {
         _ hash: inout StableHash
     ) throws(AuthError) -> AuthResult {
         guard isEnabled else { throw .notEnabled }
-        guard checked == revision else { return .checkAgain }
+        guard checked <= revision, isCurrent(Principal(name, at: checked)) else { return .checkAgain }
         guard let user = self[name], case .password = user.credential else { throw .authenticationFailed }
         guard let new else { return .authenticated(revision, index: index) }
         let expiry = TokenTable.expiry(of: new.lifetime, from: time)

@@ -1,12 +1,13 @@
-/// The user on whose behalf a request is made, and the revision of users and roles at which the user was authenticated.
+/// A login: the user on whose behalf a request is made, and the revision of users and roles at which the user was authenticated.
 ///
-/// Permissions are checked when the request is applied. A principal of an earlier revision is then rejected, because the user may have changed since.
+/// Permissions are checked when the request is applied. The request is rejected then if the login has ended in the meantime.
 public struct Principal: Hashable, Sendable {
     public var user: UserName
     public var revision: AuthRevision
+    /// The ``UserCertificate/key``; 0 for a login with a password. Entries have it from ``Feature/accessRecord`` on.
+    public var certificateKey: UInt64
 
-    public init(_ user: UserName, at revision: AuthRevision) {
-        self.user = user
-        self.revision = revision
+    public init(_ user: UserName, at revision: AuthRevision, certificateKey: UInt64 = 0) {
+        (self.user, self.revision, self.certificateKey) = (user, revision, certificateKey)
     }
 }

@@ -6,6 +6,9 @@ public struct AuthUser: Hashable, Sendable {
         case password(hash: [UInt8])
         /// Without a password. Such a user cannot get a token.
         case noPassword
+
+        /// No password matches it, but one can be set.
+        public static let unsetPassword = password(hash: [])
     }
 
     public var name: UserName

@@ -25,7 +25,7 @@ extension CommittedHistory {
         let (found, source) = (first.compactMap(Self.lasting), expected.compactMap(Self.lasting))
         let rules = other.permissions.last { $0.moment <= other.firstMoment }?.model
         return Self.difference(found, source) ?? rules.flatMap {
-            difference(ofRules: $0, from: moments(at: revision).lowerBound)
+            difference(ofRules: $0, from: moments(at: revision).lowerBound, mayBeLimited: true)
         }
             ?? difference(ofQuotas: other.quotas.versions[0]) ?? repeatedAuthRevision(in: other)
             ?? (keepsLeases ? nil : missingRecovery(in: other, after: revision))
@@ -60,10 +60,14 @@ extension CommittedHistory {
     }
 
     /// Users and roles must not be older than the keys, which are of this moment.
-    private func difference(ofRules rules: PermissionModel, from moment: Int) -> String? {
-        let first = permissions.lastIndex { $0.moment <= moment } ?? 0
-        return permissions[first...].contains { $0.model.hasSameRules(as: rules, ignoringRevision: true) }
-            ? nil : "has users and roles that its source did not have"
+    ///
+    /// - Parameter mayBeLimited: whether they may lack what was taken away later.
+    private func difference(ofRules rules: PermissionModel, from moment: Int, mayBeLimited: Bool = false) -> String? {
+        let models = permissions[(permissions.lastIndex { $0.moment <= moment } ?? 0)...].map(\.model)
+        let isKnown =
+            models.contains { $0.hasSameRules(as: rules, ignoringRevision: true) }
+            || (mayBeLimited && models.indices.contains { rules.isLimited(from: models[$0], by: models[$0...]) })
+        return isKnown ? nil : "has users and roles that its source did not have"
     }
 
     /// Keys that a new history changes: what follows from the end of leases, and what counts in cluster time.
@@ -81,5 +85,12 @@ extension CommittedHistory {
         let isSettings =
             keyValue.key.starts(with: PartitionGroup.prefix) && keyValue.key.suffix(9).elementsEqual("/settings".utf8)
         return isSettings || !rewritten.contains { keyValue.key.starts(with: $0) } ? keyValue : nil
+    }
+}
+
+extension AuthStore {
+    /// Whether it has no user, role or permission that the other lacks.
+    package func allowsNoMore(than other: AuthStore) -> Bool {
+        PermissionModel(self).allowsNoMore(than: PermissionModel(other))
     }
 }

@@ -45,6 +45,7 @@ package final class CommittedHistory {
     private(set) var quotas: QuotaModel
     /// Each with the moment from which it holds.
     private(set) var permissions: [(moment: Int, model: PermissionModel)] = []
+    private var lastAccessRecord: UInt64 = 0
     private var leases: LeaseModel
     private var sweeps = SweepChecker()
     /// For a lease that was due at an entry: its term, its time, and the number of entries since.
@@ -127,12 +128,18 @@ package final class CommittedHistory {
             report(.r5, "takes \(entry.steps) steps, and may take \(EntryBudget.steps)")
         }
         if replacesKeys(parts.command, state) { return load(state) }
-        guard !state.isMigrating else { return addMoment(state, after: parts, outcome) }
+        guard !state.isMigrating else {
+            // A mirror's second site gets the users of the first.
+            if case let model = PermissionModel(state.auth), permissions.last?.model.hasSameRules(as: model) == false {
+                permissions.append((moments.count, model))
+            }
+            return addMoment(state, after: parts, outcome)
+        }
         let before = now
         recordStandIns(through: outcome.revision.number - (outcome.changes.isEmpty ? 0 : 1), entry, state)
         leases.broken = registries.locks.broken
         report(.r1, checkPermission(nested, outcome, entry.index, state))
-        report(.k6, requests.record(parts, outcome, at: moments.count))
+        report(.k6, requests.record(parts, outcome, at: moments.count, level: state.featureLevel))
         registries.record(nested, index: entry.index, outcome, state.view) { [keys] in keys.list($0, at: keys.last) }
         if !outcome.changes.isEmpty { report(.k2, keys.record(outcome.changes)) }
         if outcome.result == .failure(.noSpace), !moments[now].hasNoSpace {
@@ -201,11 +208,20 @@ package final class CommittedHistory {
         -> String?
     {
         guard var model = permissions.last?.model else { return nil }
-        model.record(nested, index: index, outcome) { leases[$0].map { Array($0.keys) } ?? [] }
+        model.record(nested, index: index, level: state.featureLevel, outcome) {
+            leases[$0].map { Array($0.keys) } ?? []
+        }
         if let finding = model.finding { violate(.r1, finding) }
         guard case .success(.auth) = outcome.result, !model.hasSameRules(as: permissions[permissions.count - 1].model)
         else { return nil }
         permissions.append((moments.count, model))
+        if state.allows(.accessRecord) {
+            let record = state.audit.records(of: AuditLog.accessPrefix, isExact: false, atMost: 1).records.first
+            guard let record, record.number > lastAccessRecord, record.time == state.time,
+                record.author.user == CommandParts(nested).user.utf8
+            else { return "changes access, and the audit log does not say who did" }
+            lastAccessRecord = record.number
+        }
         return model.hasSameRules(as: PermissionModel(state.auth)) ? nil : "leaves other users or roles than it says"
     }
 

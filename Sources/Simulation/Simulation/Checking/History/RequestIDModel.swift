@@ -15,6 +15,7 @@ package struct RequestIDModel {
     private var abandoned: Set<String> = []
     /// For each client ID, up to which number it needs no results.
     private var clients: [UInt64: UInt64] = [:]
+    private var owners: [UInt64: UserName] = [:]
     private var closed: Set<UInt64> = []
     /// Client IDs that a full table or an operator may have removed.
     private var mayBeRemoved: Set<UInt64> = []
@@ -39,8 +40,14 @@ package struct RequestIDModel {
     }
 
     /// Returns what is wrong.
-    mutating func record(_ parts: CommandParts, _ outcome: Outcome, at moment: Int) -> String? {
+    mutating func record(_ parts: CommandParts, _ outcome: Outcome, at moment: Int, level: UInt32) -> String? {
         if case .success(.denied) = outcome.result { return nil }
+        if case .auth(.deleteUser(let user)) = parts.command, case .success(.auth) = outcome.result,
+            level >= Feature.accessRecord.level
+        {
+            executions = executions.mapValues { $0.filter { $0.user != user } }
+            mayBeRemoved.formUnion(owners.filter { $0.value == user }.keys)
+        }
         guard let id = parts.conditions.operation else { return follow(parts, outcome) }
         if case .issued(let client, _) = id, let floor = clients[client] {
             clients[client] = max(floor, parts.conditions.acknowledged)
@@ -76,6 +83,7 @@ package struct RequestIDModel {
     private mutating func follow(_ parts: CommandParts, _ outcome: Outcome) -> String? {
         switch (parts.command, outcome.result) {
         case (_, .success(.operation(.opened(let client)))):
+            owners[client] = parts.user
             if clients.count >= clientsMax { mayBeRemoved.formUnion(clients.keys) }
             if clients.updateValue(0, forKey: client) != nil || closed.contains(client) {
                 return "issues client ID \(client) again"

@@ -19,15 +19,35 @@ struct Administration {
         number % 3 == 0 ? .root : users[client % users.count]
     }
 
+    func login(of user: UserName, withCertificate: Bool, in state: CoordinationState) -> Principal {
+        let key = withCertificate && state.allows(.accessRecord) ? certificate(of: user, state.auth).key : 0
+        return Principal(user, at: state.auth.revision, certificateKey: key)
+    }
+
+    /// The first one that is not revoked.
+    private func certificate(of user: UserName, _ auth: AuthStore) -> UserCertificate {
+        let owner = UInt8(truncatingIfNeeded: users.firstIndex(of: user) ?? -1)
+        var hash = [owner, 0, 1]
+        while true {
+            let certificate = UserCertificate(of: user, keyHash: hash, CertificateValidity(begins: 0, ends: 1 << 32))
+            guard auth.isRevoked(certificate.key) else { return certificate }
+            hash = hash[2] < .max ? [owner, hash[1], hash[2] + 1] : [owner, hash[1] + 1, 0]
+        }
+    }
+
     /// The next change. First it creates the users and roles and enables authentication.
-    func change(of auth: AuthStore, _ random: inout SplitMix64) -> AuthCommand {
+    func change(of state: CoordinationState, _ random: inout SplitMix64) -> AuthCommand {
+        let auth = state.auth
         guard let root = auth[UserName.root] else { return .addUser(.root, .password(hash: [1])) }
         guard root.roles.contains(.root) else { return .grantRole(.root, to: .root) }
-        if let user = users.first(where: { auth[$0] == nil }) { return .addUser(user, .noPassword) }
+        if let user = users.first(where: { auth[$0] == nil }) { return .addUser(user, .password(hash: [1])) }
         if let role = roles.first(where: { auth[$0] == nil }) { return .addRole(role) }
         guard auth.isEnabled else { return .enable }
         let (user, role) = (random.pick(users), random.pick(roles))
-        switch random.draw(below: 20 as UInt64) {
+        switch random.draw(below: 23 as UInt64) {
+        case 20 where state.allows(.accessRecord): return .revokeCertificate(certificate(of: user, auth))
+        case 21: return .changePassword(user, hash: [UInt8(random.draw(below: 200 as UInt64))])
+        case 22: return .deleteUser(user)
         case 0: return .disable
         case 1: return .deleteRole(role)
         case 2: return .deleteUser(user)

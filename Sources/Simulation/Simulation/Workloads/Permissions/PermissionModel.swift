@@ -13,8 +13,9 @@ struct PermissionModel {
     private(set) var finding: String?
     private var reads: [UInt64: [Read]]
     private var isEnabled = false
-    /// Counts the changes of users and roles. A request that was authenticated before the last change is rejected.
+    /// Counts the changes of users and roles.
     private var revision: UInt64 = 1
+    private var logins = LoginModel(AuthStore())
     private var users: [UserName: Set<RoleName>] = [:]
     private var roles: [RoleName: [KeyPermission]] = [:]
 
@@ -22,6 +23,7 @@ struct PermissionModel {
 
     init(_ auth: AuthStore) {
         (reads, isEnabled, revision) = ([:], auth.isEnabled, auth.revision.number)
+        logins = LoginModel(auth)
         for user in auth.users { users[user.name] = Set(user.roles) }
         for role in auth.roles { roles[role.name] = role.permissions }
     }
@@ -29,6 +31,35 @@ struct PermissionModel {
     func hasSameRules(as other: Self, ignoringRevision: Bool = false) -> Bool {
         isEnabled == other.isEnabled && (ignoringRevision || revision == other.revision) && users == other.users
             && roles.mapValues(Set.init) == other.roles.mapValues(Set.init)
+    }
+
+    /// Whether these rules allow no more than those of a moment, and all that this moment and each later one allow.
+    func isLimited(from moment: Self, by later: some Collection<Self>) -> Bool {
+        let lasting = later.reduce(moment.grants) { $0.intersection($1.grants) }
+        return (isEnabled || !moment.isEnabled) && lasting.isSubset(of: grants) && allowsNoMore(than: moment)
+    }
+
+    func allowsNoMore(than other: Self) -> Bool {
+        users.allSatisfy { user, own in other.users[user].map(own.isSubset) ?? false }
+            && roles.allSatisfy { role, own in
+                other.roles[role].map { allowed in
+                    own.allSatisfy { permission in
+                        [.read, .write].allSatisfy {
+                            ![$0, .readWrite].contains(permission.access) || covers(allowed, permission.range, $0)
+                        }
+                    }
+                } ?? false
+            }
+    }
+
+    private enum Grant: Hashable {
+        case user(UserName, RoleName?)
+        case role(RoleName, KeyPermission?)
+    }
+
+    private var grants: Set<Grant> {
+        Set(users.flatMap { user, own in [Grant.user(user, nil)] + own.map { .user(user, $0) } })
+            .union(roles.flatMap { role, own in [Grant.role(role, nil)] + own.map { .role(role, $0) } })
     }
 
     func admits(_ user: UserName?) -> Bool { user.map { isEnabled && users[$0] != nil } ?? !isEnabled }
@@ -45,17 +76,19 @@ struct PermissionModel {
 
     /// - Parameter attached: returns the keys of a lease before the entry.
     mutating func record(
-        _ command: Command, index: UInt64, _ outcome: Outcome, attached: (LeaseID) -> [[UInt8]] = { _ in [] }
+        _ command: Command, index: UInt64, level: UInt32, _ outcome: Outcome,
+        attached: (LeaseID) -> [[UInt8]] = { _ in [] }
     ) {
         switch command {
-        case .attributed(_, let command): record(command, index: index, outcome, attached: attached)
+        case .attributed(_, let command): record(command, index: index, level: level, outcome, attached: attached)
         case .authorised(let principal, .auth(let change)),
             .authorised(let principal, .conditional(_, .auth(let change))):
-            if isEnabled, !isRoot(principal.user), case .success(.auth) = outcome.result {
+            let isAllowed = isRoot(principal.user) && (!logins.knowsLives || logins.holds(principal))
+            if isEnabled, !isAllowed, case .success(.auth) = outcome.result {
                 find("entry \(index) lets \(principal.user.text) change users or roles")
             }
-            follow(change, outcome)
-        case .auth(let change), .conditional(_, .auth(let change)): follow(change, outcome)
+            follow(change, level, outcome)
+        case .auth(let change), .conditional(_, .auth(let change)): follow(change, level, outcome)
         case .authorised(let principal, let command):
             check(Self.requirements(of: command, attached), of: principal, index, outcome)
         // Members propose these.
@@ -71,9 +104,12 @@ struct PermissionModel {
         }
     }
 
-    private mutating func follow(_ change: AuthCommand, _ outcome: Outcome) {
+    private mutating func follow(_ change: AuthCommand, _ level: UInt32, _ outcome: Outcome) {
         guard case .success(.auth) = outcome.result else { return }
-        if isNews(change) { revision += 1 }
+        if isNews(change) {
+            revision += 1
+            logins.follow(change, to: revision, at: level)
+        }
         switch change {
         case .enable: isEnabled = true
         case .disable: isEnabled = false
@@ -89,14 +125,17 @@ struct PermissionModel {
             roles[role]?.removeAll { $0.range == permission.range }
             roles[role]?.append(permission)
         case .revokePermission(let range, let role): roles[role]?.removeAll { $0.range == range }
-        case .changePassword, .authenticate, .extendToken: break
+        case .changePassword, .authenticate, .extendToken, .revokeCertificate, .acceptCertificate, .noteCertificate:
+            break
         }
     }
 
     /// Whether a successful change raises the revision. Enabling authentication does not, and neither does granting a role that the user has.
     private func isNews(_ change: AuthCommand) -> Bool {
         switch change {
-        case .enable, .authenticate, .extendToken: false
+        // The workloads accept only certificates that begin in the future.
+        case .enable, .authenticate, .extendToken, .acceptCertificate, .noteCertificate: false
+        case .revokeCertificate(let certificate): !logins.isRevoked(certificate.key)
         case .disable: isEnabled
         case .grantRole(let role, let user): users[user]?.contains(role) == false
         case .addUser, .deleteUser, .changePassword, .revokeRole, .addRole, .deleteRole, .grantPermission,
@@ -111,10 +150,12 @@ struct PermissionModel {
         _ requirements: [RequiredAccess]?, of principal: Principal, _ index: UInt64, _ outcome: Outcome
     ) {
         let user = principal.user
-        if isEnabled, requirements != nil, principal.revision.number < revision {
-            if case .success(.denied(.oldRevision)) = outcome.result { return }
-            return find("entry \(index) is checked by what \(user.text) might do before users or roles changed")
+        let isOutdated = outcome.result == .success(.denied(.oldRevision))
+        if isEnabled, requirements != nil || (logins.knowsLives && isRoot(user)), !logins.holds(principal) {
+            if !isOutdated { find("entry \(index) accepts a login of \(user.text) that has ended") }
+            return
         }
+        if isOutdated { return find("entry \(index) rejects a login of \(user.text) that no change has ended") }
         let isPermitted = !isEnabled || isRoot(user) || requirements.map { may(user, $0) } ?? false
         // The model knows no single keys of registries.
         if !isPermitted, requirements?.contains(where: { $0.range == Self.registries }) == true,
@@ -135,14 +176,11 @@ struct PermissionModel {
     mutating func checkReads(at index: UInt64) {
         for read in reads.removeValue(forKey: index) ?? [] {
             let user = read.principal?.user
-            if isEnabled, let principal = read.principal, principal.revision.number < revision {
-                if read.rejection != .oldRevision {
-                    find(
-                        "\(principal.user.text) reads after entry \(index) by permissions of before users or roles changed"
-                    )
-                }
-                continue
+            let hasEnded = isEnabled && read.principal.map(logins.holds) == false
+            if hasEnded != (read.rejection == .oldRevision) {
+                find("a read after entry \(index) is wrong about whether the login of \(user?.text ?? "") has ended")
             }
+            guard !hasEnded else { continue }
             let isPermitted = mayRead(read.range, as: user)
             switch read.rejection {
             case nil:

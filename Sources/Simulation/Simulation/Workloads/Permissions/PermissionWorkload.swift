@@ -55,8 +55,8 @@ final class PermissionWorkload: Workload {
         let up = members.filter { $0.isUp && !$0.isPaused }
         guard !up.isEmpty else { return }
         let member = random.pick(up)
-        guard let auth = member.process?.replica.state.auth else { return }
-        let change = Command.auth(administration.change(of: auth, &random))
+        guard let state = member.process?.replica.state, case let auth = state.auth else { return }
+        let change = Command.auth(administration.change(of: state, &random))
         let command = auth.isEnabled ? .authorised(Principal(.root, at: auth.revision), change) : change
         let request = Request(
             id: RequestID(Self.firstRequestID + UInt64(world.counters[.events])),
@@ -71,10 +71,10 @@ final class PermissionWorkload: Workload {
     /// The principal of a request, determined when the member receives it; nil while authentication is off there. In the liveness phase every client
     /// is root.
     func principal(of call: ClientCall, number: Int, at member: SimulatedMember) -> Principal? {
-        guard let auth = member.process?.replica.state.auth, auth.isEnabled else { return nil }
+        guard let state = member.process?.replica.state, state.auth.isEnabled else { return nil }
         let user = world.workloads.areActive ? administration.user(of: call.client, number: number) : .root
         // A retry keeps its user: with another one it would be another operation.
-        return Principal(call.principal?.user ?? user, at: auth.revision)
+        return administration.login(of: call.principal?.user ?? user, withCertificate: number % 2 == 0, in: state)
     }
 
     /// Whether a member with this state allows the read. Records the decision for the check.
@@ -99,7 +99,7 @@ final class PermissionWorkload: Workload {
     func replay(_ entry: CommittedEntry, _ reference: ReferenceState) {
         if model == nil { model = PermissionModel(reads: reads) }
         if let outcome = entry.outcome, let command = entry.decodeCommand() {
-            model?.record(command, index: entry.index, outcome)
+            model?.record(command, index: entry.index, level: reference.state.featureLevel, outcome)
         }
         model?.checkReads(at: entry.index)
     }

@@ -1,0 +1,104 @@
+internal import Bytes
+
+/// Which credentials have ended. A name can return, so each login is compared with the *life* of its user.
+///
+/// It begins with the first change at ``Feature/accessRecord``. Until then every change of users or roles outdates all logins.
+struct AccessRecord: Hashable, Sendable {
+    /// The time from `user add` to `user delete`.
+    struct Life: Hashable, Sendable {
+        /// Logins from before this revision were those of another user.
+        var since = AuthRevision.none
+        /// The same for logins with a password.
+        var passwordSince = AuthRevision.none
+        /// When the name was last deleted, in seconds since 1970. Only certificates that begin later name this user.
+        var certificatesAfter: UInt64 = 0
+        /// The exceptions from that, the oldest first.
+        var acceptedKeys: [UInt64] = []
+        /// The validity of the certificate that began last, of those that members have seen.
+        var newest = CertificateValidity(begins: 0, ends: 0)
+    }
+
+    /// Older logins are outdated: they are from before the record, or of another history.
+    var validSince: AuthRevision
+    /// A user that is missing here has the values of a new ``Life``.
+    var lives: [UserName: Life] = [:]
+    /// When each name that has no user was deleted, in seconds since 1970.
+    private(set) var deletions: [UserName: UInt64] = [:]
+    /// Any name may have been deleted up to this time.
+    private(set) var forgottenThrough: UInt64 = 0
+    /// The keys of revoked certificates, each with the end of its certificate.
+    var revokedKeys: [UInt64: UInt64] = [:]
+
+    init(validSince: AuthRevision) { self.validSince = validSince }
+
+    subscript(user: UserName) -> Life {
+        get { lives[user] ?? Life() }
+        set { lives[user] = newValue == Life() ? nil : newValue }
+    }
+
+    var memoryBytes: Int { 256 * (lives.count + deletions.count) + 32 * revokedKeys.count }
+
+    mutating func beginLife(of user: UserName, at revision: AuthRevision) {
+        let deleted = deletions.removeValue(forKey: user) ?? forgottenThrough
+        self[user] = Life(since: revision, passwordSince: revision, certificatesAfter: deleted)
+    }
+
+    mutating func endLife(of user: UserName, atUnixSeconds time: UInt64) {
+        // The clock may have gone back. Two lives of a name never have the same time.
+        deletions[user] = max(time, self[user].certificatesAfter + 1)
+        lives[user] = nil
+        guard deletions.count > AuthLimits.deletedNamesMax else { return }
+        forgottenThrough = max(forgottenThrough, deletions.values.sorted()[deletions.count / 2])
+        deletions = deletions.filter { [forgottenThrough] in $0.value > forgottenThrough }
+    }
+
+    /// For a history whose revisions of users do not continue those in the record.
+    mutating func outdateLogins(before revision: AuthRevision) {
+        validSince = revision
+        for user in Array(lives.keys) { (self[user].since, self[user].passwordSince) = (.none, .none) }
+    }
+}
+
+/// The format, in varints: valid since · forgotten through · lives: count · name, since, password since, certificates after, begin and end
+/// of the newest certificate, count and accepted keys of each · deletions: count · name and time of each · count · revoked key and end of each.
+///
+/// Names and revoked keys are in ascending order.
+extension AccessRecord {
+    func encode(to bytes: inout [UInt8]) {
+        func append(_ numbers: UInt64...) { for number in numbers { bytes.appendVarint(number) } }
+        append(validSince.number, forgottenThrough, UInt64(lives.count))
+        for (user, life) in lives.sorted(by: { $0.key < $1.key }) {
+            bytes.appendLengthPrefixed(user.utf8)
+            append(life.since.number, life.passwordSince.number, life.certificatesAfter)
+            append(life.newest.begins, life.newest.ends, UInt64(life.acceptedKeys.count))
+            for key in life.acceptedKeys { append(key) }
+        }
+        append(UInt64(deletions.count))
+        for (user, time) in deletions.sorted(by: { $0.key < $1.key }) {
+            bytes.appendLengthPrefixed(user.utf8)
+            append(time)
+        }
+        append(UInt64(revokedKeys.count))
+        for (key, ends) in revokedKeys.sorted(by: { $0.key < $1.key }) { append(key, ends) }
+    }
+
+    init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
+        self.init(validSince: AuthRevision(try reader.varint()))
+        forgottenThrough = try reader.unixSeconds()
+        for _ in 0..<(try reader.varint()) {
+            let user = try reader.userName()
+            var life = Life(since: AuthRevision(try reader.varint()), passwordSince: AuthRevision(try reader.varint()))
+            (life.certificatesAfter, life.newest) = (try reader.unixSeconds(), try CertificateValidity(&reader))
+            for _ in 0..<(try reader.varint()) { life.acceptedKeys.append(try reader.varint()) }
+            self[user] = life
+        }
+        for _ in 0..<(try reader.varint()) {
+            let user = try reader.userName()
+            deletions[user] = try reader.unixSeconds()
+        }
+        for _ in 0..<(try reader.varint()) {
+            let key = try reader.varint()
+            revokedKeys[key] = try reader.unixSeconds()
+        }
+    }
+}

@@ -1,0 +1,113 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import Bytes
+
+/// Whether a login still holds, by the ``AccessRecord``.
+extension AuthStore {
+    /// Whether the user of this login was deleted, or its certificate revoked. The name may have a new user.
+    public func hasLifeEnded(_ principal: Principal) -> Bool {
+        guard self[principal.user] != nil else { return true }
+        guard let record else { return false }
+        #if Mutations
+            if principal.revision < record[principal.user].since, hasMutation(.loginPassesToNamesake) { return false }
+        #endif
+        return principal.revision < record[principal.user].since || isRevoked(principal.certificateKey)
+    }
+
+    /// The same, or the login was with a password that has been replaced.
+    public func hasEnded(_ principal: Principal) -> Bool {
+        if hasLifeEnded(principal) { return true }
+        guard principal.certificateKey == 0, let record else { return false }
+        return principal.revision < record[principal.user].passwordSince
+    }
+
+    /// Whether a request may be made with this login, as far as changes since then decide that.
+    public func isCurrent(_ principal: Principal) -> Bool {
+        if principal.revision >= revision { return true }
+        #if Mutations
+            if hasMutation(.checksPermissionsByOldRevision) { return true }
+            if hasMutation(.anyChangeOutdatesLogins) { return false }
+        #endif
+        guard let record else { return false }
+        return principal.revision >= record.validSince && !hasEnded(principal)
+    }
+
+    // MARK: Certificates
+
+    public var revokedCount: Int { record?.revokedKeys.count ?? 0 }
+
+    public func isRevoked(_ key: UInt64) -> Bool {
+        let isRevoked = record?.revokedKeys[key] != nil
+        #if Mutations
+            if isRevoked, hasMutation(.revokedCertificateWorks) { return false }
+        #endif
+        return isRevoked
+    }
+
+    /// Whether the certificate may be that of an earlier user with its name.
+    public func isOfNamesake(_ certificate: UserCertificate) -> Bool {
+        guard let life = record?.lives[certificate.user], life.certificatesAfter > 0 else { return false }
+        return certificate.validity.begins <= life.certificatesAfter && !life.acceptedKeys.contains(certificate.key)
+    }
+
+    /// Whether it is of a user, and begins later than all others that are known of that user.
+    public func isNewest(_ certificate: UserCertificate) -> Bool {
+        let (own, newest) = (certificate.validity, record?.lives[certificate.user]?.newest)
+        return (own.begins, own.ends) > (newest?.begins ?? 0, newest?.ends ?? 0) && self[certificate.user] != nil
+    }
+
+    /// The users whose newest certificates end in this time, in seconds since 1970.
+    public func certificates(endingIn time: Range<UInt64>) -> [UserName: UInt64] {
+        record?.lives.compactMapValues { time.contains($0.newest.ends) ? $0.newest.ends : nil } ?? [:]
+    }
+
+    // MARK: Changes
+
+    /// Follows a command that has raised the revision.
+    mutating func noteLives(after command: AuthCommand, from earlier: AuthRevision, unixSeconds: UInt64) {
+        let revision = revision
+        if record == nil { record = AccessRecord(validSince: earlier) }
+        switch command {
+        case .addUser(let user, _): record?.beginLife(of: user, at: revision)
+        case .deleteUser(let user): record?.endLife(of: user, atUnixSeconds: unixSeconds)
+        case .changePassword(let user, _): record?[user].passwordSince = revision
+        case .disable: record?.validSince = revision
+        case .enable, .grantRole, .revokeRole, .addRole, .deleteRole, .grantPermission, .revokePermission,
+            .authenticate, .extendToken, .revokeCertificate, .acceptCertificate, .noteCertificate:
+            break
+        }
+    }
+
+    /// A key stays revoked after its certificate has expired, as long as there is room: an issuer may have used it again.
+    mutating func revoke(_ certificate: UserCertificate, unixSeconds: UInt64) throws(AuthError) {
+        guard record?.revokedKeys[certificate.key] == nil else { return }
+        var changed = record ?? AccessRecord(validSince: revision)
+        if changed.revokedKeys.count >= AuthLimits.revokedKeysMax {
+            changed.revokedKeys = changed.revokedKeys.filter { $0.value >= unixSeconds }
+            guard changed.revokedKeys.count < AuthLimits.revokedKeysMax else { throw .tooManyRevocations }
+        }
+        changed.revokedKeys[certificate.key] = certificate.validity.ends
+        if changed[certificate.user].newest == certificate.validity {
+            changed[certificate.user].newest = CertificateValidity(begins: 0, ends: 0)
+        }
+        (record, revision) = (changed, revision.next)
+    }
+
+    mutating func accept(_ certificate: UserCertificate) throws(AuthError) {
+        guard self[certificate.user] != nil else { throw .userNotFound }
+        guard !isRevoked(certificate.key) else { throw .certificateRevoked }
+        if isOfNamesake(certificate), let keys = record?[certificate.user].acceptedKeys {
+            record?[certificate.user].acceptedKeys = keys.suffix(AuthLimits.acceptedKeysMax - 1) + [certificate.key]
+            revision = revision.next
+        }
+        note(certificate)
+    }
+
+    mutating func note(_ certificate: UserCertificate) {
+        guard isNewest(certificate), !isOfNamesake(certificate), !isRevoked(certificate.key) else { return }
+        if record == nil { record = AccessRecord(validSince: revision) }
+        record?[certificate.user].newest = certificate.validity
+    }
+}

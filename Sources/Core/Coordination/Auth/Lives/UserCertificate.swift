@@ -1,0 +1,52 @@
+internal import Bytes
+
+/// What the state needs to know of a client's certificate.
+public struct UserCertificate: Hashable, Sendable {
+    /// The common name; empty without one.
+    public let user: UserName
+    /// The first bytes of the SHA-256 of its public key; never 0. A hash of the whole certificate would not do, because its holder can
+    /// change an ECDSA signature and keep it valid.
+    public let key: UInt64
+    public let validity: CertificateValidity
+
+    public init(of user: UserName, keyHash: [UInt8], _ validity: CertificateValidity) {
+        (self.user, self.validity) = (user, validity)
+        key = max(keyHash.prefix(8).reduce(0) { $0 << 8 | UInt64($1) }, 1)
+    }
+
+    func encode(to bytes: inout [UInt8]) {
+        bytes.appendLengthPrefixed(user.utf8)
+        for number in [key, validity.begins, validity.ends] { bytes.appendVarint(number) }
+    }
+
+    init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
+        (user, key, validity) = (try reader.userName(), try reader.varint(), try CertificateValidity(&reader))
+        guard key != 0 else { throw CommandReader.Malformed() }
+    }
+}
+
+/// In seconds since 1970.
+public struct CertificateValidity: Hashable, Sendable {
+    /// After the year 9999, with which the dates of certificates end.
+    fileprivate static let secondsMax: UInt64 = 1 << 40
+
+    public let begins: UInt64
+    public let ends: UInt64
+
+    public init(begins: Int64, ends: Int64) {
+        self.begins = min(UInt64(clamping: begins), Self.secondsMax)
+        self.ends = min(UInt64(clamping: ends), Self.secondsMax)
+    }
+
+    init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
+        (begins, ends) = (try reader.unixSeconds(), try reader.unixSeconds())
+    }
+}
+
+extension CommandReader {
+    mutating func unixSeconds() throws(Malformed) -> UInt64 {
+        let seconds = try varint()
+        guard seconds <= CertificateValidity.secondsMax else { throw Malformed() }
+        return seconds
+    }
+}

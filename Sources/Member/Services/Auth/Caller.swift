@@ -1,0 +1,46 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import Coordination
+internal import GRPC
+internal import MVCC
+internal import Replica
+
+/// The login with which an open call was admitted. The call may outlive its token, but not its password, its certificate or its user.
+struct Caller {
+    let principal: Principal
+    /// Shows a new password also while the cluster keeps no record of access.
+    let credential: AuthUser.Credential?
+
+    var user: UserName { principal.user }
+}
+
+extension ServiceHost {
+    /// Nil while authentication is off.
+    func caller(of call: Call) throws(RequestError) -> Caller? {
+        guard isAuthEnabled, let principal = try principal(of: call) else { return nil }
+        return Caller(principal: principal, credential: node.state.auth[principal.user]?.credential)
+    }
+}
+
+extension AuthStore {
+    /// The error if the login of an open call has ended, and its name still has a user. After this code, clients log in again.
+    func loginError(of caller: Caller?) -> RequestError? {
+        guard isEnabled, let caller, let user = self[caller.user] else { return nil }
+        let hasNewPassword = caller.principal.certificateKey == 0 && user.credential != caller.credential
+        guard hasNewPassword || hasEnded(caller.principal) else { return nil }
+        #if Mutations
+            if !hasLifeEnded(caller.principal), hasMutation(.newPasswordLeavesCallOpen) { return nil }
+        #endif
+        return RequestError(.unavailable, "holdfast: the user of this call was deleted or changed; log in again")
+    }
+
+    /// The error if an open call may not read these keys now.
+    func openCallError(_ range: KeyRange, of caller: Caller?) -> RequestError? {
+        loginError(of: caller) ?? readError(range, caller.map(principal)).map { RequestError($0) }
+    }
+
+    /// The user of an open call, with its present permissions.
+    func principal(of caller: Caller) -> Principal { Principal(caller.user, at: revision) }
+}

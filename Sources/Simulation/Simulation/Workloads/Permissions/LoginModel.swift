@@ -1,0 +1,40 @@
+internal import Coordination
+
+/// Which logins have ended, computed from the list of all changes that end some.
+struct LoginModel {
+    private enum End: Equatable {
+        case all
+        case user(UserName)
+        case password(UserName)
+    }
+
+    /// The state from which the model has begun. It answers for what has happened before.
+    private let start: AuthStore
+    private var ends: [(revision: UInt64, end: End)] = []
+    private var revoked: Set<UInt64> = []
+    /// Otherwise each change ends all logins, and root's are not checked.
+    private(set) var knowsLives: Bool
+
+    init(_ start: AuthStore) { (self.start, knowsLives) = (start, AccessRules(auth: start).needsAccessRecord) }
+
+    func isRevoked(_ key: UInt64) -> Bool { revoked.contains(key) || start.isRevoked(key) }
+
+    func holds(_ login: Principal) -> Bool {
+        let fatal: [End] = [.all, .user(login.user)] + (login.certificateKey == 0 ? [.password(login.user)] : [])
+        return start.isCurrent(login) && !isRevoked(login.certificateKey)
+            && !ends.contains { $0.revision > login.revision.number && fatal.contains($0.end) }
+    }
+
+    /// Follows a change that has led to this revision.
+    mutating func follow(_ change: AuthCommand, to revision: UInt64, at level: UInt32) {
+        knowsLives = knowsLives || level >= Feature.accessRecord.level
+        guard knowsLives else { return ends = [(revision, .all)] }
+        switch change {
+        case .disable: ends = [(revision, .all)]
+        case .addUser(let user, _), .deleteUser(let user): ends.append((revision, .user(user)))
+        case .changePassword(let user, _): ends.append((revision, .password(user)))
+        case .revokeCertificate(let certificate): revoked.insert(certificate.key)
+        default: break
+        }
+    }
+}
