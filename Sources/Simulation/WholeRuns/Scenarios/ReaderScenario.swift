@@ -95,6 +95,8 @@ struct ReaderScenario: Sendable {
         }
         return {
             sites.source.stop()
+            // Without users of its own, the second site has those of the first already.
+            sites.destination.user = sites.destination.user ?? sites.source.user
             try await commands.expect(0, "mirror takeover", sites.destinationFlags + ["--force"])
             sites.destination.user = sites.source.user
         }
