@@ -62,9 +62,10 @@ def test_endpoint_of_another_cluster(lab: Lab) -> None:
     # Its former peers must not reach it.
     stranger.launch("--initial-cluster-token", "etcd-cluster", "--listen-peer-urls", f"http://127.0.0.1:{free_port()}",
                     among=[stranger]).wait_until_ready()
-    # A client uses any endpoint if the others are silent for too long, which a busy machine can cause.
+    # A client finds no majority if a member is silent for too long, which a busy machine can cause.
     wait_until("twenty writes in a row reach the cluster", lambda: sh(
-        "holdfast del k --prefix >/dev/null; for n in $(seq 20); do holdfast put k$n v >/dev/null; done; "
+        "holdfast del k --prefix >/dev/null || exit 0; for n in $(seq 20); do holdfast put k$n v >/dev/null || exit 0; "
+        "done; "
         f"holdfast get k --prefix --keys-only --endpoints {sh.member.endpoint} | grep -c k || true") == "20")
 
     def python_reads() -> bool:

@@ -59,6 +59,8 @@ extension Engine {
     }
 
     /// The error of all calls while the client has no cluster, and its endpoints do not say which to take.
+    ///
+    /// Ask for it only when a call is sent. Before an endpoint is admitted, one that has yet to respond may still make a majority.
     var clusterConflict: HoldfastError? {
         guard !followed.isKnown, let (one, other) = majority?.conflict else { return nil }
         #if Mutations

@@ -19,7 +19,6 @@ extension Engine {
             call.beginObservation(by: observer, in: self)
         }
         call.deadline = deadline ?? loop.readClock() + call.request.timeout
-        if let clusterConflict { return end(call, .failure(clusterConflict)) }
         if let user = configuration.user, call.request.method != .authenticate {
             switch login.admit(call) {
             case .ready: break
