@@ -40,7 +40,8 @@ public func eventually(
     var turns = 0
     while true {
         if ContinuousClock.now > deadline {
-            await Task.yield()
+            // A yield would stay on the test's own thread, and so would not wait for the tasks in the queue of the pool.
+            await Task.detached {}.value
             turns += 1
         }
         let isLate = turns > turnsAfterTimeout
