@@ -197,7 +197,7 @@ let client = inFolder(
             "Holdfast",
             [
                 "ClientCore", "EtcdAPI", "GRPC", "HTTP2", "Protobuf", "Reactor", "TLS", "LinuxSystem", "Determinism",
-                "Bytes", "HoldfastAPI", mutations,
+                "Bytes", "HoldfastAPI", "Arguments", mutations,
             ]),
         module("HoldfastFoundation", ["Holdfast"]),
     ])

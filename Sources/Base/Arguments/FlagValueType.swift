@@ -112,3 +112,10 @@ extension FlagValueType where Value: CaseIterable & RawRepresentable, Value.RawV
         return kind
     }
 }
+
+extension FlagValueType where Value == [String] {
+    public static let endpoints = Self(placeholder: "HOST:PORT,…", allowed: "a list such as 10.0.0.1:2379,10.0.0.2:2379") {
+        let endpoints = $0.split(separator: ",").map { String($0.filter { $0 != " " }) }
+        return endpoints.isEmpty || endpoints.contains("") ? nil : endpoints
+    }
+}

@@ -45,6 +45,12 @@ enum Snippets {
         try await running
     }
 
+    static func configuredByEnvironment() async throws {
+        try await HoldfastClient.connected(with: .fromEnvironment()) { client in
+            try await client.put("reports/last", "today")
+        }
+    }
+
     static func secured() async throws {
         var configuration = try HoldfastClient.Configuration(endpoints: ["https://10.0.0.1:2379"])
         configuration.tls.trustedCAFile = "clients.crt"

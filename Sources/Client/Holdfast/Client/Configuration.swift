@@ -30,6 +30,9 @@ extension HoldfastClient {
         /// The user to log in as, if authentication is enabled.
         public var user: User?
 
+        /// Tokens that all writes of the client carry, as with ``withFencingTokens(_:isolation:_:)``.
+        public var fencingTokens: [FencingToken] = []
+
         public var tls = TLSSettings()
         public var hooks = Hooks()
         /// Whether watches and caches that begin while no member is reachable wait for one. Commands fail after the timeout instead.
@@ -109,7 +112,7 @@ extension HoldfastClient {
             endpoint.hasPrefix(socketScheme) ? String(endpoint.dropFirst(socketScheme.count)) : nil
         }
 
-        private static func problem(_ text: String) -> HoldfastError {
+        static func problem(_ text: String) -> HoldfastError {
             HoldfastError(.invalidArgument, .notApplied, text)
         }
     }

@@ -39,7 +39,7 @@ extension HoldfastClient {
     package func changeWithoutID<Request, Response>(
         _ method: Method<Request, Response>, _ message: Request, isFenced: Bool = true
     ) async throws(HoldfastError) -> Response {
-        try await write(method, message, grants: isFenced ? .current : FencingContext(), takesID: false)
+        try await write(method, message, grants: isFenced ? nil : FencingContext(), takesID: false)
     }
 }
 

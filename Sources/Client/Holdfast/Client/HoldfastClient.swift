@@ -134,11 +134,12 @@ extension HoldfastClient {
     @inline(never) @_semantics("optimize.sil.specialize.generic.never")
     func write<Request, Response>(
         _ method: Method<Request, Response>, _ message: Request, id: RequestID? = nil, within timeout: Duration? = nil,
-        fields: [(name: String, value: String)] = [], grants: FencingContext = .current, takesID: Bool = true,
+        fields: [(name: String, value: String)] = [], grants: FencingContext? = nil, takesID: Bool = true,
         isIdempotent: Bool = false, isFinal: Bool = false, attemptFor: Duration? = nil,
         first: @escaping @Sendable (CallResponse, Engine) -> Void = { _, _ in }
     ) async throws(HoldfastError) -> Response {
-        let grants = grants.isEmpty ? grants : try await checkable(grants, with: message, of: method, hasID: id != nil)
+        var grants = grants ?? fencingContext
+        if !grants.isEmpty { grants = try await checkable(grants, with: message, of: method, hasID: id != nil) }
         let message = addingPrefix(to: message)
         // A guard differs with each holder, and the repeated write would count as another one.
         let guarded = id == nil ? grants.transaction(guarding: message) : nil

@@ -147,7 +147,7 @@ extension Session {
         (request.name, request.token) = (client.prefix + lock.name, lock.token.number)
         request.milliseconds = time.wholeMilliseconds
         _ = try await client.write(
-            .locksKeep, request, grants: time == .zero ? FencingContext() : .current, isFinal: true)
+            .locksKeep, request, grants: time == .zero ? FencingContext() : nil, isFinal: true)
     }
 }
 

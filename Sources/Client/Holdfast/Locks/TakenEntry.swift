@@ -66,7 +66,7 @@ struct TakenEntry: ServiceEntry {
     private static func checkWaiting(_ wanted: Acquisition, _ request: TakeRequest, _ client: HoldfastClient)
         async throws(HoldfastError) -> Bool
     {
-        let held = FencingContext.current.tokens
+        let held = client.fencingContext.tokens
         guard !held.isEmpty else { return false }
         let tokens =
             request.names.isEmpty
@@ -231,7 +231,7 @@ extension ServiceEntry {
 
     /// Logs once that the wait is for a recovery, and once that it is part of a deadlock. Only a holder can be in a deadlock.
     func reportObstacles() async {
-        let (client, holds) = (session.client, !FencingContext.current.tokens.isEmpty)
+        let (client, holds) = (session.client, !session.client.fencingContext.tokens.isEmpty)
         var (pause, hasAsked) = (Duration.seconds(1) - (waited ?? .zero), false)
         while holds || !hasAsked, (try? await client.pause(for: pause)) != nil {
             pause = .seconds(3)
@@ -268,7 +268,7 @@ extension ServiceEntry {
     func checkSharedWaiting(_ wanted: Acquisition) async throws(HoldfastError) {
         let client = session.client
         do throws(HoldfastError) {
-            let held = try await FencingContext.current.known(to: client).tokens
+            let held = try await client.fencingContext.known(to: client).tokens
             for (token, (request, resource)) in zip(tokens, zip(descriptions, wanted.resources)) {
                 let own = held.count { $0.resource == token.resource }
                 guard own > 0 else { continue }

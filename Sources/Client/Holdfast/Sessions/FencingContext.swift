@@ -114,6 +114,11 @@ struct FencingContext: Sendable {
 }
 
 extension HoldfastClient {
+    /// What the writes of this task carry: its own tokens, and those of the configuration.
+    var fencingContext: FencingContext {
+        runtime.configuration.fencingTokens.flatMap(\.parts).reduce(.current) { $0.adding($1) }
+    }
+
     /// Rejects a wait that could not end, because the waiting code holds the resource itself.
     ///
     /// - Parameters:
@@ -124,7 +129,7 @@ extension HoldfastClient {
     func checkWaiting(
         for token: FencingToken, isExclusive: Bool, isBounded: Bool = false, _ name: String
     ) async throws(HoldfastError) {
-        guard try await FencingContext.current.known(to: self).excludes(token, isExclusive: isExclusive) else { return }
+        guard try await fencingContext.known(to: self).excludes(token, isExclusive: isExclusive) else { return }
         // A daemon inherits the token of a lock that was released long ago.
         if let stale = await staleTokenError() { throw stale }
         var error = HoldfastError(

@@ -50,7 +50,7 @@ extension HoldfastClient {
 
     /// Asks the cluster whether the tokens of this task are valid. Nil also if there is no answer.
     func staleTokenError() async -> HoldfastError? {
-        guard !FencingContext.current.isEmpty else { return nil }
+        guard !fencingContext.isEmpty else { return nil }
         do throws(HoldfastError) {
             _ = try await transaction { (_: inout Transaction) in }
             return nil

@@ -126,19 +126,15 @@ struct ClientOptions: Hashable, Sendable {
             }
             return
         }
-        // As in etcdctl, the name may contain a colon if both are flags.
-        let isWhole = [Self.user.name, Self.password.name].allSatisfy { line.flags[$0]?.isVariable == false }
-        // A variable with such a name repeats the password of the other variable.
-        if !isWhole, let password, text.hasSuffix(":\(password)"), line.flags[Self.user.name]?.isVariable == true {
-            return user = .init(String(text.dropLast(password.count + 1)), password: password)
-        }
-        let parts = text.split(separator: ":", maxSplits: isWhole ? 0 : 1, omittingEmptySubsequences: false).map(
-            String.init)
-        if let own = parts.count == 2 ? parts[1] : password {
-            user = .init(parts[0], password: own)
+        if line.flags[Self.user.name]?.isVariable == true {
+            user = .init(variable: text, password: password)
+        } else if let password, line.flags[Self.password.name]?.isVariable == false {
+            // As in etcdctl, the name may contain a colon if both are flags.
+            user = .init(text, password: password)
         } else {
-            userToPrompt = parts[0]
+            user = .init(text, orPassword: password)
         }
+        if user == nil { userToPrompt = text }
     }
 
     /// The environment variables with which a child process uses the same cluster, as the same user.
@@ -205,12 +201,5 @@ struct ClientOptions: Hashable, Sendable {
             configuration.keepAliveTimeout = keepAliveTimeout ?? configuration.keepAliveTimeout
             return configuration
         }
-    }
-}
-
-extension FlagValueType where Value == [String] {
-    static let endpoints = Self(placeholder: "HOST:PORT,…", allowed: "a list such as 10.0.0.1:2379,10.0.0.2:2379") {
-        let endpoints = $0.split(separator: ",").map { String($0.filter { $0 != " " }) }
-        return endpoints.isEmpty || endpoints.contains("") ? nil : endpoints
     }
 }

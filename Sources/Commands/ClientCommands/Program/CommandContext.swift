@@ -20,8 +20,7 @@ struct CommandContext: Sendable {
     /// Whether the output has names that others have chosen. They must not reverse the text of a log or a pager either.
     private let printsNames: Bool
 
-    /// The variable that passes fencing tokens to child processes, separated by spaces.
-    static let fenceVariable = "HOLDFAST_FENCE"
+    static let fenceVariable = FencingToken.variable
 
     /// The fencing tokens from the parent process.
     let fences: [FencingToken]
@@ -33,15 +32,7 @@ struct CommandContext: Sendable {
         (self.console, self.environment, self.interruption) = (console, environment, interruption)
         (self.dialect, self.launcher) = (dialect, launcher)
         (options, printsNames) = (line.options, line.command.hasPrefix("unique "))
-        var fences: [FencingToken] = []
-        for text in (environment[Self.fenceVariable] ?? "").split(separator: " ") {
-            // An invalid token is an error. Ignoring it would allow writes that must depend on the lock.
-            guard let token = FencingToken(String(text)) else {
-                throw line.problem("\(Self.fenceVariable) \(text): use a token such as held/jobs=42")
-            }
-            fences.append(token)
-        }
-        self.fences = fences
+        do { fences = try FencingToken.all(inEnvironment: environment) } catch { throw line.problem(error.message) }
     }
 
     /// A copy with the user's password. Prompts for the password if it is not given.
