@@ -281,9 +281,10 @@ let simulation = inFolder(
                 "ResponseChecks", "ServerCommands", "Bytes", "JSON", "ChildPrograms", "Age", "Observability",
             ]
         ).unoptimised,
+        module("HoldfastTestServer", ["Determinism", "Holdfast", "LinuxSystem", "Reactor", "Server"]),
         module(
             "HoldfastTestKit",
-            ["Determinism", "Holdfast", "LinuxSystem", "Reactor", "Server", "Simulation", "WholeSimulation"]),
+            ["Determinism", "Holdfast", "HoldfastTestServer", "LinuxSystem", "Simulation", "WholeSimulation"]),
         program(
             "SimulateCLI",
             [
@@ -507,6 +508,7 @@ let package = Package(
     products: [
         .library(name: "Holdfast", targets: ["Holdfast"]),
         .library(name: "HoldfastFoundation", targets: ["HoldfastFoundation"]),
+        .library(name: "HoldfastTestServer", targets: ["HoldfastTestServer"]),
         .library(name: "HoldfastTestKit", targets: ["HoldfastTestKit"]),
         .executable(name: "holdfast", targets: ["HoldfastCLI"]),
         .executable(name: "cluster", targets: ["cluster"]),

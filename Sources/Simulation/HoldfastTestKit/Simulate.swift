@@ -1,4 +1,5 @@
 internal import Holdfast
+@_exported public import HoldfastTestServer
 internal import LinuxSystem
 internal import Simulation
 internal import WholeSimulation
