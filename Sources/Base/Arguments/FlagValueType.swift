@@ -114,7 +114,9 @@ extension FlagValueType where Value: CaseIterable & RawRepresentable, Value.RawV
 }
 
 extension FlagValueType where Value == [String] {
-    public static let endpoints = Self(placeholder: "HOST:PORT,…", allowed: "a list such as 10.0.0.1:2379,10.0.0.2:2379") {
+    public static let endpoints = Self(
+        placeholder: "HOST:PORT,…", allowed: "a list such as 10.0.0.1:2379,10.0.0.2:2379"
+    ) {
         let endpoints = $0.split(separator: ",").map { String($0.filter { $0 != " " }) }
         return endpoints.isEmpty || endpoints.contains("") ? nil : endpoints
     }
