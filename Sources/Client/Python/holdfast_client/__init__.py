@@ -11,17 +11,23 @@ The modules with a leading underscore are the core. It is written as coroutines 
 for sockets, time and tasks. `aio` and `_threads` each provide one. `_blocks` decides which tokens a write carries.
 """
 
+from ._facades import Cache, Follower, Transaction
+from ._feeds import Writes
+from ._following import AsyncCache, AsyncFollower
 from ._holds import Hold, Session
-from ._keys import Condition, Delete, Event, Get, KeyValue, Listing, Put, TransactionResult
+from ._keys import Condition, Delete, Event, Get, KeyValue, Listing, Put, Reader, TransactionResult
 from ._locks import HeldLock
 from ._names import Claim
 from ._partitions import Partition
 from ._routing import Member, PartitionTable
 from ._settings import Settings
-from ._topics import Message
+from ._stop import Stop
+from ._topics import Consumer, Message
+from ._transactions import AsyncTransaction
+from ._wire import Bytes
 from .aio import AsyncClient
-from .blocking import Client
-from .database import fence_transaction
+from .blocking import Client, Items, Messages
+from .database import fence_transaction, fence_transaction_async
 from .errors import (
     Busy,
     Conflict,
@@ -33,11 +39,14 @@ from .errors import (
     NotFound,
     Outcome,
     PermissionDenied,
+    Stopped,
     Unavailable,
     WrongCluster,
 )
 
 __all__ = [
+    "AsyncCache", "AsyncFollower", "AsyncTransaction", "Bytes", "Cache", "Consumer", "Follower", "Items", "Messages",
+    "Reader", "Stop", "Stopped", "Transaction", "Writes", "fence_transaction_async",
     "AsyncClient", "Busy", "Claim", "Client", "Condition", "Conflict", "Delete", "Event", "Get", "HeldLock",
     "HistoryGone", "Hold", "HoldfastError", "InvalidRequest", "KeyValue", "LimitReached", "Listing", "LockLost",
     "Member", "Message", "NotFound", "Outcome", "Partition", "PartitionTable", "PermissionDenied", "Put", "Session",

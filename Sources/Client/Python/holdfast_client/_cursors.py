@@ -1,5 +1,6 @@
 """Cursors: with one in a request, the member checks that it continues the history that the sender knows."""
 
+import re
 from typing import NamedTuple
 
 from . import _wire
@@ -27,6 +28,14 @@ class Cursor(NamedTuple):
     accepts_restore: bool = False
     #: That of the last response without a cursor.
     cluster_id: str = ""
+
+    @staticmethod
+    def stored(text: str) -> "Cursor":
+        """The cursor with this text, which any client may have stored."""
+        if not (found := re.fullmatch(r"([0-9a-f]+)-([0-9a-f]+)-([0-9]+)(-.*)?", text)):
+            return Cursor(text)
+        cluster = int(found[2], 16) if found[1] == "0" else 0
+        return Cursor(text, int(found[3]), cluster_id=str(cluster or ""))
 
     @property
     def header(self) -> str:

@@ -7,11 +7,12 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from . import _holds, _wire
-from ._calls import Call, Check, seconds_left
+from ._calls import Call, Check, seconds_left, unchecked
 from ._cluster import log
 from ._holds import Hold, Lease, Session, check_of
 from ._keys import Delete, Keys, Put
 from ._runtime import Backoff
+from ._stop import Stop, check_of_stop
 from ._turns import begin_lasting, end_lasting
 from ._wire import JSON
 from .errors import Busy, Conflict, HoldfastError, LockLost, NotFound, Unavailable
@@ -33,6 +34,7 @@ class Terms:
     ttl: float
     delay: float
     session: Session | None
+    stop: Stop | None
 
     @property
     def title(self) -> str:
@@ -59,6 +61,7 @@ class Entry:
         self.request: Call | None = None
         self._target: JSON = {"election": _wire.encode(terms.names[0])} if terms.is_election else {"names": terms.names}
         self._is_own, self._is_released, self._leaving = not terms.session, False, threading.Lock()
+        self._check_stop = check_of_stop(terms.stop, terms.title)
 
     @property
     def keys(self) -> list[bytes]:
@@ -68,6 +71,7 @@ class Entry:
 
     def _check(self) -> float:
         """A waiter with a lease of its own keeps its place through an outage."""
+        self._check_stop()
         return min(self._around(), check_of(self.terms.session)() if self.terms.session else self.lease.check())
 
     def _busy(self) -> Busy:
@@ -75,6 +79,7 @@ class Entry:
 
     async def acquire(self, until: float) -> Session:
         """Returns when it holds, with the session on which that depends."""
+        self._check_stop()
         # A lease has one entry in a queue. The next use waits until that is certain to be gone.
         for resource in sorted(self.terms.resources):
             while self.lease.entries.setdefault(resource, self) is not self:
@@ -84,7 +89,7 @@ class Entry:
         if not await self._take(until):
             await self._wait(until)
         until = max(until, self.client._until(_holds.BRIEF_SECONDS))
-        session = self.terms.session or await self.lease.confirmed(self._around, until)
+        session = self.terms.session or await self.lease.confirmed(self._check, until)
         self._check()
         return session
 
@@ -183,6 +188,8 @@ class Entry:
     async def leave(self) -> None:
         """Only once: a second cleanup could remove the session's next entry."""
         if self._leaving.acquire(blocking=False):
+            # A stop ends only the wait. The release gets its usual time.
+            self._check_stop = unchecked
             # The delay is for work that a loss has cut short.
             is_lost = bool(self.hold and not (self.hold._was_valid_at_exit and seconds_left(self._around) > 0))
             check = self._around if self._is_own else self._check

@@ -10,6 +10,7 @@ from ._blocks import Block
 from ._calls import SILENCE_SECONDS, Call, Check, seconds_left, unchecked
 from ._cluster import Cluster, log
 from ._runtime import Backoff, Cancelled, Task
+from ._stop import POLL_SECONDS, Stop, is_stopped
 from ._wire import JSON
 from .errors import HoldfastError, LimitReached, LockLost, NotFound, PermissionDenied, Unavailable, WrongCluster
 
@@ -33,18 +34,19 @@ _WORK_POLL_SECONDS = 0.1
 class LossEvent(threading.Event):
     """Also set once its hold is not valid. Nothing may be there to set it: renewals can hang, and a fork ends them."""
 
-    def __init__(self, hold: "Hold") -> None:
+    def __init__(self, hold: "Hold", stop: Stop | None = None) -> None:
+        """With `stop` it is also set once that is."""
         super().__init__()
-        self._hold = hold
+        self._hold, self._stop, self._step = hold, stop, POLL_SECONDS if stop else _WAIT_SECONDS_MAX
 
     def is_set(self) -> bool:
-        return super().is_set() or not self._hold.valid
+        return super().is_set() or not self._hold.valid or is_stopped(self._stop)
 
     def wait(self, timeout: float | None = None) -> bool:
         now = self._hold._cluster.runtime.now
         until = math.inf if timeout is None else now() + timeout
         while not self.is_set() and now() < until:
-            super().wait(min(until, self._hold._valid_until(), now() + _WAIT_SECONDS_MAX) - now())
+            super().wait(min(until, self._hold._valid_until(), now() + self._step) - now())
         return self.is_set()
 
 

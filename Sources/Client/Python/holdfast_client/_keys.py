@@ -255,9 +255,10 @@ class Keys(Sessions):
                 return await self._get_pages(prefix)
         return await self._get_pages(prefix)
 
-    async def _get_pages(self, prefix: Bytes) -> Listing:
+    async def _get_pages(self, prefix: Bytes, after: Cursor | None = None, revision: int = 0) -> Listing:
         request, items = {**_wire.key_range(prefix, True), "limit": _PAGE_KEYS}, list[KeyValue]()
-        cursor = Cursor()
+        request.update({"revision": revision} if revision else {})
+        cursor = after or Cursor()
         while True:
             try:
                 # A healthy member may wait for memory before it rejects a large page.

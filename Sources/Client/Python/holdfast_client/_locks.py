@@ -5,6 +5,7 @@ import functools
 import math
 import os
 import socket
+import threading
 from collections.abc import AsyncIterator, Sequence
 
 from . import _fallback, _wire
@@ -12,12 +13,22 @@ from ._calls import Check
 from ._cluster import log
 from ._cursors import Cursor
 from ._entries import LOCKS, Entry, Terms
-from ._holds import Hold, Session, check_of
+from ._holds import Hold, LossEvent, Session, check_of
 from ._keys import Delete, Keys, KeyValue, Put
 from ._runtime import Backoff, Task
 from ._scopes import SCOPE, current_caller
+from ._stop import POLL_SECONDS, Stop
 from ._wire import Bytes
-from .errors import HoldfastError, InvalidRequest, LockLost, PermissionDenied, Unavailable, WrongCluster
+from .errors import (
+    HoldfastError,
+    InvalidRequest,
+    LockLost,
+    Outcome,
+    PermissionDenied,
+    Stopped,
+    Unavailable,
+    WrongCluster,
+)
 
 # Most locks are released before a watch of their entry would have begun.
 _WATCH_DELAY = 0.05
@@ -29,6 +40,20 @@ class HeldLock(Hold):
     def __init__(self, entry: Entry, session: Session) -> None:
         super().__init__(session._cluster, entry.terms.title, session, entry.token, entry.fences)
         self._writes: list[Put | Delete] = []
+        #: Set when the work has to return: at a loss, or by the argument `stop`. Its writes count until the loss.
+        self.stopped: threading.Event = LossEvent(self, entry.terms.stop)
+        self._stop = entry.terms.stop
+        self._listeners.append(self.stopped.set)
+
+    async def wait_stopped(self, timeout: float | None = None) -> bool:
+        """`stopped.wait` for asyncio. Returns whether the work has to return."""
+        runtime = self._cluster.runtime
+        until = math.inf if timeout is None else runtime.now() + timeout
+        while not self.stopped.is_set():
+            await runtime.signal().wait(min(POLL_SECONDS, until - runtime.now()))
+            if runtime.now() >= until:
+                break
+        return self.stopped.is_set()
 
     def write_on_release(self, *writes: Put | Delete) -> None:
         """Executes the writes in one step with the release, if the block ends without an exception.
@@ -56,6 +81,7 @@ class Locks(Keys):
         shared: bool = False,
         permits: int | None = None,
         wait: float | None = None,
+        stop: Stop | None = None,
         ttl: float = 10,
         max_hold: float | None = None,
         lock_delay: float = 0,
@@ -71,6 +97,7 @@ class Locks(Keys):
         permits: it is a semaphore, which so many may hold at the same time.
         wait: after so many seconds it raises Busy. In an outage it raises Unavailable, some seconds later.
             With None it waits without a limit, also through outages.
+        stop: an event. Once it is set the wait raises Stopped, and a holder finds `lock.stopped` set.
         ttl: the seconds after which the next one gets it when this process has failed.
         max_hold: it is lost after so many seconds, so that a program that hangs does not keep it.
         lock_delay: the seconds for which the next one waits after a loss, so that late writes can finish.
@@ -81,7 +108,7 @@ class Locks(Keys):
         """
         return self.locks(
             [name], shared=shared, permits=permits, wait=wait, ttl=ttl, max_hold=max_hold, lock_delay=lock_delay,
-            session=session, label=label,
+            session=session, label=label, stop=stop,
         )
 
     def locks(
@@ -91,6 +118,7 @@ class Locks(Keys):
         shared: bool = False,
         permits: int | None = None,
         wait: float | None = None,
+        stop: Stop | None = None,
         ttl: float = 10,
         max_hold: float | None = None,
         lock_delay: float = 0,
@@ -108,7 +136,7 @@ class Locks(Keys):
             raise ValueError("use either shared or permits")
         mode = "PERMIT" if permits is not None else "SHARED" if shared else "EXCLUSIVE"
         fields = {"mode": mode, "permits": permits or 0, "label": label or f"{socket.gethostname()} pid {os.getpid()}"}
-        return self._holding(Terms(names, False, fields, ttl, lock_delay, session), wait, max_hold)
+        return self._holding(Terms(names, False, fields, ttl, lock_delay, session, stop), wait, max_hold)
 
     def leadership(
         self,
@@ -116,6 +144,7 @@ class Locks(Keys):
         value: Bytes = "",
         *,
         wait: float | None = None,
+        stop: Stop | None = None,
         ttl: float = 10,
         max_hold: float | None = None,
         lock_delay: float = 0,
@@ -124,12 +153,12 @@ class Locks(Keys):
         """Waits until this process leads the election, and leads during the block. Others see `value`.
 
             with holdfast.leadership("scheduler", "10.0.0.7:8080") as leader:
-                while not leader.lost.wait(1):
+                while not leader.stopped.wait(1):
                     schedule()
 
         The other arguments and the errors are those of `lock`.
         """
-        terms = Terms([name], True, {"value": _wire.encode(value)}, ttl, lock_delay, session)
+        terms = Terms([name], True, {"value": _wire.encode(value)}, ttl, lock_delay, session, stop)
         return self._holding(terms, wait, max_hold)
 
     async def leader(self, name: str) -> KeyValue | None:
@@ -220,6 +249,10 @@ class Locks(Keys):
                     raise Unavailable(f"the wait for the {terms.title} has ended: {error.message}") from None
                 log.warning("waiting again for the %s after: %s", terms.title, error.message)
                 await backoff.pause(around())
+            except Stopped as error:
+                # Its entry goes, whatever has become of the request.
+                error.outcome, error.is_of_request = Outcome.NOT_APPLIED, False
+                raise
             except HoldfastError as error:
                 if is_old or not can_fall_back or not _wire.is_unsupported(error):
                     raise

@@ -15,8 +15,9 @@ from ._keys import Keys, _Watch
 from ._routing import PartitionTable
 from ._runtime import Backoff, Cancelled, Interrupter
 from ._scopes import work_for
+from ._stop import Stop
 from ._wire import JSON, Bytes
-from .errors import Conflict, HistoryGone, HoldfastError, LockLost, NotFound, Outcome, Unavailable
+from .errors import Conflict, HistoryGone, HoldfastError, LockLost, NotFound, Outcome, Stopped, Unavailable
 
 _PARTITIONS = "/holdfast/v1/partitions"
 _TABLE = f"{_PARTITIONS}/table"
@@ -147,7 +148,7 @@ class _Member:
         with contextlib.suppress(Cancelled):
             await self._client._runtime.signal().wait(0)
 
-    async def run(self, stop: threading.Event) -> None:
+    async def run(self, stop: Stop) -> None:
         def check() -> float:
             self._supervise(is_leaving=False)
             if self._failure:
@@ -260,6 +261,8 @@ class _Member:
 
     def _record(self, error: BaseException, partition: Partition) -> None:
         """An error of the work ends this session's member. `join` decides what follows."""
+        if isinstance(error, Stopped) and partition.stopped.is_set():
+            return
         earlier: BaseException | None = error
         while isinstance(earlier, Cancelled | LockLost):
             earlier = earlier.__context__
@@ -346,7 +349,7 @@ class Partitions(Keys):
         name: str,
         work: Work,
         *,
-        stop: threading.Event | None = None,
+        stop: Stop | None = None,
         ttl: float = 10,
         metadata: Bytes = b"",
         weight: int = 1,

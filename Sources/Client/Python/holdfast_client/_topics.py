@@ -15,6 +15,7 @@ from ._holds import PASSING
 from ._keys import Reader
 from ._locks import HeldLock, Locks
 from ._runtime import Backoff
+from ._stop import Stop, is_stopped
 from ._wire import JSON, Bytes
 from .errors import Conflict, HistoryGone, LockLost
 
@@ -153,6 +154,13 @@ class Consumer(_Subscription):
         """Marks the messages so far as processed. It waits through an outage, until the lock is lost."""
         await self._commit(math.inf)
 
+    async def __anext__(self) -> Message:
+        while not is_stopped(stop := self.lock._stop):
+            if message := await self.next(SILENCE_SECONDS if stop else None):
+                return message
+        await self.commit()
+        raise StopAsyncIteration
+
     async def _commit(self, until: float) -> bool:
         while self._committed < self._delivered:
             if not await self._retry(self._try_commit, until):
@@ -222,7 +230,7 @@ class Topics(Locks):
 
     @contextlib.asynccontextmanager
     async def consume(
-        self, topic: str, consumer: str, *, wait: float | None = None, ttl: float = 10
+        self, topic: str, consumer: str, *, wait: float | None = None, ttl: float = 10, stop: Stop | None = None
     ) -> AsyncIterator[Consumer]:
         """The messages that this consumer has not committed. Each is processed at least once.
 
@@ -232,10 +240,12 @@ class Topics(Locks):
 
         Asking for the next message commits the one before. Before you leave the block, call `messages.commit()`.
         Of several processes one holds the consumer's lock, and the others wait as in `lock`.
+        Once `stop` is set, that wait raises Stopped, and a loop over the messages commits and ends.
         """
         # A percent sign is escaped only where two names would share a lock.
         name = consumer.replace("%", "%25") if "%2F" in consumer or "%25" in consumer else consumer
-        async with self.lock(f"holdfast/consumers/{topic}/{name.replace('/', '%2F')}", wait=wait, ttl=ttl) as lock:
+        name = f"holdfast/consumers/{topic}/{name.replace('/', '%2F')}"
+        async with self.lock(name, wait=wait, ttl=ttl, stop=stop) as lock:
             with contextlib.closing(Consumer(self, topic, consumer, lock)) as messages:
                 await messages._start()
                 yield messages

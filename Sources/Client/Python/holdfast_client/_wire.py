@@ -222,6 +222,7 @@ _MEMBER_ERRORS = {
     "holdfast: this member is slow: *": "retry/slow",
     "holdfast: no space left on this member's disk": "wait/disk",
     "holdfast: more than * password checks wait on this *": "retry",
+    "etcdserver: mvcc: database space exceeded*": "wait/space",
     "holdfast: the quota of *": "wait/quota",
     "holdfast: this member has no memory for so large a response *": "wait/memory",
     "holdfast: the response would take *": "split",

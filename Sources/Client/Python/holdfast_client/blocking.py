@@ -9,10 +9,15 @@ from collections.abc import Awaitable, Callable, Iterator
 from typing import Any, Concatenate, Generic, ParamSpec, TypeVar
 
 from ._cluster import Cluster
+from ._facades import Cache, Follower, Transaction
+from ._feeds import Writes
 from ._holds import Hold
-from ._keys import Reader
+from ._keys import Event, KeyValue, Listing, Reader
+from ._locks import HeldLock
 from ._partitions import Partition
+from ._routing import PartitionTable
 from ._settings import Configuration, Settings
+from ._stop import Stop
 from ._threads import ThreadRuntime, run_blocking
 from ._topics import Consumer, Message
 from ._wire import Bytes
@@ -37,7 +42,10 @@ class Items(Generic[_Result]):
         return self
 
     def __next__(self) -> _Result:
-        return run_blocking(self._reader.__anext__())
+        try:
+            return run_blocking(self._reader.__anext__())
+        except StopAsyncIteration:
+            raise StopIteration from None
 
 
 class Messages(Items[Message]):
@@ -70,6 +78,19 @@ def _is_unfinished(function: Callable[..., object], result: object) -> bool:
     if inspect.isgenerator(result):
         return result.gi_code.co_name != "<genexpr>"
     return inspect.iscoroutine(result) or inspect.isasyncgen(result) or (yields and isinstance(result, lazy))
+
+
+def _for_core(function: Callable[[_Inner], _Result]) -> Callable[[_Inner], Awaitable[_Result]]:
+    """A function of the application, as a coroutine that blocks."""
+    if inspect.iscoroutinefunction(function):
+        raise TypeError(f"{function!r} is a coroutine function: use AsyncClient")
+
+    async def call(argument: _Inner) -> _Result:
+        if _is_unfinished(function, result := function(argument)):
+            raise TypeError(f"{function!r} has returned a coroutine or a generator, which nothing would run")
+        return result
+
+    return call
 
 
 class _Block(contextlib.AbstractContextManager[_Result]):
@@ -150,12 +171,54 @@ class Client:
     compare_and_set = _method(Core.compare_and_set)
     transaction = _method(Core.transaction)
     watch = _block(Core.watch, Items)
+    cache = _block(Core.cache, Cache)
+
+    def transact(self, function: Callable[[Transaction], _Result], *, attempts: int = 50) -> _Result:
+        run = _for_core(function)
+        return run_blocking(self._core.transact(lambda core: run(Transaction(core)), attempts=attempts))
+
+    transact.__doc__ = Core.transact.__doc__
+
+    def follow_feed(
+        self,
+        name: str,
+        prefix: Bytes,
+        *,
+        rebuild: Callable[[Listing], object],
+        apply: Callable[[list[Event]], Writes],
+        stop: Stop | None = None,
+        ttl: float = 10,
+    ) -> None:
+        anew, process = _for_core(rebuild), _for_core(apply)
+        run_blocking(self._core.follow_feed(name, prefix, rebuild=anew, apply=process, stop=stop, ttl=ttl))
+
+    follow_feed.__doc__ = Core.follow_feed.__doc__
+    delete_feed = _method(Core.delete_feed)
 
     session = _block(Core.session, _same)
     lock = _block(Core.lock, _same)
     locks = _block(Core.locks, _same)
     leadership = _block(Core.leadership, _same)
     leader = _method(Core.leader)
+    follow_leader = _block(Core.follow_leader, Follower[KeyValue | None])
+
+    def campaign(
+        self,
+        name: str,
+        value: Bytes,
+        work: Callable[[HeldLock], _Result],
+        *,
+        stop: Stop | None = None,
+        ttl: float = 10,
+        max_hold: float | None = None,
+        lock_delay: float = 0,
+    ) -> _Result | None:
+        run = _for_core(work)
+        return run_blocking(
+            self._core.campaign(name, value, run, stop=stop, ttl=ttl, max_hold=max_hold, lock_delay=lock_delay)
+        )
+
+    campaign.__doc__ = Core.campaign.__doc__
 
     create_namespace = _method(Core.create_namespace)
     claim = _method(Core.claim)
@@ -171,6 +234,7 @@ class Client:
 
     create_group = _method(Core.create_group)
     partition_table = _method(Core.partition_table)
+    follow_partition_table = _block(Core.follow_partition_table, Follower[PartitionTable])
 
     def join(
         self,
@@ -178,7 +242,7 @@ class Client:
         name: str,
         work: Callable[[Partition], object],
         *,
-        stop: threading.Event | None = None,
+        stop: Stop | None = None,
         ttl: float = 10,
         metadata: Bytes = b"",
         weight: int = 1,

@@ -34,6 +34,10 @@ class Busy(HoldfastError):
     """The cluster has confirmed that others hold the lock or lead the election, and the wait is over."""
 
 
+class Stopped(HoldfastError):
+    """A wait has ended because its `stop` was set."""
+
+
 class LockLost(HoldfastError):
     """A session, lock, leadership or partition is lost, or may be. Stop the work that relies on it."""
 

@@ -1,0 +1,31 @@
+"""An orderly stop: an event of the application that ends waits."""
+
+import math
+from typing import Protocol
+
+from ._calls import Check
+from .errors import Stopped
+
+#: How often a wait without a request looks at its `stop`. A request looks once a second.
+POLL_SECONDS = 0.1
+
+
+class Stop(Protocol):
+    """A `threading.Event` or an `asyncio.Event`, or `stopped` of a lock or a partition."""
+
+    def is_set(self) -> bool: ...
+
+
+def is_stopped(stop: Stop | None) -> bool:
+    return stop is not None and stop.is_set()
+
+
+def check_of_stop(stop: Stop | None, title: str) -> Check:
+    def check() -> float:
+        if is_stopped(stop):
+            error = Stopped(f"the wait for the {title} was stopped")
+            error.is_of_request = False
+            raise error
+        return math.inf
+
+    return check
