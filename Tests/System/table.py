@@ -107,6 +107,11 @@ PARTS = [
 
     Part("python-core", tests("python/simulated.py"), GATE),
     Part("python-cursors", tests("python/cursors.py"), GATE),
+    Part("python-services", tests("python/services.py"), GATE),
+    Part("python-types", tests("python/typed.py"), GATE, needs=["python"]),
+    Part("python-service-parts", tests("python/service_parts.py"), GATE, after=RELEASE),
+    Part("python-databases", tests("python/databases.py"), GATE, needs=["python"], full_size_needs=["postgresql"],
+         short=["sqlite"]),
     Part("python-restores", tests("python/restores.py"), GATE, after=RELEASE, needs=["etcd-3.5"]),
     Part("python-tokens", tests("python/tokens.py"), GATE, after=RELEASE, needs=["etcd-3.5"]),
     Part("python-client", tests("python/client.py"), GATE, after=RELEASE, needs=["openssl"]),

@@ -14,6 +14,7 @@ from holdfast_client import Client, Settings
 from harness import ROOT, Lab, expect, free_port, run, wait_until
 
 PACKAGE = "Sources/Client/Python"
+TESTS_PAGE = "Sources/Manual/python-tests.md"
 # With these two, programs that have the default TTL keep their locks on a machine that stalls.
 LONG_LEASES = "--lease-min-ttl=200s"
 SLOW_CLOCK = """
@@ -135,7 +136,8 @@ while not lock:
         ttl *= 2
 """
 FIXTURES = """
-from holdfast_client import Client
+import pytest
+from holdfast_client import Client, Settings, Unavailable
 
 def test_one(holdfast):
     with holdfast.lock("job", ttl=600):
@@ -144,6 +146,26 @@ def test_one(holdfast):
 
 def test_other(holdfast):
     assert holdfast.get("key") is None
+
+def test_outage(holdfast, holdfast_cluster):
+    holdfast.put("key", "kept")
+    holdfast_cluster.stop_member()
+    with pytest.raises(Unavailable):
+        Client(Settings(timeout=0.01)).get("key")
+    holdfast_cluster.start_member()
+    assert holdfast.get("key").text == "kept"
+
+def test_all_sessions(holdfast, holdfast_cluster):
+    terms = []
+
+    def lead(leader):
+        terms.append(leader.token)
+        if len(terms) == 1:
+            holdfast_cluster.end_session()
+            leader.lost.wait()
+
+    holdfast.campaign("boss", "", lead, ttl=600)
+    assert len(set(terms)) == 2
 """
 
 
@@ -225,18 +247,21 @@ def test_stall(lab: Lab) -> None:
 
 
 def test_fixtures(lab: Lab) -> None:
-    Path("test_job.py").write_text(SLOW_CLOCK + FIXTURES, encoding="utf-8")
+    blocks = re.findall(r"(?ms)^```python\n(.*?)^```$", (ROOT / TESTS_PAGE).read_text(encoding="utf-8"))
+    Path("test_job.py").write_text("\n".join([SLOW_CLOCK, FIXTURES, *blocks]), encoding="utf-8")
     # Otherwise pytest looks for settings in the folders above.
     Path("pytest.ini").touch()
     words = [sys.executable, "-m", "pytest", "-q", "-p", "holdfast_client.testing", "--basetemp=temporary"]
-    expect(
-        "each test has an empty cluster", "2 passed" in run(*words, environment={"HOLDFAST_PROGRAM": str(lab.holdfast)})
-    )
+    words.append("--strict-markers")
+    output = run(*words, environment={"HOLDFAST_PROGRAM": str(lab.holdfast)})
+    expect("each test has an empty cluster, whose sessions and members it can end", "6 passed" in output)
 
 
 def run_examples(lab: Lab, python: str, environment: dict[str, str]) -> None:
     member = lab.member(LONG_LEASES).start()
-    for page in ["README.md", "Sources/Manual/python.md"]:
+    # The examples of the page about tests run in `test_fixtures`.
+    pages = sorted(set(ROOT.glob("Sources/Manual/python*.md")) - {ROOT / TESTS_PAGE})
+    for page in ["README.md", *(page.relative_to(ROOT) for page in pages)]:
         blocks = re.findall(
             r"^```python\n(.*?)^```$", (ROOT / page).read_text(encoding="utf-8"), re.DOTALL | re.MULTILINE
         )
