@@ -454,6 +454,12 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case restoreRevivesAccess = 875
     case copyNeedsNoLogin = 876
     case auditMissesDeletedUser = 877
+    case overlappingBatchIsApplied = 890
+    case consumersIgnoreTableHash = 891
+    case existingGroupGetsNewHash = 892
+    case stopCancelsCheckpoint = 893
+    case skipPassesUncommittedBatch = 894
+    case graceOutlastsLoss = 895
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

@@ -140,6 +140,7 @@ enum SampleRequests {
         .partitionsConfigure: #"{"group":"other","settings":{"partitions":2}}"#,
         .partitionsUpdate: #"{"group":"work","update":{"settings":{"draining":["w2"]},"undrain":["w1"]}}"#,
         .partitionsJoin: #"{"group":"work","member":{"name":"w1"},"lease":2}"#,
+        .partitionsConsume: #"{"group":"readers","member":{"name":"w1"},"lease":2,"topic":"events","partitions":2}"#,
         .partitionsRelease: #"{"group":"work","member":9,"leave":true}"#,
         .partitionsDecide: #"{"group":"work","decision":{"plan":1}}"#,
         .partitionsReport: #"{"group":"work","member":"5","loads":[{"partition":1,"epoch":"5","load_milli":"9"}]}"#,

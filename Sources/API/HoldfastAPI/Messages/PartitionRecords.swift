@@ -37,6 +37,8 @@ public struct PartitionSettingsMessage: DescribedMessage {
     public var note = ""
     public var splits = false
     public var roundSeconds: UInt32 = 0
+    /// Only the method `Consume` sets it.
+    public var consumers: ConsumerGroupMessage?
 
     public init() {}
 
@@ -48,6 +50,25 @@ public struct PartitionSettingsMessage: DescribedMessage {
         .uint32(5, "moves_max", \.movesMax), .bool(6, "paused", \.isPaused), .strings(7, "cordoned", \.cordoned),
         .strings(8, "draining", \.draining), .messages(9, "pins", \.pins), .uint32(10, "standbys", \.standbys),
         .string(11, "note", \.note), .bool(12, "split", \.splits), .uint32(13, "round_seconds", \.roundSeconds),
+        .message(14, "consumers", \.consumers),
+    ]
+}
+
+/// How a group divides the messages of a topic.
+public struct ConsumerGroupMessage: DescribedMessage {
+    public var topic = ""
+    /// Empty if the messages are divided by their offsets.
+    public var key = ""
+    /// Follows `GROUP/NUMBER` in the names of the positions.
+    public var suffix = ""
+    public var hasOldHash = false
+
+    public init() {}
+
+    public static let name = "holdfast.v1.ConsumerGroup"
+    public static let fields: MessageFields<Self> = [
+        .string(1, "topic", \.topic), .string(2, "key", \.key), .string(3, "suffix", \.suffix),
+        .bool(4, "old_hash", \.hasOldHash),
     ]
 }
 

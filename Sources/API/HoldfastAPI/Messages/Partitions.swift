@@ -65,6 +65,27 @@ public struct JoinPartitionsRequest: DescribedMessage {
     ]
 }
 
+/// Joins a consumer group, and creates it if it is missing.
+public struct JoinConsumersRequest: DescribedMessage {
+    public var group = ""
+    public var member: PartitionMemberMessage?
+    public var lease: Int64 = 0
+    public var wait = false
+    public var topic = ""
+    public var partitions: UInt32 = 0
+    /// Names how the member gets the key of a message; empty to divide the messages by their offsets.
+    public var key = ""
+
+    public init() {}
+
+    public static let name = "holdfast.v1.JoinConsumersRequest"
+    public static let fields: MessageFields<Self> = [
+        .string(1, "group", \.group), .message(2, "member", \.member), .int64(3, "lease", \.lease),
+        .bool(4, "wait", \.wait), .string(5, "topic", \.topic), .uint32(6, "partitions", \.partitions),
+        .string(7, "key", \.key),
+    ]
+}
+
 public struct ReleasePartitionsRequest: DescribedMessage {
     public var group = ""
     public var member: Int64 = 0
@@ -223,6 +244,7 @@ extension AnyMethod {
     static let ofPartitions: [AnyMethod] = [
         .partitionsConfigure, .partitionsJoin, .partitionsRelease, .partitionsDecide, .partitionsRemove,
         .partitionsTable, .partitionsPlan, .partitionsFind, .partitionsReport, .partitionsLoads, .partitionsUpdate,
+        .partitionsConsume,
     ]
 
     public static let partitionsConfigure = Method<ConfigurePartitionsRequest, PartitionsResponse>(
@@ -233,6 +255,9 @@ extension AnyMethod {
         access: .byContents, effect: .conditionalWrite, needs: .write)
     public static let partitionsJoin = Method<JoinPartitionsRequest, PartitionsResponse>(
         "/holdfast.v1.Partitions/Join", .unary, json: .standard, page: .none,
+        access: .byContents, effect: .conditionalWrite, needs: .write)
+    public static let partitionsConsume = Method<JoinConsumersRequest, PartitionsResponse>(
+        "/holdfast.v1.Partitions/Consume", .unary, json: .standard, page: .none,
         access: .byContents, effect: .conditionalWrite, needs: .write)
     public static let partitionsRelease = Method<ReleasePartitionsRequest, PartitionsResponse>(
         "/holdfast.v1.Partitions/Release", .unary, json: .standard, page: .none,

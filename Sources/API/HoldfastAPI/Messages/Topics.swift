@@ -116,7 +116,9 @@ public struct CommitRequest: DescribedMessage {
         public static let reset = Self(rawValue: 1)
         /// Deletes the consumer.
         public static let forget = Self(rawValue: 2)
-        public static let definedNumbers: ClosedRange<Int32> = 0...2
+        /// Raises the offset, unless the message `first` is committed already. Members that do not know `first` reject this change.
+        public static let batch = Self(rawValue: 3)
+        public static let definedNumbers: ClosedRange<Int32> = 0...3
     }
 
     public var topic = ""
@@ -128,6 +130,8 @@ public struct CommitRequest: DescribedMessage {
     public var token: Int64 = 0
     /// How far the subscription has come. If the cluster was set back since, the offset may name other messages (OFFSET_GONE).
     public var seen: TimeRequest?
+    /// With ``Change/batch``: the offset of the first message of the batch.
+    public var first: Int64 = 0
     public var transaction: [UInt8] = []
 
     public init() {}
@@ -136,7 +140,7 @@ public struct CommitRequest: DescribedMessage {
     public static let fields: MessageFields<Self> = [
         .string(1, "topic", \.topic), .string(2, "consumer", \.consumer), .int64(3, "offset", \.offset),
         .enumeration(4, "change", "holdfast.v1.CommitRequest.Change", \.change), .int64(5, "token", \.token),
-        .message(6, "seen", \.seen), .bytes(15, "transaction", \.transaction),
+        .message(6, "seen", \.seen), .int64(7, "first", \.first), .bytes(15, "transaction", \.transaction),
     ]
 }
 

@@ -10,7 +10,7 @@ extension APISchema {
             EnumDescriptor("holdfast.v1.OutcomeResponse.State", ["UNKNOWN", "APPLIED", "NOT_APPLIED"]),
             EnumDescriptor("holdfast.v1.BatchCall.Method", ["NONE", "RANGE", "PUT", "DELETE_RANGE", "TXN", "PUBLISH"]),
             EnumDescriptor("holdfast.v1.LockMode", ["EXCLUSIVE", "SHARED", "PERMIT"]),
-            EnumDescriptor("holdfast.v1.CommitRequest.Change", ["ADVANCE", "RESET", "FORGET"]),
+            EnumDescriptor("holdfast.v1.CommitRequest.Change", ["ADVANCE", "RESET", "FORGET", "BATCH"]),
             EnumDescriptor(
                 "holdfast.v1.ClaimChange.Action",
                 ["CLAIM", "CONFIRM", "RELEASE", "TRANSFER", "RENAME", "BLOCK", "UNBLOCK", "QUARANTINE", "RESTORE"]),

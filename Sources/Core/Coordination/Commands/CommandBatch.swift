@@ -16,7 +16,7 @@ public enum CommandBatch {
             while let kind = (try? reader.byte()).flatMap(CommandFormat.Kind.init), (try? reader.byte()) != nil {
                 switch kind {
                 case .put, .deleteRange, .transaction, .compact, .grantLease, .revokeLease, .conditional, .fence,
-                    .topic,
+                    .topic, .batchCommit,
                     .hold, .unique, .partitions, .oneLock:
                     return true
                 case .authorised, .certified, .attributed:

@@ -69,6 +69,8 @@ enum CommandFormat {
         case nameRules = 73
         case reclaimKeys = 74
         case topicUpdate = 75
+        case consumerJoin = 85
+        case batchCommit = 86
         case partitionUpdate = 76
         /// Like ``policy``, it does not belong to a registry.
         case quotaUpdate = 77
@@ -100,6 +102,7 @@ enum CommandFormat {
             .conditional, .openOperations, .closeOperations, .settleOperation, .authorised, .authEnable, .authDisable,
             .authAddUser, .authDeleteUser, .authChangePassword, .authGrantRole, .authRevokeRole, .authAddRole,
             .authDeleteRole, .authGrantPermission, .authRevokePermission, .authAuthenticate, .authExtendToken, .fence,
+            .consumerJoin, .batchCommit,
             .topic, .hold, .unique, .partitions, .migration, .policy, .attributed, .reclaim, .timeOfDay, .batch,
             .unicodeNames, .partitionLoad, .keepLock, .partitionSuccessor, .nameRules, .reclaimKeys, .topicUpdate,
             .partitionUpdate, .quotaUpdate, .namespaceUpdate, .breakLease, .oneLock, .deadline, .certified,
@@ -124,6 +127,7 @@ enum CommandFormat {
         case .reclaim, .unicodeNames, .partitionLoad, .timeOfDay, .batch: 5
         case .keepLock, .partitionSuccessor, .reclaimKeys, .nameRules: 6
         case .topicUpdate, .partitionUpdate, .quotaUpdate, .namespaceUpdate: Feature.updates.level
+        case .consumerJoin, .batchCommit: Feature.consumerGroups.level
         case .breakLease, .oneLock: Feature.oneLock.level
         case .deadline: Feature.deadlines.level
         case .certified, .revokeCertificate, .acceptCertificate, .noteCertificate, .memberRequest:

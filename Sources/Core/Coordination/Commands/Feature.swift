@@ -29,6 +29,8 @@ public enum Feature: CaseIterable, Sendable {
     case entryBudget
     /// The quota of a prefix also counts the topics, names, groups and locks whose names have that prefix.
     case tenants
+    /// A partition group records how its consumers divide a topic (``ConsumerGroup``), and a commit can name the first message of its batch.
+    case consumerGroups
     /// Followers tell each other that they miss the leader. Earlier releases cannot read that.
     case earlySuspicion
     /// Logins and request IDs belong to one life of a user, and certificates can be revoked: `AccessRecord`. The audit log records changes
@@ -40,7 +42,7 @@ public enum Feature: CaseIterable, Sendable {
     public var level: UInt32 {
         switch self {
         case .updates, .nestedAuditRanges, .lastingCorruptAlarms, .oneLock, .deadlines, .fencedAdministration,
-            .takeoverAncestors, .sweeps, .entryBudget, .tenants, .earlySuspicion,
+            .takeoverAncestors, .sweeps, .entryBudget, .tenants, .consumerGroups, .earlySuspicion,
             .newCopyBesideOld, .defaultRetention, .accessRecord:
             7
         }

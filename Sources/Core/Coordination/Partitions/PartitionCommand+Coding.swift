@@ -1,7 +1,7 @@
 internal import Bytes
 internal import MVCC
 
-/// The format: the group's name, a byte for the action, and the action's parameters.
+/// The format: the group's name, a byte for the action, and the action's parameters. A ``ConsumerJoin`` precedes the action, with a byte of its own.
 extension PartitionCommand {
     private enum Kind: UInt8 {
         case configure = 1
@@ -13,10 +13,15 @@ extension PartitionCommand {
         case propose = 7
         case succeed = 8
         case update = 9
+        case consumes = 10
     }
 
     func encode(to bytes: inout [UInt8]) {
         bytes.appendLengthPrefixed(group)
+        if let consumes {
+            bytes.append(Kind.consumes.rawValue)
+            consumes.encode(to: &bytes)
+        }
         switch action {
         case .configure(let settings):
             bytes.append(Kind.configure.rawValue)
@@ -55,14 +60,20 @@ extension PartitionCommand {
 
     init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
         let group = try reader.bytes()
-        guard let command = Self(group, try Self.action(&reader)) else { throw CommandReader.Malformed() }
+        var (kind, consumes) = (Kind(rawValue: try reader.byte()), ConsumerJoin?.none)
+        if kind == .consumes { (consumes, kind) = (try ConsumerJoin(&reader), Kind(rawValue: try reader.byte())) }
+        guard let command = Self(group, try Self.action(kind, &reader)), consumes == nil || command.joining != nil
+        else { throw CommandReader.Malformed() }
         self = command
+        self.consumes = consumes
     }
 
-    private static func action(_ reader: inout CommandReader) throws(CommandReader.Malformed) -> Action {
-        switch Kind(rawValue: try reader.byte()) {
+    private static func action(_ kind: Kind?, _ reader: inout CommandReader) throws(CommandReader.Malformed) -> Action {
+        switch kind {
         case .configure:
-            guard let settings = PartitionSettings(try reader.bytes()) else { throw CommandReader.Malformed() }
+            guard let settings = PartitionSettings(try reader.bytes()), settings.consumers == nil else {
+                throw CommandReader.Malformed()
+            }
             return .configure(settings)
         case .update:
             guard let update = PartitionUpdate(try reader.bytes()) else { throw CommandReader.Malformed() }
@@ -92,7 +103,7 @@ extension PartitionCommand {
         case .propose:
             guard let plan = LoadPlan(try reader.bytes()) else { throw CommandReader.Malformed() }
             return .propose(plan)
-        case nil: throw CommandReader.Malformed()
+        case .consumes, nil: throw CommandReader.Malformed()
         }
     }
 }

@@ -24,6 +24,8 @@ public struct PartitionCommand: Hashable, Sendable {
 
     public var group: [UInt8]
     public var action: Action
+    /// For ``Action/join(_:_:)`` and ``Action/succeed(_:_:)`` of a consumer. The command then creates the group if it is missing.
+    public var consumes: ConsumerJoin?
 
     /// Nil if the group's name is not valid: 1 to 256 bytes of UTF-8 without `/`.
     public init?(_ group: [UInt8], _ action: Action) {
@@ -40,6 +42,7 @@ public struct PartitionCommand: Hashable, Sendable {
     /// It determines the feature level that the command needs.
     var kind: CommandFormat.Kind {
         switch action {
+        case _ where consumes != nil: .consumerJoin
         case .configure(let settings): settings.assignor == .load ? .partitionLoad : .partitions
         case .join(let member, _):
             member.isAway ? .partitionSuccessor : member.knowsRanges ? .partitionLoad : .partitions
@@ -47,6 +50,13 @@ public struct PartitionCommand: Hashable, Sendable {
         case .succeed: .partitionSuccessor
         case .propose: .partitionLoad
         case .remove, .release, .leave, .decide: .partitions
+        }
+    }
+
+    var joining: PartitionMember? {
+        switch action {
+        case .join(let member, _), .succeed(let member, _): member
+        case .configure, .update, .remove, .release, .leave, .decide, .propose: nil
         }
     }
 

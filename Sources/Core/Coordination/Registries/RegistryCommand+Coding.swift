@@ -8,6 +8,7 @@ extension RegistryCommand {
         case .fence: .fence
         case .hold(let command): command.kind
         case .topic(.update): .topicUpdate
+        case .topic(.commit(let commit)) where commit.first != nil: .batchCommit
         case .topic: .topic
         case .unique(let command): command.kind
         case .partitions(let command): command.kind
@@ -34,9 +35,9 @@ extension RegistryCommand {
         case .fence: self = .fence(FenceAdvance(resource: try reader.bytes(), token: try reader.signed()))
         case .deadline: self = .deadline(try DeadlineCommand(&reader))
         case .hold, .keepLock, .oneLock: self = .hold(try FencedLockCommand(&reader))
-        case .topic, .topicUpdate: self = .topic(try TopicCommand(&reader))
+        case .topic, .topicUpdate, .batchCommit: self = .topic(try TopicCommand(&reader))
         case .unique, .unicodeNames, .nameRules, .namespaceUpdate: self = .unique(try UniqueCommand(&reader))
-        case .partitions, .partitionLoad, .partitionSuccessor, .partitionUpdate:
+        case .partitions, .partitionLoad, .partitionSuccessor, .partitionUpdate, .consumerJoin:
             self = .partitions(try PartitionCommand(&reader))
         default: return nil
         }
@@ -61,7 +62,9 @@ extension RegistryCommand {
         return switch self {
         case .unique(let command): command.allEffects(permitted)
         case .hold(let command): command.allEffects(permitted)
-        case .partitions(let command): mayWrite() && (command.lease.map { permitted(.attaches($0)) } ?? true)
+        case .partitions(let command):
+            mayWrite() && (command.lease.map { permitted(.attaches($0)) } ?? true)
+                && (command.consumes.map { permitted(.reads($0.topic.consumers)) } ?? true)
         case .fence, .topic, .deadline: mayWrite()
         }
     }

@@ -13,6 +13,9 @@ extension RegistryCommand {
         case .hold(.take(let take)):
             guard take.names.count == 1, case .lock(let queue) = take.names[0] else { return false }
             return Self.isOfConsumer(queue, take.label, in: view)
+        case .partitions(let command) where command.consumes != nil:
+            return view.get(PartitionKeys(command.group).settings) != nil
+                && command.joining.map { $0.metadata.count <= Self.metadataBytesMax } == true
         case .partitions(let command):
             guard case .join(let member, _) = command.action else { return false }
             return member.name.starts(with: Self.memberPrefix.utf8) && member.metadata.count <= Self.metadataBytesMax

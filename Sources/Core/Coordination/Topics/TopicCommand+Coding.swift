@@ -5,6 +5,7 @@ internal import Bytes
 ///     1 configure: topic · messages · bytes · milliseconds        2 publish: topic · count · payload …
 ///     3 commit: topic · consumer · offset · change · token        4 delete: topic
 ///     5 update: topic · messages · bytes · milliseconds, each optional
+///     6 commit of a batch: as 3 · first
 extension TopicCommand {
     func encode(to bytes: inout [UInt8]) {
         switch self {
@@ -22,12 +23,13 @@ extension TopicCommand {
             bytes.appendVarint(UInt64(payloads.count))
             for payload in payloads { bytes.appendLengthPrefixed(payload) }
         case .commit(let commit):
-            bytes.append(3)
+            bytes.append(commit.first == nil ? 3 : 6)
             bytes.appendLengthPrefixed(commit.topic.name)
             bytes.appendLengthPrefixed(commit.consumer)
             bytes.append(signed: commit.offset)
             bytes.append(commit.change.rawValue)
             bytes.append(signed: commit.token)
+            if let first = commit.first { bytes.append(signed: first) }
         case .delete(let topic):
             bytes.append(4)
             bytes.appendLengthPrefixed(topic.name)
@@ -47,11 +49,12 @@ extension TopicCommand {
             var payloads: [[UInt8]] = []
             for _ in 0..<count { payloads.append(try reader.bytes()) }
             self = .publish(topic, payloads)
-        case 3:
+        case 3, 6:
             let (consumer, offset) = (try reader.bytes(), try reader.signed())
             guard let change = TopicCommit.Change(rawValue: try reader.byte()),
-                let commit = TopicCommit(topic, consumer, offset: offset, change, token: try reader.signed())
+                var commit = TopicCommit(topic, consumer, offset: offset, change, token: try reader.signed())
             else { throw CommandReader.Malformed() }
+            if kind == 6 { commit.first = try reader.signed() }
             self = .commit(commit)
         case 4: self = .delete(topic)
         case 5:

@@ -18,6 +18,17 @@ extension TopicCommit {
             current: known.offset)
     }
 
+    private func overlapError(after known: TopicConsumer?) -> RegistryError? {
+        guard let first, let known, first < known.offset else { return nil }
+        #if Mutations
+            if offset > known.offset, hasMutation(.overlappingBatchIsApplied) { return nil }
+        #endif
+        return RegistryError(
+            .exists,
+            "the batch begins at offset \(first), and the consumer has committed offset \(known.offset) already",
+            current: known.offset)
+    }
+
     func decide(in registry: RegistryView) -> RegistryDecision {
         guard let status = TopicStatus(of: topic, in: registry.store) else { return .rejected(topic.absence) }
         let known = TopicConsumer(consumer, of: topic, in: registry.store)
@@ -42,6 +53,7 @@ extension TopicCommit {
                     "topic \(topic.text) was created after offset \(offset), which belongs to a deleted topic",
                     current: status.next))
         }
+        if let error = overlapError(after: known) { return .rejected(error) }
         if known == nil, registry.count(topic.consumers) >= TopicLimits.consumersMax {
             return .rejected(
                 RegistryError(

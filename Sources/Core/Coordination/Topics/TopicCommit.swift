@@ -16,6 +16,8 @@ public struct TopicCommit: Hashable, Sendable {
     public var change: Change
     /// The fencing token of the process that reads for the consumer. Tokens lower than the highest one so far are rejected. 0 for none.
     public var token: Int64
+    /// With ``Change/advance``: the first message of a batch. The commit is rejected if that is committed already.
+    public var first: Int64?
 
     /// Nil if the consumer's name is not valid: the same rule as for topics.
     public init?(_ topic: Topic, _ consumer: [UInt8], offset: Int64, _ change: Change = .advance, token: Int64 = 0) {

@@ -40,6 +40,11 @@ extension PartitionsService {
             call.respond(response.encoded())
         case .plan: call.respond(response(found.plan, of: group).encoded())
         case .loads: call.respond(response(loads.summary(of: read.group, group)).encoded())
+        case .key where !group.routesKeys:
+            throw RequestError(
+                .failedPrecondition,
+                "holdfast: a key has no known partition in this consumer group: it divides its messages by offset, or no consumer has joined it at feature level 7"
+            )
         case .key(let key): call.respond(try places([group.partition(of: key)], read.group, found).encoded())
         case .partitions(let numbers):
             call.respond(try places(numbers.map { Int(clamping: $0) }, read.group, found).encoded())

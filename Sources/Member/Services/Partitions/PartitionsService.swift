@@ -21,7 +21,7 @@ final class PartitionsService: Service {
     var routes: [Route] {
         [
             Route(.partitionsConfigure, configure), Route(.partitionsUpdate, update), Route(.partitionsJoin, join),
-            Route(.partitionsDecide, decide),
+            Route(.partitionsConsume, consume), Route(.partitionsDecide, decide),
             Route(.partitionsRelease) { [self] request, call throws(RequestError) in
                 try change(request.group, try release(request), with: request.transaction, call)
             },
@@ -42,7 +42,9 @@ final class PartitionsService: Service {
     }
 
     private func configure(_ request: ConfigurePartitionsRequest, _ call: Call) throws(RequestError) {
-        guard let settings = PartitionSettings((request.settings ?? PartitionSettingsMessage()).encoded()) else {
+        var wanted = request.settings ?? PartitionSettingsMessage()
+        wanted.consumers = nil
+        guard let settings = PartitionSettings(wanted.encoded()) else {
             throw RequestError(.invalidArgument, "holdfast: \(PartitionSettings.requirements)")
         }
         try change(request.group, .configure(settings), with: request.transaction, call)
@@ -60,15 +62,35 @@ final class PartitionsService: Service {
     }
 
     private func join(_ request: JoinPartitionsRequest, _ call: Call) throws(RequestError) {
-        guard let member = PartitionMember((request.member ?? PartitionMemberMessage()).encoded()) else {
+        let action = try joining(request.member, lease: request.lease, waits: request.wait)
+        try change(request.group, action, with: request.transaction, call)
+    }
+
+    private func consume(_ request: JoinConsumersRequest, _ call: Call) throws(RequestError) {
+        let topic = try Topic(named: request.topic)
+        guard let consumes = ConsumerJoin(topic, partitions: Int(request.partitions), key: Array(request.key.utf8))
+        else {
+            throw RequestError(
+                .invalidArgument,
+                "holdfast: a consumer group must have 1 to \(TopicLimits.consumersMax) partitions; the name of its key can have \(TopicLimits.nameBytesMax) bytes, none of them zero"
+            )
+        }
+        let action = try joining(request.member, lease: request.lease, waits: request.wait)
+        guard var command = PartitionCommand(Array(request.group.utf8), action) else { throw .partitionGroup }
+        command.consumes = consumes
+        try member.write(.registry(.partitions(command), nil), call)
+    }
+
+    private func joining(_ message: PartitionMemberMessage?, lease: Int64, waits: Bool) throws(RequestError)
+        -> PartitionCommand.Action
+    {
+        guard let member = PartitionMember((message ?? PartitionMemberMessage()).encoded()) else {
             throw RequestError(
                 .invalidArgument,
                 "holdfast: a member must have a name; name and zone can have \(PartitionLimits.textBytesMax) bytes, metadata \(PartitionLimits.metadataBytesMax) bytes, and the maximum weight is \(PartitionLimits.weightMax)"
             )
         }
-        let lease = LeaseID(request.lease)
-        let join: PartitionCommand.Action = request.wait ? .succeed(member, lease) : .join(member, lease)
-        try change(request.group, join, with: request.transaction, call)
+        return waits ? .succeed(member, LeaseID(lease)) : .join(member, LeaseID(lease))
     }
 
     private func decide(_ request: DecidePartitionsRequest, _ call: Call) throws(RequestError) {

@@ -75,14 +75,20 @@ final class TopicsService: Service {
     }
 
     private func commit(_ request: CommitRequest) throws(RequestError) -> TopicCommit {
-        guard let change = UInt8(exactly: request.change.rawValue).flatMap(TopicCommit.Change.init) else {
-            throw RequestError(.invalidArgument, "holdfast: change must be ADVANCE, RESET or FORGET")
+        let isBatch = request.change == .batch
+        guard let change = UInt8(exactly: isBatch ? 0 : request.change.rawValue).flatMap(TopicCommit.Change.init) else {
+            throw RequestError(.invalidArgument, "holdfast: change must be ADVANCE, RESET, FORGET or BATCH")
+        }
+        guard isBatch ? request.first > 0 && request.first < request.offset : request.first == 0 else {
+            throw RequestError(
+                .invalidArgument, "holdfast: first must be above 0 and below offset with BATCH, and 0 otherwise")
         }
         guard
-            let commit = TopicCommit(
+            var commit = TopicCommit(
                 try Topic(named: request.topic), Array(request.consumer.utf8), offset: request.offset, change,
                 token: request.token)
         else { throw Topic.nameError }
+        if isBatch { commit.first = request.first }
         return commit
     }
 

@@ -19,7 +19,12 @@ extension PartitionCommand {
             }
         }
         var first: PartitionGroup? {
-            if case .configure(let settings) = action { PartitionGroup(keys, settings) } else { nil }
+            if case .configure(let settings) = action { return PartitionGroup(keys, settings) }
+            guard let consumes else { return nil }
+            var new = PartitionGroup(keys, PartitionSettings(partitions: consumes.partitions))
+            // A restore may have lost the group, while its members still work.
+            (new.featureLevel, new.isRecovering) = (registry.featureLevel, registry[Recovery.key] != nil)
+            return new
         }
         guard var state = PartitionGroup(group, decidedIn: registry) ?? first else {
             return .rejected(RegistryError(.notFound, "there is no group of partitions of this name"))
@@ -57,7 +62,11 @@ extension PartitionCommand {
     private func decideWithoutPlacement(_ keys: PartitionKeys, _ registry: RegistryView) -> RegistryDecision? {
         switch action {
         case .join(let member, let lease), .succeed(let member, let lease):
+            let settings = PartitionBlocks(of: group, in: registry.store).settings
+            // The first consumer changes the settings, and needs the whole group for that.
+            guard consumes == nil || settings?.consumers != nil else { return nil }
             var state = PartitionGroup(keys, joinedBy: member, in: registry.store)
+            if let settings, settings.consumers != nil { state.settings = settings }
             return join(member, lease, mayWait: action == .succeed(member, lease), &state, registry)
         case .leave(let member):
             var state = PartitionGroup(keys, leftBy: [member], in: registry.store)
@@ -98,6 +107,8 @@ extension PartitionCommand {
             let cordoned = Set(settings.cordoned).subtracting(state.settings.cordoned)
             state.cancelDrains(of: cordoned.union(state.settings.draining).subtracting(settings.draining))
         }
+        var settings = settings
+        settings.consumers = state.settings.consumers
         state.settings = settings
         for index in state.partitions.indices where !settings.splits && state.partitions[index].reshaping != nil {
             if state.partitions[index].owner != .zero { state.partitions[index].stay() }

@@ -13,12 +13,19 @@ extension PartitionCommand {
         guard registry.leases[lease] != nil else {
             return .rejected(RegistryError(.expired, "there is no such lease; a member is there as long as its lease"))
         }
+        var member = member
+        var changes: [MVCC.Operation] = []
+        do throws(RegistryError) {
+            changes = try admit(&member, &state, registry)
+        } catch {
+            return .rejected(error)
+        }
         guard member.knowsRanges || !state.hasRanges else {
             return .rejected(
                 RegistryError(
                     .policyRejected, "the group has split partitions, and the member does not support key ranges"))
         }
-        if registry.allows(.partitionSuccessors),
+        if registry.allows(.partitionSuccessors), state.settings.consumers == nil,
             let other = state.members.first(where: member.hasOtherUse)
         {
             return .rejected(
@@ -27,9 +34,7 @@ extension PartitionCommand {
                     "a consumer group has only the consumers of one topic, and \(String(decoding: other.name, as: UTF8.self)) uses this group in another way: use another name"
                 ))
         }
-        var member = member
         member.number = registry.revision
-        var changes: [MVCC.Operation] = []
         if let seat = state.members.firstIndex(where: { $0.name == member.name }) {
             let old = state.members[seat]
             if registry[state.keys.member(old.number)]?.lease == lease {
@@ -40,12 +45,12 @@ extension PartitionCommand {
                 state.members[seat] = member
             } else if old.isAway, !member.isAway {
                 if let error = Self.limit(members: 0, lease, registry) { return .rejected(error) }
-                changes = Self.deletions(of: old.number, state.keys, registry)
+                changes += Self.deletions(of: old.number, state.keys, registry)
                 member.origin = old.seniority
                 state.replace(old.number, by: member, at: registry.revision)
             } else if mayWait {
                 if member.isAway { member.origin = old.number }
-                return wait(member, lease, state, registry)
+                return wait(member, lease, state, registry, changes)
             } else {
                 return .rejected(
                     RegistryError(
@@ -65,15 +70,35 @@ extension PartitionCommand {
         return settle(&state, registry, changes, member.number)
     }
 
-    private func wait(_ member: PartitionMember, _ lease: LeaseID, _ state: PartitionGroup, _ registry: RegistryView)
-        -> RegistryDecision
+    /// A consumer group has only consumers that divide its topic in the same way. Returns the write of its record, if that is new.
+    private func admit(_ member: inout PartitionMember, _ state: inout PartitionGroup, _ registry: RegistryView)
+        throws(RegistryError) -> [MVCC.Operation]
     {
+        guard let consumes else {
+            guard let consumers = state.settings.consumers, !consumers.admits(member) else { return [] }
+            throw RegistryError(
+                .exists,
+                "the group has only consumers of topic \(consumers.topic.text): use another name, or upgrade a consumer of an earlier release"
+            )
+        }
+        // A position belongs to a whole partition, so this keeps the group from splitting any.
+        member.knowsRanges = false
+        let consumers = try consumes.admit(to: group, state, in: registry)
+        guard state.settings.consumers == nil else { return [] }
+        state.settings.consumers = consumers
+        return [.put(PutOperation(key: state.keys.settings, value: state.settings.encoded))]
+    }
+
+    private func wait(
+        _ member: PartitionMember, _ lease: LeaseID, _ state: PartitionGroup, _ registry: RegistryView,
+        _ changes: [MVCC.Operation]
+    ) -> RegistryDecision {
         let own = state.successors.first { $0.lease == lease && $0.member.name == member.name }
         let count = state.successors.count + (state.excerpt?.otherSuccessors ?? 0)
         if own == nil, let error = Self.limit(members: count, lease, registry) { return .rejected(error) }
         let number = own?.member.number ?? member.number
         return .done(
-            [.put(PutOperation(key: state.keys.successor(number), value: member.encoded, lease: lease))],
+            changes + [.put(PutOperation(key: state.keys.successor(number), value: member.encoded, lease: lease))],
             .partitions(number))
     }
 
@@ -122,9 +147,7 @@ extension PartitionMember {
     var hasKnownUse: Bool { !isNamedAsConsumer || !metadata.isEmpty }
 
     /// Whether its metadata names a topic, and how the messages are divided.
-    var statesUse: Bool {
-        isNamedAsConsumer && ["", "Swift "].contains { metadata.starts(with: "\($0)consumer group of topic ".utf8) }
-    }
+    var statesUse: Bool { isNamedAsConsumer && ConsumerGroup.isStatement(metadata) }
 
     /// Each of the two would get partitions whose work it does not do.
     fileprivate func hasOtherUse(than other: PartitionMember) -> Bool {

@@ -56,6 +56,8 @@ public struct PartitionSettings: Hashable, Sendable {
     public var splits = false
     /// With ``Assignor/load``: the time between two plans; 0 for the default.
     public var roundSeconds = 0
+    /// Only a ``ConsumerJoin`` sets it.
+    public var consumers: ConsumerGroup?
 
     /// The time between two plans.
     public var effectiveRoundSeconds: Int { roundSeconds == 0 ? 30 : roundSeconds }
@@ -96,6 +98,7 @@ public struct PartitionSettings: Hashable, Sendable {
             case 11: note = try field.text()
             case 12: splits = try field.integer(atMost: 1) == 1
             case 13: roundSeconds = Int(try field.integer(atMost: UInt64(PartitionLimits.roundSeconds.upperBound)))
+            case 14: consumers = try ConsumerGroup(field)
             default: throw CommandReader.Malformed()
             }
             guard boundaries.count < PartitionLimits.partitionsMax, cordoned.count <= PartitionLimits.membersMax,
@@ -124,6 +127,7 @@ public struct PartitionSettings: Hashable, Sendable {
         bytes.append(field: 11, note)
         bytes.append(field: 12, splits ? 1 : 0)
         bytes.append(field: 13, UInt64(roundSeconds))
+        bytes.append(field: 14, consumers?.encoded ?? [])
         return bytes
     }
 }
@@ -154,7 +158,13 @@ extension PartitionSettings.Pin {
 /// Finds the partition of a key. All clients of a group must always find the same one, in every language.
 extension PartitionSettings {
     /// The partition of a key before any split: by ``boundaries`` if there are any, otherwise ``hash(of:)`` modulo the number of partitions.
+    /// See also ``ConsumerGroup/hasOldHash``.
     public func partition(of key: [UInt8]) -> Int {
+        if consumers?.hasOldHash == true {
+            var hash = StableHash()
+            hash.add(key)
+            return Int(hash.value % UInt64(partitions))
+        }
         guard boundaries.isEmpty else {
             var (low, high) = (0, boundaries.count)
             while low < high {

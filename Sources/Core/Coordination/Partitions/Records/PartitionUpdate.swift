@@ -38,6 +38,7 @@ public struct PartitionUpdate: Hashable, Sendable {
             case 1:
                 var settings = try field.record()
                 try values.read(&settings)
+                values.consumers = nil
             case 2:
                 let name = try field.text()
                 guard let setting = Setting.allCases.first(where: { $0.rawValue.utf8.elementsEqual(name) }) else {
