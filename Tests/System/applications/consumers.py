@@ -240,7 +240,7 @@ def test_group(lab: Lab) -> None:
         found = [list(dict.fromkeys(line for line in part if line in own)) for part in partitions()]
         expect(f"customer {customer} is in one partition, in order", sorted(found), [[], [], own])
     busy = attempt(*topic.words, "subscribe", "orders", "--at-most-once", "--consumer",
-                   "billing/0-of-3-by-.customer.id")
+                   "billing/0-of-3-key-.customer.id")
     expect("`subscribe` does not take the messages of a partition", "TAKEN" in busy.stderr)
     run(*topic.words[:-1], "partition", "configure", "billing", "--note", "another note")
     expect("a process with another key is rejected", topic.consume("other", f"{flags} number", "cat").exit_code(), 1)

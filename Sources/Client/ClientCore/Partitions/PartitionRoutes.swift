@@ -22,6 +22,8 @@ public struct PartitionRoutes: Sendable {
     /// The last decision of an operator about moves.
     public private(set) var decision: PartitionDecisionMessage?
     private var members: [Int64: PartitionMemberMessage]
+    /// The members that consume a topic as those from before feature level 7 do.
+    private var earlierConsumers: Set<Int64>
     private var blocks: [UInt64: PartitionBlockMessage]
     /// Of the partitions that splits and merges have changed, or are about to.
     private var shapes: [Int: PartitionShapeMessage] = [:]
@@ -35,6 +37,7 @@ public struct PartitionRoutes: Sendable {
         settings = table.settings ?? PartitionSettingsMessage()
         decision = table.decision
         members = Dictionary(zip(table.numbers, table.members)) { _, last in last }
+        earlierConsumers = Set(members.filter { $0.value.isEarlierConsumer }.keys)
         blocks = [:]
         for block in table.blocks { take(block) }
     }
@@ -48,8 +51,10 @@ public struct PartitionRoutes: Sendable {
         } else if rest.elementsEqual("decision".utf8) {
             decision = value.flatMap { try? PartitionDecisionMessage(decoding: $0) }
         } else if rest.starts(with: "member/".utf8) {
-            members[Int64(truncatingIfNeeded: Self.number(rest))] =
-                value.flatMap { try? PartitionMemberMessage(decoding: $0) }
+            let number = Int64(truncatingIfNeeded: Self.number(rest))
+            members[number] = value.flatMap { try? PartitionMemberMessage(decoding: $0) }
+            earlierConsumers.remove(number)
+            if members[number]?.isEarlierConsumer == true { earlierConsumers.insert(number) }
         } else if rest.starts(with: "table/".utf8) {
             let block = value.flatMap { try? PartitionBlockMessage(decoding: $0) }
             if let block { take(block) }
@@ -100,8 +105,17 @@ public struct PartitionRoutes: Sendable {
     /// The numbers of all members, in the order in which they joined.
     public var memberNumbers: [Int64] { members.keys.sorted() }
 
+    /// Whether the group consumes a topic, and has not recorded how.
+    private var hasOnlyEarlierConsumers: Bool {
+        settings.consumers == nil && (!earlierConsumers.isEmpty || namesConsumerGroup(settings.note.utf8))
+    }
+
+    /// Whether ``partition(of:)`` is known to be where the work on a key is.
+    public var routesKeys: Bool { !hasOnlyEarlierConsumers && settings.consumers?.key != "" }
+
     /// The partition of a key.
     public func partition(of key: [UInt8]) -> Int {
+        guard !hasOnlyEarlierConsumers else { return settings.partition(byOldHashOf: key) }
         let (base, position) = settings.locate(key)
         return parts[base]?.first { shapes[$0]?.contains(position) == true } ?? base
     }
@@ -117,9 +131,25 @@ public struct PartitionRoutes: Sendable {
     }
 }
 
+private func namesConsumerGroup(_ text: some Collection<UInt8>) -> Bool {
+    text.starts(with: "consumer group of topic ".utf8) || text.starts(with: "Swift consumer group of topic ".utf8)
+}
+
+extension PartitionMemberMessage {
+    fileprivate var isEarlierConsumer: Bool { memberName.hasPrefix("consumer-") && namesConsumerGroup(metadata) }
+}
+
 extension PartitionSettingsMessage {
+    /// The partition of a key in a consumer group from before feature level 7.
+    public func partition(byOldHashOf key: [UInt8]) -> Int {
+        var hash = StableHash()
+        hash.add(key)
+        return Int(hash.value % UInt64(max(partitions, 1)))
+    }
+
     /// The initial partition of a key and its position there: determined by its hash, or by the boundaries of the group if it has any.
     public func locate(_ key: [UInt8]) -> (base: Int, position: [UInt8]) {
+        guard consumers?.hasOldHash != true else { return (partition(byOldHashOf: key), key) }
         guard boundaries.isEmpty else { return (boundaries.count { !key.lexicographicallyPrecedes($0) }, key) }
         var hash = SHA256()
         hash.add(key)

@@ -35,6 +35,7 @@ extension Engine {
         let usesID =
             configuration.usesIdempotentWrites || call.request.method == .locksAcquire
             || call.request.method == .locksTake || call.request.method == .partitionsJoin
+            || call.request.method == .partitionsConsume
         guard call.request.isWrite, call.request.takesID, usesID, numbering.isSupported, !call.hasID else {
             return route(call)
         }

@@ -11,6 +11,23 @@ public struct Partition: Hashable, Sendable {
     public let range: PartitionRange
     let settings: PartitionSettingsMessage
     let reports: LoadReports
+    let stop = StopSignal()
+
+    /// Whether the work has to return: the partition moves or is lost, or its member leaves. With a `grace` it can still write until that has passed.
+    public var isStopping: Bool { stop.isSet }
+
+    /// Waits until the work has to return, at most for this time.
+    ///
+    /// - Returns: ``isStopping``, or true if the task is cancelled.
+    public func waitForStop(atMost time: Duration) async -> Bool {
+        await withTaskGroup(of: Void.self) { race in
+            race.addTask { await stop.wait() }
+            race.addTask { try? await HoldfastClock().sleep(for: time) }
+            await race.next()
+            race.cancelAll()
+        }
+        return isStopping || Task.isCancelled
+    }
 
     /// Whether a key belongs to this partition. In a group that splits partitions, ``number`` does not tell that.
     public func contains(_ key: Key) -> Bool {

@@ -14,6 +14,8 @@ public struct PartitionGroup: Sendable {
     let client: HoldfastClient
     /// The member for which it follows the tables, which then have that member's tokens; 0 for none.
     var follower: Int64 = 0
+    /// The topic and its division, for members that join as consumers.
+    var consumes: JoinConsumersRequest?
 
     /// Creates the group unless it exists. An existing one keeps all its settings, also its number of partitions, so a program can call this at every start.
     ///

@@ -30,6 +30,10 @@ public struct PartitionTable: Sendable {
     /// The last decision of an operator about moves.
     public var decision: PartitionDecision? { routes.decision.flatMap(PartitionDecision.init) }
 
+    /// False for a consumer group that divides its messages by their offsets, or that no consumer has joined at feature level 7.
+    /// A key has no owner then.
+    public var routesKeys: Bool { routes.routesKeys }
+
     /// The partition to which a key belongs. It changes only in a group that splits partitions.
     public func partition(of key: Key) -> Int { routes.partition(of: key.bytes) }
 
@@ -41,8 +45,8 @@ public struct PartitionTable: Sendable {
     /// The owner of a partition; nil if there is none.
     public func owner(of partition: Int) -> PartitionMember? { owner(routes[partition].owner) }
 
-    /// The owner of a key's partition; nil if there is none.
-    public func owner(of key: Key) -> PartitionMember? { owner(of: partition(of: key)) }
+    /// The owner of a key's partition; nil if there is none, or without ``routesKeys``.
+    public func owner(of key: Key) -> PartitionMember? { routesKeys ? owner(of: partition(of: key)) : nil }
 
     /// The owner of a partition, and the member to which it moves.
     public subscript(partition: Int) -> PartitionAssignment {

@@ -11,13 +11,15 @@ extension Session {
     ///
     /// The cluster rejects writes of `work` once the partition has another owner, as with locks.
     ///
-    /// - Parameter owner: describes this member. Its name must be unique in the group.
-    ///   If a member with another session has the name, the call waits for the end of that session, at most for the TTL of its own session,
-    ///   and then fails with ``HoldfastError/Code/taken``.
+    /// - Parameters:
+    ///   - owner: describes this member. Its name must be unique in the group.
+    ///     If a member with another session has the name, the call waits for the end of that session, at most for the TTL of its own session,
+    ///     and then fails with ``HoldfastError/Code/taken``.
+    ///   - grace: the time from ``Partition/isStopping`` to the cancellation of `work`, for a last checkpoint. A loss cancels it at once.
     /// - Throws: errors of `work`, after all partitions have been released, and errors of the cluster;
     ///   ``HoldfastError/Code/sessionExpired`` if another client removes this member.
     public func withPartitions(
-        of group: PartitionGroup, as owner: PartitionMember,
+        of group: PartitionGroup, as owner: PartitionMember, grace: Duration = .zero,
         _ work: @escaping @Sendable (Partition) async throws -> Void
     ) async throws {
         let name = "the name \(owner.name) in group \(group.name)"
@@ -25,7 +27,9 @@ extension Session {
         defer { names.release(name) }
         try await whileAlive {
             let joined = try await join(joining(group, owner), group, waitsForName: true)
-            var worker = PartitionWorker(group: group, joined: joined, name: owner.name, client: client, work: work)
+            var worker = PartitionWorker(group: group, joined: joined, name: owner.name, client: client) { partition in
+                try await partition.stop.run(grace: grace) { try await work(partition) }
+            }
             do {
                 try await worker.run()
             } catch {
@@ -36,14 +40,14 @@ extension Session {
     }
 
     /// The member may be a successor.
-    fileprivate func joinOrSucceed(_ group: PartitionGroup, as owner: PartitionMember) async throws
-        -> PartitionsResponse
+    func joinOrSucceed(_ group: PartitionGroup, as owner: PartitionMember) async throws
+        -> (member: PartitionMember, joined: PartitionsResponse)
     {
         var request = joining(group, owner)
         var backoff = Backoff()
         while true {
             do {
-                return try await join(request, group, waitsForName: false)
+                return (owner, try await join(request, group, waitsForName: false))
             } catch let error as HoldfastError {
                 guard error.code == .taken else { throw error }
             }
@@ -122,15 +126,26 @@ extension Session {
     private func join(_ request: JoinPartitionsRequest, _ group: PartitionGroup, waitsForName: Bool) async throws
         -> PartitionsResponse
     {
+        guard var consuming = group.consumes else {
+            return try await join(.partitionsJoin, request, group, waitsForName: waitsForName)
+        }
+        (consuming.group, consuming.member) = (request.group, request.member)
+        (consuming.lease, consuming.wait) = (request.lease, request.wait)
+        return try await join(.partitionsConsume, consuming, group, waitsForName: waitsForName)
+    }
+
+    private func join<Request>(
+        _ method: Method<Request, PartitionsResponse>, _ request: Request, _ group: PartitionGroup, waitsForName: Bool
+    ) async throws -> PartitionsResponse {
         let timeLimit = HoldfastClock().now + timeToLive
         var backoff = Backoff()
         while true {
             try await awaitCleanups(of: "group \(group.name)")
             do throws(HoldfastError) {
-                return try await client.write(.partitionsJoin, request)
+                return try await client.write(method, request)
             } catch {
                 // The member may have joined, and would then own partitions without working on them.
-                await settle(["group \(group.name)"], after: error, of: .partitionsJoin, request) {
+                await settle(["group \(group.name)"], after: error, of: method, request) {
                     joined throws(HoldfastError) in
                     try await writeInCleanup(.partitionsRelease, leaving(group, joined.member))
                 }
@@ -174,16 +189,18 @@ extension PartitionGroup {
     /// While another member has the name, it waits, and then gets that one's partitions. So a process that crashes keeps its partitions
     /// if it is back before its old session has expired.
     ///
-    /// See ``Session/withPartitions(of:as:_:)`` for when `work` runs.
+    /// See ``Session/withPartitions(of:as:grace:_:)`` for when `work` runs.
     ///
-    /// - Parameter rejoinTime: after a cancellation the partitions wait this long for a member with the same name, before they go to the others.
-    ///   It is rounded up to the TTL of a lease.
+    /// - Parameters:
+    ///   - rejoinTime: after a cancellation the partitions wait this long for a member with the same name, before they go to the others.
+    ///     It is rounded up to the TTL of a lease.
+    ///   - grace: the time from ``Partition/isStopping`` to the cancellation of `work`, for a last checkpoint. A loss cancels it at once.
     public func join(
         as member: PartitionMember, timeToLive: Duration = .seconds(10), rejoinWithin rejoinTime: Duration = .zero,
-        _ work: @escaping @Sendable (Partition) async throws -> Void
+        grace: Duration = .zero, _ work: @escaping @Sendable (Partition) async throws -> Void
     ) async throws {
         try await joinWithSessions(as: member, timeToLive: timeToLive, rejoinWithin: rejoinTime) { partition, _ in
-            try await work(partition)
+            try await partition.stop.run(grace: grace) { try await work(partition) }
         }
     }
 
@@ -192,18 +209,19 @@ extension PartitionGroup {
         as member: PartitionMember, timeToLive: Duration, rejoinWithin rejoinTime: Duration = .zero,
         _ work: @escaping @Sendable (Partition, Session) async throws -> Void
     ) async throws {
-        try await stay(timeToLive: timeToLive, rejoinTime: rejoinTime) { _ in
+        try await stay(timeToLive: timeToLive, rejoinTime: rejoinTime) { session in
             // A member that cannot read the table would only make the others move their partitions.
             _ = try await table()
-            return member
+            return try await session.joinOrSucceed(self, as: member)
         } work: {
             try await work($0, $1)
         }
     }
 
-    /// - Parameter prepare: runs for each lease, and returns the member that joins with it.
+    /// - Parameter enter: runs for each lease, and joins with it.
     func stay(
-        timeToLive: Duration, rejoinTime: Duration = .zero, prepare: (Session) async throws -> PartitionMember,
+        timeToLive: Duration, rejoinTime: Duration = .zero,
+        enter: (Session) async throws -> (member: PartitionMember, joined: PartitionsResponse),
         beforeResuming: () async throws -> Void = {},
         work: @escaping @Sendable (Partition, Session) async throws -> Void
     ) async throws {
@@ -211,10 +229,7 @@ extension PartitionGroup {
             try await client.withLease(timeToLive: timeToLive) { session in
                 async let _ = session.endAtSetBack()
                 try await session.explainingLoss {
-                    let (member, joined) = try await session.whileAlive {
-                        let member = try await prepare(session)
-                        return (member, try await session.joinOrSucceed(self, as: member))
-                    }
+                    let (member, joined) = try await session.whileAlive { try await enter(session) }
                     try await session.work(
                         in: self, as: member, joined: joined, rejoinTime: rejoinTime, beforeResuming: beforeResuming,
                         work)

@@ -14,7 +14,7 @@ package struct ConsumerShare: Sendable {
     /// Covers all that the consumer has delivered in this process. A cluster that is set back has an earlier position, so only this shows the loss.
     let delivered: ReaderCursor
     /// Nil without a group.
-    package var partition: Int?
+    package var partition: Partition?
     var isOwn: @Sendable (Message) -> Bool = { _ in true }
     /// The same for the offset of a deleted message, whose key is not known.
     var mayBeOwn: @Sendable (Int64) -> Bool = { _ in true }
@@ -41,7 +41,7 @@ package struct ConsumerShare: Sendable {
     }
 
     /// Returns once `topic reset` has replaced this process's token, which only its next commit would show. Nil if the task is cancelled.
-    private func reset() async -> HoldfastError? {
+    func reset() async -> HoldfastError? {
         var pause = Duration.seconds(2)
         while (try? await topic.client.pause(for: pause)) != nil {
             guard let positions = try? await topic.description().consumers else { continue }
@@ -76,6 +76,19 @@ package struct ConsumerShare: Sendable {
         try await topic.reading(cursor).withMessages(from: .consumer(consumer)) { messages in
             commits.follow(messages)
             try await body(messages)
+        }
+    }
+
+    func withConsumer(
+        stoppedBy stop: StopSignal, grace: Duration, _ work: @escaping @Sendable (Consumer) async throws -> Void
+    ) async throws {
+        try await stop.run(grace: grace) {
+            try await topic.withCommits(of: consumer, backlog: backlog) { commits in
+                let hasPosition = try await claimPosition()
+                try await withMessages(for: commits) { messages in
+                    try await work(Consumer(self, commits, messages.reader, stop, hasPosition: hasPosition))
+                }
+            }
         }
     }
 

@@ -1,6 +1,9 @@
+internal import ClientCore
+internal import HoldfastAPI
+
 /// What the members of a consumer group do with its partitions. Members with different uses would each miss the messages of the others.
 ///
-/// It is the note of a new group. Each member has it as its metadata too, because an operator may create the group or change its note.
+/// From feature level 7 on the cluster records that. Below, it is the note of a new group. Each member has it as its metadata too, because an operator may create the group or change its note.
 struct GroupUse {
     static let memberPrefix = "consumer-"
     static let partitionsMax = 1_024
@@ -26,6 +29,7 @@ struct GroupUse {
 
     /// Whether the group is known to consume another topic than this one.
     static func isOfOtherTopic(than topic: String, _ table: PartitionTable) -> Bool {
+        if let recorded = table.routes.settings.consumers { return !recorded.topic.utf8.elementsEqual(topic.utf8) }
         let (texts, own) = (texts(in: table), phrase + topic)
         return !texts.isEmpty
             && !texts.contains { $0 == own || $0.hasPrefix("\(own),") || $0.hasPrefix("Swift \(own),") }

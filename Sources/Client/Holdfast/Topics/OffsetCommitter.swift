@@ -2,6 +2,9 @@
     internal import Mutations
 #endif
 
+internal import EtcdAPI
+internal import HoldfastAPI
+internal import Protobuf
 internal import Synchronization
 
 /// Commits the offset of a consumer in the background.
@@ -60,6 +63,25 @@ package final class OffsetCommitter: Sendable {
                 try await backoff.pause(after: error)
             }
         }
+    }
+
+    /// Commits a batch together with writes. Returns false, and commits nothing, if their comparisons fail.
+    func commit(_ batch: Range<Int64>, with writes: TxnRequest, through client: HoldfastClient)
+        async throws(HoldfastError) -> Bool
+    {
+        var request = CommitRequest()
+        (request.topic, request.consumer, request.transaction) = (topic.name, consumer, writes.encoded())
+        (request.change, request.first, request.offset) = (.batch, batch.lowerBound, batch.upperBound)
+        request.token =
+            try await FencingContext.current.known(to: client).commitToken(of: consumer, in: topic.name) ?? 0
+        var isCommitted = false
+        try await HoldfastClient.recordingWork { () throws(HoldfastError) in
+            isCommitted = try await client.write(.topicsCommit, request).offset > 0
+        }
+        if isCommitted {
+            state.withLock { ($0.processed, $0.committed, $0.skipped) = (batch.upperBound, batch.upperBound, nil) }
+        }
+        return isCommitted
     }
 
     private func send(_ offset: Int64, isFinal: Bool = false) async throws(HoldfastError) {

@@ -1,4 +1,9 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Bytes
+internal import ClientCore
 internal import HoldfastAPI
 internal import LinuxSystem
 internal import Synchronization
@@ -47,7 +52,7 @@ extension Topic {
     /// Shares the messages among the processes of a consumer group, until the task is cancelled or `process` throws.
     ///
     /// Messages are divided into partitions, which move when processes join or fail. Those of one partition are processed in order, at least once.
-    /// Each partition is the consumer `GROUP/NUMBER`, and reads the whole topic: more partitions share the processing, not the reading.
+    /// Each partition is a consumer whose name begins with `GROUP/NUMBER`, and reads the whole topic: more partitions share the processing, not the reading.
     /// It commits its own messages at once. Its position passes those of the others after as many messages, or seconds, as there are partitions,
     /// and sooner if the topic keeps less than four times that.
     ///
@@ -68,50 +73,72 @@ extension Topic {
 
     /// Runs `body` for each partition of the group that this process gets.
     ///
-    /// - Parameter division: says how the messages are divided, and ends the names of the positions. A member that divided them in another way
-    ///   would skip some with the same positions, and is rejected.
+    /// - Parameters:
+    ///   - member: with nil it is named after its lease, and can also join below feature level 7.
+    ///   - keyName: says how `key` works. A member with another one would skip messages, and is rejected.
+    ///   - division: the same below feature level 7, where it ends the names of the positions.
     package func withShares(
-        inGroup group: String, partitions: Int, timeToLive: Duration, key: (@Sendable (Message) -> Value)?,
-        division: String = "", _ body: @escaping @Sendable (ConsumerShare) async throws -> Void
+        inGroup group: String, as member: PartitionMember? = nil, partitions: Int, timeToLive: Duration,
+        key: (@Sendable (Message) -> Value)?, keyName: String = "function", division: String = "",
+        _ body: @escaping @Sendable (ConsumerShare) async throws -> Void
     ) async throws {
-        let members = client.partitions(of: group)
-        let use = GroupUse(topic: name, division: division, hasKey: key != nil)
+        var (members, request) = (client.partitions(of: group), JoinConsumersRequest())
+        (request.topic, request.partitions) = (name, UInt32(clamping: partitions))
+        request.key = key == nil ? "" : keyName
+        members.consumes = request
         let delivered = ReaderCursor(acceptsRestore: true)
         let backlog = Mutex(OffsetCommitter.Backlog())
         try await members.stay(timeToLive: timeToLive) { session in
             try await checkCluster(continues: delivered)
-            // The topic first, so that a wrong name leaves no group behind.
             let status = try await status()
             backlog.withLock { $0 = .init(partitions: partitions, status.retention) }
-            if let other = status.consumers.keys.sorted().first(where: {
-                Self.division(of: $0, in: group) ?? division != division
-            }) {
-                throw HoldfastError(
-                    .failedPrecondition, .notApplied,
-                    "group \(group) has divided topic \(name) in another way, as its position \(other) shows: use the same partitions and key, or another name"
-                )
+            let unnamed = "\(GroupUse.memberPrefix)\(session.lease)"
+            do {
+                return try await session.joinOrSucceed(members, as: member ?? PartitionMember(unnamed))
+            } catch let error as HoldfastError {
+                guard error.lacksUpdates, member == nil else { throw error.ofJoiningConsumer }
             }
-            if status.position(of: group) != nil, !Self.hasGroup(group, in: status) {
-                throw namesakeError(group, of: "consumer")
-            }
-            try Self.checkRoom(for: partitions, of: group, division, in: status)
-            try await members.require(partitions: partitions, for: use)
-            return PartitionMember("\(GroupUse.memberPrefix)\(session.lease)", metadata: Value(use.text))
+            let use = GroupUse(topic: name, division: division, hasKey: key != nil)
+            try await prepareBelowLevel7(group, partitions: partitions, for: use, status)
+            return try await session.joinOrSucceed(
+                client.partitions(of: group), as: PartitionMember(unnamed, metadata: Value(use.text)))
         } beforeResuming: {
             try await checkCluster(continues: delivered)
         } work: { partition, session in
+            let (settings, number) = (partition.settings, partition.number)
             var share = ConsumerShare(
-                topic: self, consumer: "\(group)/\(partition.number)\(division)", session: session,
-                token: partition.token, delivered: delivered, partition: partition.number,
-                backlog: backlog.withLock { $0 })
+                topic: self, consumer: "\(group)/\(number)\(settings.consumers?.suffix ?? division)", session: session,
+                token: partition.token, delivered: delivered, partition: partition, backlog: backlog.withLock { $0 })
             share.isOwn = { message in
-                var hash = StableHash()
-                if let key { hash.add(key(message).bytes) }
-                return (key == nil ? UInt64(message.offset) : hash.value) % UInt64(partitions) == partition.number
+                guard let key = key?(message).bytes else { return message.offset % Int64(partitions) == number }
+                #if Mutations
+                    if hasMutation(.consumersIgnoreTableHash) { return settings.partition(byOldHashOf: key) == number }
+                #endif
+                return number
+                    == (settings.consumers == nil ? settings.partition(byOldHashOf: key) : settings.locate(key).base)
             }
-            share.mayBeOwn = { key != nil || $0 % Int64(partitions) == partition.number }
+            share.mayBeOwn = { key != nil || $0 % Int64(partitions) == number }
             try await share.runAfterEachReset(body)
         }
+    }
+
+    /// Makes the checks that a cluster makes itself from feature level 7 on, and creates the group.
+    private func prepareBelowLevel7(_ group: String, partitions: Int, for use: GroupUse, _ status: TopicStatus)
+        async throws(HoldfastError)
+    {
+        if let other = status.consumers.keys.sorted().first(where: {
+            Self.division(of: $0, in: group) ?? use.division != use.division
+        }) {
+            throw HoldfastError(
+                .failedPrecondition, .notApplied,
+                "group \(group) has divided topic \(name) in another way, as its position \(other) shows: use the same partitions and key, or another name"
+            )
+        }
+        if status.position(of: group) != nil, !Self.hasGroup(group, in: status) {
+            throw namesakeError(group, of: "consumer")
+        }
+        try Self.checkRoom(for: partitions, of: group, use.division, in: status)
+        try await client.partitions(of: group).require(partitions: partitions, for: use)
     }
 
     /// Without a stored position a consumer has no lag, and skips messages that are deleted meanwhile.
@@ -199,6 +226,15 @@ extension Topic {
             throw error
         }
         try await committer.finish()
+    }
+}
+
+extension HoldfastError {
+    /// With the code that the same rejection has below feature level 7.
+    fileprivate var ofJoiningConsumer: HoldfastError {
+        guard code == .exists || code == .policyRejected else { return self }
+        let reason = String(codeAndMessage.dropFirst("\(code): ".count))
+        return HoldfastError(code == .exists ? .failedPrecondition : .invalidArgument, outcome, reason)
     }
 }
 

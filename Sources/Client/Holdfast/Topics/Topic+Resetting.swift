@@ -1,3 +1,4 @@
+internal import ClientCore
 internal import EtcdAPI
 internal import HoldfastAPI
 
@@ -94,7 +95,10 @@ extension Topic {
             do throws(HoldfastError) {
                 let table = try await client.partitions(of: group).table()
                 let uses = [false, true].map { GroupUse(topic: name, division: "", hasKey: $0) }
-                if uses.contains(where: { $0.other(in: table) == nil }) { count = table.count }
+                let isOwn =
+                    table.routes.settings.consumers.map { $0.topic == name && $0.suffix.isEmpty }
+                    ?? uses.contains { $0.other(in: table) == nil }
+                if isOwn { count = table.count }
             } catch {
                 guard [.notFound, .invalid].contains(error.kind) else { throw error }
             }

@@ -22,13 +22,21 @@ extension HoldfastClient {
         attempts: Int = 50, isolation: isolated (any Actor)? = #isolation,
         _ body: (TransactionScope) async throws -> Result
     ) async throws -> Result {
+        try await transaction(attempts: attempts, sentBy: nil, body)
+    }
+
+    /// - Parameter carrier: makes the request of which the transaction is a part.
+    func transaction<Result>(
+        attempts: Int = 50, sentBy carrier: TransactionScope.Carrier?, isolation: isolated (any Actor)? = #isolation,
+        _ body: (TransactionScope) async throws -> Result
+    ) async throws -> Result {
         for attempt in 0..<max(1, attempts) {
             // Random pauses let one of many competing clients finish.
             if attempt > 1 { try await pause(for: .milliseconds(1 << min(attempt, 8)).randomPart(atLeast: 0)) }
             let scope = TransactionScope(self)
             do {
                 let result = try await body(scope)
-                if try await scope.commit() { return result }
+                if try await scope.commit(by: carrier) { return result }
             } catch {
                 guard scope.wasCompacted else { throw error }
             }
@@ -41,6 +49,9 @@ extension HoldfastClient {
 
 /// One attempt of ``HoldfastClient/transaction(attempts:isolation:_:)``. Its writes wait here until the closure returns.
 public final class TransactionScope: Sendable {
+    /// Returns false if the comparisons fail.
+    typealias Carrier = @Sendable (TxnRequest, HoldfastClient) async throws(HoldfastError) -> Bool
+
     private enum Write {
         case put(Value, LeaseID?)
         case delete
@@ -166,12 +177,15 @@ public final class TransactionScope: Sendable {
     fileprivate var wasCompacted: Bool { state.withLock { $0.wasCompacted } }
 
     /// Returns false after a conflict.
-    fileprivate func commit() async throws(HoldfastError) -> Bool {
+    fileprivate func commit(by carrier: Carrier?) async throws(HoldfastError) -> Bool {
         let state = state.withLock { $0 }
         if let problem = state.problem { throw problem }
         guard !state.wasCompacted else { return false }
+        guard carrier == nil || state.published.payloads.isEmpty else {
+            throw HoldfastError(.invalidArgument, .notApplied, "the transaction of a consumer's commit cannot publish")
+        }
         // Reads at one revision are serializable by themselves.
-        guard !state.writes.isEmpty || !state.published.payloads.isEmpty else { return true }
+        guard !state.writes.isEmpty || !state.published.payloads.isEmpty || carrier != nil else { return true }
         #if Mutations
             if state.writes.isEmpty, hasMutation(.transactionOnlyPublishes) { return true }
         #endif
@@ -207,6 +221,7 @@ public final class TransactionScope: Sendable {
             let checked = client.reading(state.cursor?.copy() ?? client.reader)
         #endif
         do throws(HoldfastError) {
+            if let carrier { return try await carrier(client.addingPrefix(to: transaction.request), checked) }
             guard state.published.payloads.isEmpty else {
                 return try await commit(transaction.request, with: state.published, through: checked)
             }

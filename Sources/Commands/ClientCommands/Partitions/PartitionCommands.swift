@@ -92,7 +92,15 @@ struct PartitionExplainCommand: ClientCommand {
         let (number, explanation) = try await context.withClient { client in
             let group = client.partitions(of: group)
             var number = partition ?? 0
-            if let key { number = try await group.table().partition(of: key) }
+            if let key {
+                let table = try await group.table()
+                guard table.routesKeys else {
+                    throw CommandError(
+                        "a key has no known partition in consumer group \(group.name): it divides its messages by offset, or no consumer has joined it at feature level 7"
+                    )
+                }
+                number = table.partition(of: key)
+            }
             return (number, try await group.explanation(of: number))
         }
         try context.show(

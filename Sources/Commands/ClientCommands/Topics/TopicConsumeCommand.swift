@@ -19,6 +19,10 @@ struct TopicConsumeCommand: SupervisingCommand {
         }, "with --group: messages with the same Nth word, or the same JSON member such as customer.id, stay in order")
     private static let isKeyOptional = Flag(
         "key-optional", "with --key-field: messages without that field share one partition, instead of failing")
+    private static let member = Flag(
+        "member", .text("NAME"), "with --group: the name of this process in the group (default: consumer-LEASE)")
+    private static let metadata = Flag(
+        "metadata", .text("TEXT"), "with --member: text for clients that route requests, such as this member's address")
 
     static let entry = CommandEntry(
         "consume", ["TOPIC", "CONSUMER"], child: .perhaps,
@@ -30,13 +34,15 @@ struct TopicConsumeCommand: SupervisingCommand {
               HOLDFAST_OFFSET      the offset of the message, or of the first one
               HOLDFAST_ATTEMPT     1, and more after each failure of that message in this process
               HOLDFAST_PARTITION   with --group: the number of the partition
+              HOLDFAST_PARTITION_EPOCH
+                                   with --group: its fencing token, a number that rises with each owner
               HOLDFAST_FENCE       makes the cluster reject writes of `holdfast` commands once
                                    another process has taken over
             Of several processes with the same CONSUMER one runs the program, and the others wait to take over. With --group they share the messages, and must have the same
             --partitions and --key-field. A new consumer starts with the oldest message. The command waits through outages.
             """,
         flags: [
-            batch, isGroup, partitions, key, isKeyOptional, SupervisedProgram.timeToLiveFlag,
+            batch, isGroup, partitions, key, isKeyOptional, member, metadata, SupervisedProgram.timeToLiveFlag,
             SupervisedProgram.graceFlag, SupervisedProgram.daemonsFlag,
             SupervisedProgram.finishFlag,
         ],
@@ -57,6 +63,7 @@ struct TopicConsumeCommand: SupervisingCommand {
     private let partitions: Int?
     private let key: MessageKey?
     private let isKeyOptional: Bool
+    private let member: PartitionMember?
     private let program: SupervisedProgram
 
     var formats: [OutputFormat] { [.simple, .json] }
@@ -72,6 +79,10 @@ struct TopicConsumeCommand: SupervisingCommand {
         isKeyOptional = try line.has(Self.isKeyOptional)
         guard key != nil || !isKeyOptional else { throw line.problem("--key-optional needs --key-field") }
         partitions = isGroup ? count ?? 8 : nil
+        let (name, metadata) = (try line.value(of: Self.member), try line.bytes(of: Self.metadata))
+        guard isGroup || name == nil else { throw line.problem("--member needs --group") }
+        guard name != nil || metadata == nil else { throw line.problem("--metadata needs --member") }
+        member = name.map { PartitionMember($0, metadata: Value(metadata ?? [])) }
     }
 
     func run(in context: CommandContext) async throws -> ExitCode {
@@ -86,7 +97,8 @@ struct TopicConsumeCommand: SupervisingCommand {
             var keyOfMessage: (@Sendable (Message) -> Value)?
             if let key { keyOfMessage = { Value(key.bytes(in: $0.value.bytes)) } }
             try await topic.withShares(
-                inGroup: consumer, partitions: partitions, timeToLive: program.timeToLive, key: keyOfMessage,
+                inGroup: consumer, as: member, partitions: partitions, timeToLive: program.timeToLive,
+                key: keyOfMessage, keyName: key?.description ?? "",
                 division: "-of-\(partitions)" + (key.map { "-by-\($0)" } ?? "")
             ) { share in
                 guard try context.launcher != nil || slots.take() else { throw slots.shortage(partitions: partitions) }
@@ -135,7 +147,8 @@ struct TopicConsumeCommand: SupervisingCommand {
                         "HOLDFAST_OFFSET": "\(first)", "HOLDFAST_ATTEMPT": "\(retries.attempt)",
                         CommandContext.fenceVariable: context.fenceText(adding: share.token),
                     ]
-                    variables["HOLDFAST_PARTITION"] = share.partition.map(String.init)
+                    variables["HOLDFAST_PARTITION"] = share.partition.map { "\($0.number)" }
+                    variables["HOLDFAST_PARTITION_EPOCH"] = share.partition.map { "\($0.token.number)" }
                     try await runner.runToCompletion(
                         in: share.session, variables: variables, input: try input(messages, context),
                         isWanted: mayFinish)
@@ -154,7 +167,7 @@ struct TopicConsumeCommand: SupervisingCommand {
                 let text = "\(ErrorText(error, changesData: false))"
                 let advice = "To continue with the oldest message: \(reset(consumer))"
                 // The other partitions go on, or they would be overtaken too.
-                guard let partition = share.partition else { throw CommandError("\(text)\n\(advice)") }
+                guard let partition = share.partition?.number else { throw CommandError("\(text)\n\(advice)") }
                 runner.note("partition \(partition) waits: \(text). \(advice)")
                 try await share.pause(for: .seconds(retries.pause))
                 retries.attempt += 1

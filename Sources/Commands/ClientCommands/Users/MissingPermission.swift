@@ -113,6 +113,9 @@ struct NeededPermission {
         case .topicsSubscribe:
             return try SubscribeRequest(decoding: message).topics.flatMap { of(.topic, $0.topic, .read) }
         case .topicsCommit: return of(.consume, try name(), .readWrite)
+        case .partitionsConsume:
+            let request = try JoinConsumersRequest(decoding: message)
+            return of(.group, request.group, .readWrite) + of(.consume, request.topic, .readWrite)
         case .uniqueChange:
             return try ChangeClaimsRequest(decoding: message, limits: .response).changes.flatMap {
                 [.block, .unblock, .quarantine].contains($0.action)

@@ -116,6 +116,30 @@ enum ApplicationSnippets {
         }
     }
 
+    static func exactlyOnce(_ client: HoldfastClient) async throws {
+        let worker = PartitionMember("worker-7", metadata: "host-a:8080")
+        let topic = client.topic("visits")
+        try await topic.consumeGroup("counters", as: worker, key: \.value.asKey) { consumer in
+            while let visits = try await consumer.next(atMost: 50) {
+                try await consumer.commit { transaction in
+                    for visit in visits {
+                        let count = Int(try await transaction.get("visits/\(visit.value)")?.text ?? "") ?? 0
+                        transaction.put("visits/\(visit.value)", "\(count + 1)")
+                    }
+                }
+            }
+        }
+    }
+
+    static func lastCheckpoint(_ client: HoldfastClient) async throws {
+        let group = client.partitions(of: "orders")
+        try await group.join(as: PartitionMember("worker-7"), grace: .seconds(10)) { partition in
+            var rounds = 0
+            while await !partition.waitForStop(atMost: .seconds(1)) { rounds += 1 }
+            try await client.put("orders/\(partition.number)/rounds", "\(rounds)")
+        }
+    }
+
     static func savedCache(_ client: HoldfastClient) async throws {
         try await client.withCache(of: .prefix("config/"), savedIn: "/var/lib/shop/config.cache") { config in
             if config.age > .seconds(60) { print("the configuration may be", config.age, "old") }

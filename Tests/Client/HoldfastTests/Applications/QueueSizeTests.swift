@@ -187,7 +187,7 @@ import TimeTestKit
                 try await eventually { try await topic.status().consumers.count == 256 }
                 for number: Int64 in 1...10 {
                     try await topic.publish("message")
-                    try await eventually { try await topic.status().consumers["group/\(number)"] == number + 1 }
+                    try await eventually { try await topic.status().consumers["group/\(number)-of-256"] == number + 1 }
                 }
                 #expect(calls.all.count { $0.hasSuffix("/Commit") } <= 256 + 10 && seen.all == Array(1...10))
             }

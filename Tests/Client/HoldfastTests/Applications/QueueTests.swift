@@ -246,6 +246,34 @@ import TimeTestKit
         }
     }
 
+    @Test func `a member of a group commits its result when it is cancelled, and a router finds it`() async throws {
+        try await withTestServer { client in
+            let (topic, seen) = (client.withPrefix("app/").topic("events"), Record<Int?>())
+            try await topic.configure()
+            for round in 1...2 {
+                try await topic.publish("ann", "ann", "ann")
+                try await during({
+                    try await topic.consumeGroup(
+                        "group", as: PartitionMember("one", metadata: "host:80"), partitions: 2,
+                        timeToLive: .seconds(3_600), grace: .seconds(3_600), key: \.value.asKey
+                    ) { consumer in
+                        var count = 0
+                        while let messages = try await consumer.next(atMost: 2) {
+                            count += messages.count
+                            for _ in messages { seen.add(consumer.partition?.number) }
+                        }
+                        try await consumer.commit { $0.put("counts/\(round)", "\(count)") }
+                    }
+                }) {
+                    try await eventually { seen.all.count >= 3 * round }
+                    let table = try await client.partitions(of: "group").table()
+                    #expect(table.owner(of: "ann")?.metadata == "host:80" && seen.all[0] == table.partition(of: "ann"))
+                }
+            }
+            #expect(try await client.list(.prefix("app/counts/")).content.map(\.value) == ["3", "3"])
+        }
+    }
+
     @Test func `a consumer commits by itself, and a group keeps the order of each key`() async throws {
         try await withTestServer { client in
             let topic = client.topic("events")

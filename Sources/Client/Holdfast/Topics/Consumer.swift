@@ -1,0 +1,148 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import EtcdAPI
+internal import Synchronization
+
+/// The messages of a consumer, or of one partition of a group, while this process has its turn. For one task at a time.
+///
+/// ```swift
+/// while let messages = try await consumer.next(atMost: 100) {
+///     try await consumer.commit { $0.put("last", messages[messages.count - 1].value) }
+/// }
+/// ```
+///
+/// Only ``commit(_:)`` moves the position past a message. The next turn begins with the first message that was not committed.
+public final class Consumer: Sendable {
+    private struct State {
+        /// From the first own message that is not committed to the end of what was read.
+        var uncommitted: Range<Int64>?
+        var hasPosition: Bool
+    }
+
+    /// Nil without a group.
+    public var partition: Partition? { share.partition }
+    /// Higher than the token of every earlier turn. The writes of the work carry it automatically.
+    public var token: FencingToken { share.token }
+
+    private let share: ConsumerShare
+    private let commits: OffsetCommitter
+    private let reader: MessageReader
+    private let stop: StopSignal
+    private let state: Mutex<State>
+
+    init(
+        _ share: ConsumerShare, _ commits: OffsetCommitter, _ reader: MessageReader, _ stop: StopSignal,
+        hasPosition: Bool
+    ) {
+        (self.share, self.commits, self.reader, self.stop) = (share, commits, reader, stop)
+        state = Mutex(State(hasPosition: hasPosition))
+    }
+
+    /// Waits for a message, and returns it with those that have arrived after it, up to 500 kB.
+    ///
+    /// - Returns: nil when the work has to stop. It can still commit until its grace has passed.
+    public func next(atMost count: Int = 100) async throws -> [Message]? {
+        guard count > 0 else { throw HoldfastError(.invalidArgument, .notApplied, "a batch has at least one message") }
+        while let batch = try await read(atMost: count) {
+            if !state.withLock({ $0.hasPosition }) { try await commits.commit(batch[0].offset) }
+            let (own, end) = (batch.filter(share.isOwn), batch[batch.count - 1].offset + 1)
+            let first = state.withLock { state in
+                let first = state.uncommitted?.lowerBound ?? own.first?.offset
+                (state.uncommitted, state.hasPosition) = (first.map { $0..<end }, true)
+                return first
+            }
+            for message in batch.prefix(while: { $0.offset < first ?? end }) { commits.skipped(message) }
+            #if Mutations
+                if own.isEmpty, first != nil, hasMutation(.skipPassesUncommittedBatch) { commits.skipped(batch[0]) }
+            #endif
+            if !own.isEmpty { return own }
+        }
+        return nil
+    }
+
+    private func read(atMost count: Int) async throws -> [Message]? {
+        guard !stop.isSet else { return nil }
+        let client = share.topic.client
+        let result = await client.run(
+            {
+                try await client.run(
+                    { try await reader.nextBatch(atMost: count, counting: share.isOwn) },
+                    until: { [share] in await share.reset() }
+                ).get()
+            },
+            until: { [stop] in
+                await stop.wait()
+                return stop.isSet ? HoldfastError(.cancelled, .notApplied, "the consumer stops") : nil
+            })
+        return stop.isSet ? nil : try result.get()
+    }
+
+    /// Commits the messages that ``next(atMost:)`` has returned so far. It waits through an outage while the session lasts.
+    public func commit() async throws {
+        guard let batch = state.withLock({ $0.uncommitted }) else { return }
+        try await commits.commit(batch.upperBound)
+        state.withLock { $0.uncommitted = nil }
+    }
+
+    /// Commits them in one step with the writes of a transaction, which so take effect exactly once for each message.
+    ///
+    /// `body` is that of ``HoldfastClient/transaction(attempts:isolation:_:)``: it runs again after a conflict. It cannot publish, and
+    /// `--max-txn-ops` limits its reads too. Without messages to commit it does not run. This needs feature level 7.
+    ///
+    /// - Throws: errors after which the work should end. After a loss or an outage it then begins again, at the stored position.
+    public func commit(
+        isolation: isolated (any Actor)? = #isolation, _ body: (TransactionScope) async throws -> Void
+    ) async throws {
+        guard let batch = state.withLock({ $0.uncommitted }) else { return }
+        // With this cursor the commit fails if the cluster has lost the messages, or what the transaction has read.
+        let client = share.topic.client.reading(reader.stream.cursor.copy())
+        try await client.transaction(
+            sentBy: { [commits] writes, client throws(HoldfastError) in
+                try await commits.commit(batch, with: writes, through: client)
+            }, body)
+        state.withLock { $0.uncommitted = nil }
+    }
+}
+
+extension Topic {
+    /// Runs `work` whenever this process is the active one of a consumer, until the task is cancelled, or `work` returns or throws.
+    ///
+    /// Of several processes one is active, as with ``consume(as:timeToLive:isolation:_:)``. After a loss, an outage or a reset `work` runs again.
+    ///
+    /// - Parameter grace: after a cancellation ``Consumer/next(atMost:)`` returns nil, and `work` has this long to commit before it is cancelled.
+    public func withConsumer(
+        _ name: String, timeToLive: Duration = .seconds(10), grace: Duration = .seconds(10),
+        _ work: @escaping @Sendable (Consumer) async throws -> Void
+    ) async throws {
+        try await withShare(of: name, timeToLive: timeToLive) { share in
+            try await share.withConsumer(stoppedBy: StopSignal(), grace: grace, work)
+        }
+        try Task.checkCancellation()
+    }
+
+    /// Joins a consumer group, and runs `work` for each partition that this member gets, until the task is cancelled or `work` throws.
+    ///
+    /// The group is a ``PartitionGroup``, so ``PartitionTable/owner(of:)-(Key)`` finds the member that has the messages of a key.
+    /// After a loss, an outage or a reset `work` runs again. If it returns early, its partition waits until it moves. This needs feature level 7.
+    ///
+    /// - Parameters:
+    ///   - member: its name must be unique in the group, and its metadata can have an address. While another member has the name, the call waits.
+    ///   - partitions: up to 1,024. It cannot be changed later.
+    ///   - grace: when a partition has to move, or after a cancellation, ``Consumer/next(atMost:)`` returns nil.
+    ///     `work` then has this long to commit before it is cancelled.
+    ///   - key: messages with the same key are in the same partition. Without it, they are divided by their offsets.
+    ///     All members must have the same function, in every language, or messages are skipped.
+    public func consumeGroup(
+        _ group: String, as member: PartitionMember, partitions: Int = 8, timeToLive: Duration = .seconds(10),
+        grace: Duration = .seconds(10), key: (@Sendable (Message) -> Key)? = nil,
+        _ work: @escaping @Sendable (Consumer) async throws -> Void
+    ) async throws {
+        var bytes: (@Sendable (Message) -> Value)?
+        if let key { bytes = { Value(key($0).bytes) } }
+        try await withShares(inGroup: group, as: member, partitions: partitions, timeToLive: timeToLive, key: bytes) {
+            try await $0.withConsumer(stoppedBy: $0.partition?.stop ?? StopSignal(), grace: grace, work)
+        }
+    }
+}
