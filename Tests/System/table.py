@@ -115,6 +115,7 @@ PARTS = [
     Part("python-restores", tests("python/restores.py"), GATE, after=RELEASE, needs=["etcd-3.5"]),
     Part("python-tokens", tests("python/tokens.py"), GATE, after=RELEASE, needs=["etcd-3.5"]),
     Part("python-client", tests("python/client.py"), GATE, after=RELEASE, needs=["openssl"]),
+    Part("python-groups", tests("python/groups.py"), GATE, after=RELEASE),
     Part("python-deployed", tests("python/deployed.py"), GATE, after=RELEASE, needs=["python"],
          short=["fork", "stall", "fixtures", "examples"]),
     *(Part(name, [f".build/tools/{name}/bin/python", "Tests/System/python/versions.py"], after=RELEASE,

@@ -14,6 +14,7 @@ for sockets, time and tasks. `aio` and `_threads` each provide one. `_blocks` de
 from ._facades import Cache, Follower, Transaction
 from ._feeds import Writes
 from ._following import AsyncCache, AsyncFollower
+from ._groups import PartitionConsumer
 from ._holds import Hold, Session
 from ._keys import Condition, Delete, Event, Get, KeyValue, Listing, Put, Reader, TransactionResult
 from ._locks import HeldLock
@@ -26,7 +27,7 @@ from ._topics import Consumer, Message
 from ._transactions import AsyncTransaction
 from ._wire import Bytes
 from .aio import AsyncClient
-from .blocking import Client, Items, Messages
+from .blocking import Client, Items, Messages, PartitionMessages
 from .database import fence_transaction, fence_transaction_async
 from .errors import (
     Busy,
@@ -49,6 +50,7 @@ __all__ = [
     "Reader", "Stop", "Stopped", "Transaction", "Writes", "fence_transaction_async",
     "AsyncClient", "Busy", "Claim", "Client", "Condition", "Conflict", "Delete", "Event", "Get", "HeldLock",
     "HistoryGone", "Hold", "HoldfastError", "InvalidRequest", "KeyValue", "LimitReached", "Listing", "LockLost",
+    "PartitionConsumer", "PartitionMessages",
     "Member", "Message", "NotFound", "Outcome", "Partition", "PartitionTable", "PermissionDenied", "Put", "Session",
     "Settings", "TransactionResult", "Unavailable", "WrongCluster", "fence_transaction",
 ]

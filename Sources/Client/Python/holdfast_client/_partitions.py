@@ -370,6 +370,13 @@ class Partitions(Keys):
 
         grace: only for asyncio. A task that has not returned so many seconds after `stopped` is cancelled.
         """
+        await self._stay(f"{_PARTITIONS}/join", {}, group, name, work, stop, ttl, metadata, weight, zone, grace)
+
+    async def _stay(
+        self, path: str, fields: JSON, group: str, name: str, work: Work, stop: threading.Event | None, ttl: float,
+        metadata: Bytes, weight: int, zone: str, grace: float | None,
+    ) -> None:
+        """Joins with these further fields, and again after each lost lease."""
         grace = math.inf if grace is None else grace
         if not grace >= 0:
             raise ValueError("grace must be at least 0 seconds, or None for no limit")
@@ -421,7 +428,8 @@ class Partitions(Keys):
             joined = None
             try:
                 async with self._lease(ttl, check_until_stop) as lease:
-                    await serve(lease, await self._join({"group": group, "member": member, "lease": lease.id}))
+                    request = {**fields, "group": group, "member": member, "lease": lease.id}
+                    await serve(lease, await self._join(path, request))
             except RESTARTING as error:
                 # Before the member has joined, only a token of the parent process can be stale.
                 if isinstance(error, LockLost) and error.code and not joined and self._cluster.configuration.fences:
@@ -434,15 +442,15 @@ class Partitions(Keys):
         if errors:
             raise min(errors, key=lambda error: isinstance(error, RESTARTING))
 
-    async def _join(self, request: JSON) -> JSON:
+    async def _join(self, path: str, request: JSON) -> JSON:
         try:
             try:
-                return await self._write_for_blocks(f"{_PARTITIONS}/join", request)
+                return await self._write_for_blocks(path, request)
             except Conflict as error:
                 if error.code != "TAKEN":
                     raise
             log.warning("waiting until the other member with the name %s has left", request["member"]["name"])
-            return await self._write_for_blocks(f"{_PARTITIONS}/join", {**request, "wait": True})
+            return await self._write_for_blocks(path, {**request, "wait": True})
         except (Conflict, NotFound) as error:
             # The lease may have expired meanwhile.
             if error.code not in ("EXPIRED", "TAKEN") and error._class != "give-up/lease":

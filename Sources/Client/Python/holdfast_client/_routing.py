@@ -10,6 +10,10 @@ from dataclasses import dataclass
 
 from . import _wire
 from ._wire import JSON, Bytes
+from .errors import InvalidRequest
+
+#: Consumers from before feature level 7 begin their metadata and the note of their group with one of these.
+_EARLIER_CONSUMERS = (b"consumer group of topic ", b"Swift consumer group of topic ")
 
 
 @dataclass(frozen=True)
@@ -52,6 +56,19 @@ def _block(stored: bytes) -> JSON:
     return block
 
 
+def _old_hash(key: bytes) -> int:
+    """That of consumer groups from before feature level 7: `StableHash` of the Swift package."""
+
+    def fold(a: int, b: int) -> int:
+        return (a * b >> 64 ^ a * b ^ a) % 2**64
+
+    value = 0x9E3779B97F4A7C15
+    for start in range(0, len(key) + 1, 16):
+        low, high = (int.from_bytes(key[at : at + 8], "little") for at in (start, start + 8))
+        value = fold(value ^ low, high ^ (0xE7037ED1A0B428DB if start + 16 <= len(key) else 0x8EBC6AF09C88C6E3))
+    return fold(value ^ 0xA0761D6478BD642F, len(key) ^ 0xE7037ED1A0B428DB)
+
+
 class PartitionTable:
     """A group at one revision. Its methods ask no one.
 
@@ -68,6 +85,12 @@ class PartitionTable:
             int(number): Member(member["name"], _wire.data(member, "metadata"), member.get("zone", ""))
             for number, member in zip(response.get("numbers", []), response.get("members", []), strict=True)
         }
+        self._consumers: JSON = settings.get("consumers", {})
+        texts = [member.metadata for member in self._members.values() if member.name.startswith("consumer-")]
+        is_earlier = any(text.startswith(_EARLIER_CONSUMERS) for text in [settings.get("note", "").encode(), *texts])
+        #: False for a consumer group that divides its messages by their offsets, or that no consumer has joined at
+        #: feature level 7. `partition_of` and `owner_of` then raise InvalidRequest.
+        self.routes_keys = bool(self._consumers.get("key")) if self._consumers else not is_earlier
         self._assignments: dict[int, Assignment] = {}
         #: For each initial partition that was split: where each of its parts begins, and its number.
         self._parts: dict[int, list[tuple[bytes, int]]] = {}
@@ -103,6 +126,13 @@ class PartitionTable:
 
     def partition_of(self, key: Bytes) -> int:
         position = _wire.to_bytes(key)
+        if not self.routes_keys:
+            raise InvalidRequest(
+                "a key has no known partition in this consumer group: it divides its messages by offset, "
+                "or no consumer has joined it at feature level 7"
+            )
+        if self._consumers.get("old_hash"):
+            return _old_hash(position) % self._initial
         if self._boundaries:
             base = bisect.bisect_right(self._boundaries, position)
         else:

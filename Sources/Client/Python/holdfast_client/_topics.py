@@ -3,7 +3,7 @@
 import contextlib
 import math
 import re
-from collections.abc import AsyncIterator, Awaitable, Callable
+from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from dataclasses import dataclass
 from typing import Literal
 
@@ -11,18 +11,22 @@ from . import _wire
 from ._calls import SILENCE_SECONDS, Call, Check
 from ._cluster import Cluster, log
 from ._cursors import Cursor, is_of_other_history
-from ._holds import PASSING
-from ._keys import Reader
+from ._holds import PASSING, Hold
+from ._keys import Condition, Delete, Put, Reader
 from ._locks import HeldLock, Locks
 from ._runtime import Backoff
 from ._stop import Stop, is_stopped
 from ._wire import JSON, Bytes
-from .errors import Conflict, HistoryGone, LockLost
+from .errors import Conflict, HistoryGone, LockLost, Outcome
 
 _TOPICS = "/holdfast/v1/topics"
 _PARTITIONS_MAX = 1024
 # How often a consumer without messages looks for a reset.
 _RESET_SECONDS = 2.0
+# How often one that waits for a batch looks whether it has to stop.
+_STOP_SECONDS = 0.2
+# CommitRequest.Change. Members that do not know the number reject it.
+_BATCH = 3
 # A restore repeats no offset, so the readers of a topic go on after one.
 _START = Cursor(accepts_restore=True)
 
@@ -62,17 +66,25 @@ class _Subscription(Reader[Message]):
             self._offset = offset + 1
 
 
-class Consumer(_Subscription):
-    """Asking for the next message commits the one before it."""
+class WasReset(LockLost):
+    """The position was moved while the program had messages whose result it has not committed."""
 
-    def __init__(self, client: "Topics", topic: str, name: str, lock: HeldLock) -> None:
+
+class Consuming(_Subscription):
+    """Asking for the next message commits those before it. Asking for a batch commits nothing."""
+
+    def __init__(self, client: "Topics", topic: str, name: str, lock: Hold) -> None:
         self._client, self._name = client.under(lock), name
         super().__init__(client._cluster, topic, 0, _START, self._client._check_of_reader())
-        #: Has the fencing token.
-        self.lock = lock
         # `topic reset` replaces the stored token. Commits also carry the fence of the lock, so its holder can adopt it.
         self._token, self._committed, self._delivered = lock.token, -1, 0
         self._look_at = client._until(_RESET_SECONDS)
+        #: The first message that was delivered and not committed, and whether the program commits it itself.
+        self._first: int | None = None
+        self._awaits_result = False
+        #: The messages, bytes and seconds of other partitions after which it commits, and the same so far.
+        self._backlog: tuple[float, float, float] = (1, math.inf, 0)
+        self._skipped, self._skipped_bytes, self._skipped_since = 0, 0, math.inf
 
     async def _start(self) -> None:
         """The token is stored before the position is read, or the first commit could undo a reset."""
@@ -114,8 +126,33 @@ class Consumer(_Subscription):
         token, offset, cursor = await self._stored(deadline)
         is_reset = token is not None and token > self._token
         if is_reset:
+            awaited_result = self._awaits_result
             self._move_to(token, offset, cursor)
+            self._clear_uncommitted()
+            if awaited_result:
+                raise WasReset(f"consumer {self._name} was reset before it had committed", code="STALE_TOKEN")
         return is_reset
+
+    def _clear_uncommitted(self) -> None:
+        self._first, self._awaits_result = None, False
+        self._skipped, self._skipped_bytes, self._skipped_since = 0, 0, math.inf
+
+    async def _follow_reset_after(self, error: HistoryGone, until: float) -> bool:
+        """Raises the error unless a reset has moved the position. Returns False if the time is over."""
+        if is_of_other_history(error):
+            raise error
+        token = self._token
+        if not await self._retry(self._follow_reset, until):
+            return False
+        if self._token == token:
+            error.message += f". To continue without those messages: holdfast topic reset {self._topic} {self._name}"
+            raise error
+        return True
+
+    async def _look_for_reset(self) -> None:
+        with contextlib.suppress(*PASSING):
+            await self._follow_reset(self._client._until(SILENCE_SECONDS))
+        self._look_at = self._client._until(_RESET_SECONDS)
 
     async def next(self, timeout: float | None = None) -> Message | None:
         until = self._client._until(timeout)
@@ -125,34 +162,118 @@ class Consumer(_Subscription):
             try:
                 message = await super().next(min(until, self._look_at) - self._runtime.now())
             except HistoryGone as error:
-                if is_of_other_history(error):
-                    raise
-                token = self._token
-                if not await self._retry(self._follow_reset, until):
-                    break
-                if self._token != token:
+                if await self._follow_reset_after(error, until):
                     continue
-                reset = f"holdfast topic reset {self._topic} {self._name}"
-                error.message += f". To continue without those messages: {reset}"
-                raise
+                break
             if message and not has_looked:
                 self._ready.appendleft(message)
                 if has_looked := await self._retry(self._follow_reset, until):
                     continue
             elif message:
                 self._delivered, self._look_at = message.offset + 1, self._client._until(_RESET_SECONDS)
+                self._first = message.offset
                 return message
             elif self._runtime.now() >= self._look_at:
-                with contextlib.suppress(*PASSING):
-                    await self._follow_reset(self._client._until(SILENCE_SECONDS))
-                self._look_at = self._client._until(_RESET_SECONDS)
+                await self._look_for_reset()
             if self._runtime.now() >= until:
                 break
         return None
 
-    async def commit(self) -> None:
-        """Marks the messages so far as processed. It waits through an outage, until the lock is lost."""
-        await self._commit(math.inf)
+    def _is_own(self, message: Message) -> bool:
+        return True
+
+    def _is_stopping(self) -> bool:
+        return False
+
+    async def next_batch(self, limit: int = 100, timeout: float | None = None) -> list[Message]:
+        """Waits for a message, and returns it with those that have arrived after it. Only `commit` commits them.
+
+        The list is empty after `timeout` seconds, and in a group once the work has to return.
+        """
+        if limit < 1:
+            raise ValueError("a batch has at least one message")
+        until, now = self._client._until(timeout), self._runtime.now
+        while not self._is_stopping():
+            if now() >= self._look_at:
+                await self._look_for_reset()
+            try:
+                if message := await super().next(min(until - now(), _STOP_SECONDS)):
+                    self._ready.appendleft(message)
+            except HistoryGone as error:
+                await self._follow_reset_after(error, until)
+            if batch := self._take_ready(limit):
+                return batch
+            await self._commit_skipped(until)
+            if now() >= until:
+                break
+        return []
+
+    def _take_ready(self, limit: int) -> list[Message]:
+        """It takes none if `_is_own` raises."""
+        batch, count = list[Message](), 0
+        for message in self._ready:
+            count += 1
+            if self._is_own(message):
+                batch.append(message)
+            if len(batch) == limit:
+                break
+        for _ in range(count):
+            taken = self._ready.popleft()
+            self._delivered, self._skipped_bytes = taken.offset + 1, self._skipped_bytes + len(taken.value)
+            self._skipped, self._skipped_since = self._skipped + 1, min(self._skipped_since, self._runtime.now())
+        if batch:
+            self._first, self._awaits_result = self._first or batch[0].offset, True
+        return batch
+
+    async def _commit_skipped(self, until: float, is_last: bool = False) -> None:
+        """The position passes the messages of other partitions, but no own one."""
+        skipped = (self._skipped, self._skipped_bytes, self._runtime.now() - self._skipped_since)
+        is_due = is_last or any(part >= limit for part, limit in zip(skipped, self._backlog, strict=True))
+        if self._first is None and self._skipped and is_due:
+            await self._commit(min(until, self._client._until(SILENCE_SECONDS)))
+
+    async def commit(self, *writes: Put | Delete, when: Sequence[Condition] = ()) -> None:
+        """Marks the messages so far as processed. It waits through an outage, until the lock is lost.
+
+            messages.commit(Put("total", str(total)))
+
+        The writes are executed in the same step, and so exactly once for each message. Without messages to commit,
+        nothing is written. If a condition of `when` is false, it raises Conflict, and neither writes nor commits.
+        """
+        if not all(isinstance(write, Put | Delete) for write in writes):
+            raise TypeError("only Put and Delete can be written in a commit")
+        if not writes and not when:
+            await self._commit(math.inf)
+        elif self._first is not None:
+            await self._commit_batch(writes, when)
+
+    async def _commit_batch(self, writes: Sequence[Put | Delete], when: Sequence[Condition]) -> None:
+        """All its attempts have one request ID, so an error has the outcome of all."""
+        self._awaits_result = True
+        request = {
+            "topic": self._topic,
+            "consumer": self._name,
+            "change": _BATCH,
+            "first": self._first,
+            "offset": self._delivered,
+            "token": self._token,
+            "transaction": _wire.transaction((write._encoded() for write in writes), (one._message for one in when)),
+        }
+        # The cluster must have the messages, and what the conditions have read.
+        read = Condition({"key": _wire.encode(f"\0holdfast/topic/{self._topic}\0s")}, self._stream.cursor)
+        cursor = await self._client._cursor_of([read, *when])
+        commit = await self._client._write_call(f"{_TOPICS}/commit", request)
+        commit.deadline, commit.headers = math.inf, [*commit.headers, cursor.header]
+        try:
+            response = await self._client._cluster.call(commit)
+        except LockLost as error:
+            if error.code == "STALE_TOKEN" and error.outcome is Outcome.NOT_APPLIED:
+                await self._follow_reset()
+            raise
+        if not _wire.number(response, "offset"):
+            raise Conflict(f"a condition is false, so consumer {self._name} has not committed")
+        self._committed = self._delivered
+        self._clear_uncommitted()
 
     async def __anext__(self) -> Message:
         while not is_stopped(stop := self.lock._stop):
@@ -187,9 +308,19 @@ class Consumer(_Subscription):
         try:
             await self._client._cluster.call(commit)
             self._committed = self._delivered
+            self._clear_uncommitted()
         except LockLost as error:
             if error.code != "STALE_TOKEN" or not await self._follow_reset():
                 raise
+
+
+class Consumer(Consuming):
+    """The messages of a consumer, while this process holds its lock."""
+
+    def __init__(self, client: "Topics", topic: str, name: str, lock: HeldLock) -> None:
+        super().__init__(client, topic, name, lock)
+        #: Has the fencing token.
+        self.lock = lock
 
 
 class Topics(Locks):
@@ -239,6 +370,7 @@ class Topics(Locks):
                     send_mail(message.text)
 
         Asking for the next message commits the one before. Before you leave the block, call `messages.commit()`.
+        That also takes writes, which then happen exactly once. `messages.next_batch()` returns several messages.
         Of several processes one holds the consumer's lock, and the others wait as in `lock`.
         Once `stop` is set, that wait raises Stopped, and a loop over the messages commits and ends.
         """

@@ -83,9 +83,19 @@ def field(tag: int, value: Bytes | int) -> bytes:
     return bytes([*head, rest]) + content
 
 
-def transaction(operations: Iterable[bytes]) -> str:
-    """The field `transaction` of a write: a TxnRequest without conditions."""
-    return encode(b"".join(field(2, operation) for operation in operations))
+def _comparison(compare: JSON) -> bytes:
+    """A Compare of one key."""
+    result = ["EQUAL", "GREATER", "LESS", "NOT_EQUAL"].index(compare.get("result", "EQUAL"))
+    target = ["VERSION", "CREATE", "MOD", "VALUE", "LEASE"].index(compare["target"])
+    name = ["version", "create_revision", "mod_revision", "value", "lease"][target]
+    operand = data(compare, name) if name == "value" else number(compare, name)
+    return field(1, result) + field(2, target) + field(3, data(compare, "key")) + field(4 + target, operand)
+
+
+def transaction(operations: Iterable[bytes], conditions: Iterable[JSON] = ()) -> str:
+    """The field `transaction` of a write: a TxnRequest without a second branch."""
+    compares = b"".join(field(1, _comparison(condition)) for condition in conditions)
+    return encode(compares + b"".join(field(2, operation) for operation in operations))
 
 
 def if_missing(key: Bytes) -> str:

@@ -15,12 +15,11 @@ from typing import Any, cast
 from ._cluster import Cluster, log
 from ._feeds import Feeds
 from ._following import Following
+from ._groups import Groups
 from ._names import Names
-from ._partitions import Partitions
 from ._runtime import Cancelled, Task, clock, is_ready, keep_alive
 from ._settings import Configuration, Settings
 from ._threads import ThreadRuntime, look_up, run_blocking
-from ._topics import Topics
 from ._transactions import Transactions
 
 _BUFFER_BYTES_MAX = 1 << 20
@@ -29,7 +28,7 @@ _CONNECT_STEPS = 5
 _CLOSED_POLL_SECONDS = 1.0
 
 
-class Core(Topics, Partitions, Names, Feeds, Following, Transactions):
+class Core(Groups, Names, Feeds, Following, Transactions):
     """All operations, on any runtime."""
 
     async def close(self) -> None:

@@ -5,21 +5,22 @@ import copy
 import functools
 import inspect
 import threading
-from collections.abc import Awaitable, Callable, Iterator
+from collections.abc import Awaitable, Callable, Iterator, Sequence
 from typing import Any, Concatenate, Generic, ParamSpec, TypeVar
 
 from ._cluster import Cluster
 from ._facades import Cache, Follower, Transaction
 from ._feeds import Writes
+from ._groups import KeyOfMessage, PartitionConsumer
 from ._holds import Hold
-from ._keys import Event, KeyValue, Listing, Reader
+from ._keys import Condition, Delete, Event, KeyValue, Listing, Put, Reader
 from ._locks import HeldLock
 from ._partitions import Partition
 from ._routing import PartitionTable
 from ._settings import Configuration, Settings
 from ._stop import Stop
 from ._threads import ThreadRuntime, run_blocking
-from ._topics import Consumer, Message
+from ._topics import Consumer, Consuming, Message
 from ._wire import Bytes
 from .aio import Core
 
@@ -48,16 +49,40 @@ class Items(Generic[_Result]):
             raise StopIteration from None
 
 
-class Messages(Items[Message]):
-    """The messages of a consumer. Asking for the next one commits the one before it."""
+class _Consumed(Items[Message]):
+    def __init__(self, consumer: Consuming) -> None:
+        super().__init__(consumer)
+        self._consumer = consumer
+
+    def next_batch(self, limit: int = 100, timeout: float | None = None) -> list[Message]:
+        return run_blocking(self._consumer.next_batch(limit, timeout))
+
+    def commit(self, *writes: Put | Delete, when: Sequence[Condition] = ()) -> None:
+        run_blocking(self._consumer.commit(*writes, when=when))
+
+    next_batch.__doc__, commit.__doc__ = Consumer.next_batch.__doc__, Consumer.commit.__doc__
+
+
+class Messages(_Consumed):
+    """The messages of a consumer. Asking for the next one commits those before it."""
 
     def __init__(self, consumer: Consumer) -> None:
         super().__init__(consumer)
-        self._consumer, self.lock = consumer, consumer.lock
+        self.lock = consumer.lock
 
-    def commit(self) -> None:
-        """Marks the messages so far as processed."""
-        run_blocking(self._consumer.commit())
+
+class PartitionMessages(_Consumed):
+    """The messages of one partition of a group. They end when its work has to return."""
+
+    def __init__(self, consumer: PartitionConsumer) -> None:
+        super().__init__(consumer)
+        #: Has the number and the fencing token.
+        self.partition = consumer.partition
+
+    def __next__(self) -> Message:
+        if (message := self.next()) is None:
+            raise StopIteration
+        return message
 
 
 def _method(
@@ -231,6 +256,36 @@ class Client:
     publish = _method(Core.publish)
     subscribe = _block(Core.subscribe, Items)
     consume = _block(Core.consume, Messages)
+
+    def consume_group(
+        self,
+        topic: str,
+        group: str,
+        name: str,
+        work: Callable[[PartitionMessages], object],
+        *,
+        key: KeyOfMessage | None = None,
+        partitions: int = 8,
+        stop: threading.Event | None = None,
+        ttl: float = 10,
+        metadata: Bytes = b"",
+        weight: int = 1,
+        zone: str = "",
+    ) -> None:
+        if inspect.iscoroutinefunction(work):
+            raise TypeError("work is a coroutine function: use AsyncClient")
+
+        async def run(consumer: PartitionConsumer) -> None:
+            if _is_unfinished(work, work(PartitionMessages(consumer))):
+                raise TypeError("work has returned a coroutine or a generator, which nothing would run")
+
+        joined = self._core.consume_group(
+            topic, group, name, run, key=key, partitions=partitions, stop=stop, ttl=ttl, metadata=metadata,
+            weight=weight, zone=zone,
+        )
+        run_blocking(joined)
+
+    consume_group.__doc__ = Core.consume_group.__doc__
 
     create_group = _method(Core.create_group)
     partition_table = _method(Core.partition_table)

@@ -1,0 +1,103 @@
+"""Consumer groups: members that share the messages of a topic."""
+
+import contextlib
+import math
+import threading
+from collections.abc import Awaitable, Callable
+
+from . import _wire
+from ._holds import RESTARTING
+from ._partitions import _PARTITIONS, Partition, Partitions
+from ._topics import Consuming, Message, Topics, WasReset
+from ._wire import Bytes
+
+KeyOfMessage = Callable[[Message], Bytes]
+
+
+class PartitionConsumer(Consuming):
+    """The messages of one partition. They end when its work has to return."""
+
+    def __init__(self, client: Topics, topic: str, group: str, partition: Partition, key: KeyOfMessage | None) -> None:
+        table = partition._table
+        super().__init__(client, topic, f"{group}/{partition.number}{table._consumers.get('suffix', '')}", partition)
+        #: Has the number and the fencing token.
+        self.partition = partition
+        self._key, self._partitions = key, table._initial
+
+    async def _start(self) -> None:
+        """A position must not fall behind the retention: no owner could tell whose a deleted message was."""
+        status, _ = await self._client._describe(self._topic, self._stream.cursor)
+        limits = (_wire.number(status.get("retention", {}), name) for name in ["messages", "bytes", "milliseconds"])
+        messages, size, milliseconds = (limit or math.inf for limit in limits)
+        self._backlog = (min(self._partitions, messages / 4), size / 4, min(self._partitions, milliseconds / 4000))
+        await super()._start()
+
+    def _is_own(self, message: Message) -> bool:
+        if self._key:
+            return self.partition.contains(self._key(message))
+        return message.offset % self._partitions == self.partition.number
+
+    def _is_stopping(self) -> bool:
+        return self.partition.stopped.is_set()
+
+    async def next(self, timeout: float | None = None) -> Message | None:
+        """Commits the messages before. None after `timeout` seconds, or once the work has to return."""
+        until = self._client._until(timeout)
+        if self._first is not None and not await self._commit(until):
+            return None
+        return next(iter(await self.next_batch(1, until - self._runtime.now())), None)
+
+    async def __anext__(self) -> Message:
+        if (message := await self.next()) is None:
+            raise StopAsyncIteration
+        return message
+
+
+class Groups(Topics, Partitions):
+    async def consume_group(
+        self,
+        topic: str,
+        group: str,
+        name: str,
+        work: Callable[[PartitionConsumer], Awaitable[None]],
+        *,
+        key: KeyOfMessage | None = None,
+        partitions: int = 8,
+        stop: threading.Event | None = None,
+        ttl: float = 10,
+        metadata: Bytes = b"",
+        weight: int = 1,
+        zone: str = "",
+        grace: float | None = None,
+    ) -> None:
+        """Joins a consumer group, and runs `work` for each partition that this member gets, as `join` does.
+
+            def work(messages):
+                while batch := messages.next_batch(100):
+                    messages.commit(Put(f"last/{messages.partition.number}", batch[-1].value))
+
+            holdfast.consume_group("orders", "billing", "worker-1", work, key=lambda order: order.text.split()[0])
+
+        The messages end when the work has to return, and it can still commit then. After a reset it runs again.
+        `partition_table(group).owner_of(key)` finds the member that has the messages of a key.
+
+        key: messages with the same key are in the same partition. Without it they are divided by their offsets.
+            All members must have the same function, in every language, or messages are skipped.
+        partitions: up to 1,024. It cannot be changed later.
+        """
+
+        async def consume(partition: Partition) -> None:
+            while not partition.stopped.is_set():
+                with (
+                    contextlib.suppress(WasReset),
+                    contextlib.closing(PartitionConsumer(self, topic, group, partition, key)) as messages,
+                ):
+                    await messages._start()
+                    await work(messages)
+                    with contextlib.suppress(*RESTARTING):
+                        await messages._commit_skipped(self._runtime.now(), is_last=True)
+                    return
+
+        path = f"{_PARTITIONS}/consume"
+        fields = {"topic": topic, "partitions": partitions, "key": "function" if key else ""}
+        await self._stay(path, fields, group, name, consume, stop, ttl, metadata, weight, zone, grace)

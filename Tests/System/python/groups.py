@@ -1,0 +1,184 @@
+"""Consumer groups and commits with writes, in Python, with a real member."""
+
+import asyncio
+import contextlib
+import threading
+from collections import Counter
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+
+import holdfast_client as client
+from holdfast_client import AsyncClient, Client, Condition, Message, PartitionMessages, Put, Settings
+
+from harness import Lab, Member, attempt, encode, expect, run, wait_until
+from harness.checks import DEADLINE_SECONDS
+
+# No lease may run out because the machine is slow.
+TTL = 600
+client._holds.BRIEF_SECONDS = DEADLINE_SECONDS
+KEYS = ["", *("customer-" + "x" * length for length in [0, 6, 7, 8, 15, 23, 24, 40])]
+
+
+def start(lab: Lab) -> tuple[Member, Client]:
+    member = lab.member().start()
+    holdfast = Client(Settings(member.url, timeout=DEADLINE_SECONDS))
+    holdfast.create_topic("orders")
+    return member, holdfast
+
+
+def command(member: Member, *words: str) -> list[str]:
+    return [str(member.cluster.lab.holdfast), "--endpoints", member.endpoint, "--timeout", "60s", *words]
+
+
+def error_of(action: Callable[[], object]) -> str:
+    try:
+        action()
+    except client.HoldfastError as error:
+        return type(error).__name__
+    return ""
+
+
+def key_of(message: Message) -> bytes:
+    return message.value
+
+
+@contextlib.contextmanager
+def joined(holdfast: Client, name: str, work: Callable[[PartitionMessages], None], **options: object) -> Iterator[None]:
+    stop = threading.Event()
+    with ThreadPoolExecutor(1) as pool:
+        options = {"key": key_of, "partitions": 4, "stop": stop, "ttl": TTL, "metadata": f"{name}:80", **options}
+        member = pool.submit(holdfast.consume_group, "orders", "billing", name, work, **options)
+        try:
+            yield
+        finally:
+            stop.set()
+            member.result()
+
+
+def test_commit_with_writes(lab: Lab) -> None:
+    member, holdfast = start(lab)
+    holdfast.publish("orders", *"abcde")
+    with holdfast.consume("orders", "mailer", ttl=TTL) as messages:
+        expect("a batch has its limit", [message.text for message in messages.next_batch(2)], ["a", "b"])
+        messages.commit(Put("done", "ab"), when=[Condition.value("done", None)])
+        messages.commit(Put("done", "again"))
+        done = holdfast.get("done")
+        expect("the writes happen once", done.text, "ab")
+        messages.next_batch(1)
+        messages.next_batch(1)
+        false = [Condition.exists("done"), Condition.value("done", "other")]
+        expect("a false condition", error_of(lambda: messages.commit(Put("done", "-"), when=false)), "Conflict")
+    with holdfast.consume("orders", "mailer", ttl=TTL) as messages:
+        expect("only a commit moves the position", next(messages).text, "c")
+        messages.commit(Put("done", "abc"), when=[Condition.unchanged(done), Condition.value("done", "ab")])
+        messages.next_batch(2)
+        token = messages.lock.token
+        member.call("/holdfast/v1/topics/commit", topic="orders", consumer="mailer", offset=5, token=token)
+        expect("an overlapping batch", error_of(lambda: messages.commit(Put("done", "-"))), "Conflict")
+        run(*command(member, "topic", "reset", "orders", "mailer", "--to", "oldest"))
+        expect("a batch from before a reset", error_of(lambda: messages.commit(Put("done", "-"))), "WasReset")
+        expect("neither is written", (holdfast.get("done").text, messages.next_batch(1)[0].text), ("abc", "a"))
+
+
+def test_checkpoint_at_a_handover(lab: Lab) -> None:
+    """The threads commit only when they stop, and the tasks each message."""
+    member, holdfast = start(lab)
+    seen = list[tuple[str, str, int]]()
+
+    def count_at_stop(messages: PartitionMessages) -> None:
+        counts = Counter[str]()
+        while batch := messages.next_batch(3):
+            counts.update(message.text for message in batch)
+            seen.extend(("threads", message.text, messages.partition.number) for message in batch)
+        counts.update({key: int(old.text) for key in counts if (old := holdfast.get(f"count/{key}"))})
+        messages.commit(*(Put(f"count/{key}", str(count)) for key, count in counts.items()))
+
+    async def count_each(stop: threading.Event) -> None:
+        async with AsyncClient(Settings(member.url, timeout=DEADLINE_SECONDS)) as other:
+
+            async def work(messages: client.PartitionConsumer) -> None:
+                async for message in messages:
+                    old = await other.get(f"count/{message.text}")
+                    await messages.commit(Put(f"count/{message.text}", str(1 + int(old.text if old else 0))))
+                    seen.append(("tasks", message.text, messages.partition.number))
+
+            await other.consume_group(
+                "orders", "billing", "tasks", work, key=key_of, partitions=4, stop=stop, ttl=TTL, metadata="tasks:80"
+            )
+
+    def owners() -> list[str]:
+        table = holdfast.partition_table("billing")
+        return sorted(table._members[place.owner].name if place.owner else "" for place in table._assignments.values())
+
+    stop = threading.Event()
+    with ThreadPoolExecutor(1) as pool:
+        try:
+            with joined(holdfast, "threads", count_at_stop):
+                holdfast.publish("orders", *KEYS, *KEYS)
+                wait_until("the first member has all", lambda: len(seen) == 2 * len(KEYS))
+                tasks = pool.submit(asyncio.run, count_each(stop))
+                wait_until("half have moved", lambda: owners() == ["tasks", "tasks", "threads", "threads"])
+                holdfast.publish("orders", *KEYS)
+                wait_until("both have theirs", lambda: len(seen) == 3 * len(KEYS))
+                table = holdfast.partition_table("billing")
+                routes = {(table.owner_of(key).metadata.decode(), key, table.partition_of(key)) for key in KEYS}
+                expect("a router", routes, {(f"{name}:80", key, number) for name, key, number in seen[-len(KEYS) :]})
+        finally:
+            stop.set()
+        tasks.result()
+    expect("each message counts once", [count.text for count in holdfast.get_prefix("count/")], ["3"] * len(KEYS))
+
+
+def test_group_of_an_earlier_release(lab: Lab) -> None:
+    member, holdfast = start(lab)
+    note = "Swift consumer group of topic orders, by key"
+    run(*command(member, "partition", "configure", "billing", "--partitions", "4", "--note", note))
+    explain = command(member, "partition", "explain", "billing", "--key")
+    expect("routers decline", error_of(lambda: holdfast.partition_table("billing").owner_of("a")), "InvalidRequest")
+    expect("so does the command", attempt(*explain, "a").returncode, 1)
+    holdfast.publish("orders", *KEYS)
+    seen = dict[str, int]()
+
+    def work(messages: PartitionMessages) -> None:
+        for message in messages:
+            seen[message.text] = messages.partition.number
+
+    def positions() -> dict[str, str]:
+        found = member.call("/holdfast/v1/topics/describe", topic="orders")["topics"][0].get("consumers", [])
+        return {position["consumer"]: position.get("offset") for position in found}
+
+    with joined(holdfast, "one", work):
+        wait_until("all are committed", lambda: list(positions().values()) == [str(len(KEYS) + 1)] * 4)
+        places = {key: member.call("/holdfast/v1/partitions/find", group="billing", key=encode(key)) for key in KEYS}
+        found = {key: place["places"][0].get("partition", 0) for key, place in places.items()}
+        expect("the member has the same hash", found, seen)
+        expect("so has the command", run(*explain, KEYS[-1]).split(":")[0], f"partition {seen[KEYS[-1]]}")
+        expect("the positions keep their names", list(positions()), [f"billing/{number}" for number in range(4)])
+        seen.clear()
+        run(*command(member, "topic", "reset", "orders", "billing", "--to", "oldest"))
+        wait_until("a reset repeats the messages", lambda: len(seen) == len(KEYS))
+        unkeyed = error_of(lambda: holdfast.consume_group("orders", "billing", "two", work, partitions=4, ttl=TTL))
+        expect("a member without the key is rejected", unkeyed, "Conflict")
+
+
+def test_group_with_a_swift_process(lab: Lab) -> None:
+    member, holdfast = start(lab)
+    flags = f"--group --partitions 4 --ttl {TTL}s --member swift --metadata swift:80 --".split()
+    lab.start("swift", *command(member, "topic", "consume", "orders", "billing", *flags, "sh", "-c", "cat >>done"))
+    seen = list[str]()
+
+    def is_even() -> bool:
+        with contextlib.suppress(client.NotFound):
+            owners = Counter(place.owner for place in holdfast.partition_table("billing")._assignments.values())
+            return sorted(owners.values()) == [2, 2] and 0 not in owners
+        return False
+
+    with joined(holdfast, "python", lambda messages: seen.extend(message.text for message in messages), key=None):
+        wait_until("both have partitions", is_even)
+        holdfast.publish("orders", *"abcdefgh")
+        done = lab.folder / "done"
+        wait_until("each has its half", lambda: len(seen) == 4 and done.exists() and len(done.read_text()) == 4)
+        expect("they share the messages", sorted([*seen, *done.read_text()]), list("abcdefgh"))
+        table = holdfast.partition_table("billing")
+        expect("the addresses", {one.metadata for one in table.members}, {b"swift:80", b"python:80"})
+        expect("offsets have no route", table.routes_keys, False)
