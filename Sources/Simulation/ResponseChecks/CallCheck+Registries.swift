@@ -138,9 +138,10 @@ extension CallCheck {
         case .topic(.commit(let commit)):
             let (request, response): (CommitRequest, CommitResponse) = (try decode(call.message), try decode(message))
             let change: TopicCommit.Change =
-                request.change == .advance ? .advance : request.change == .reset ? .reset : .forget
-            let asked = TopicCommit(
+                request.change == .forget ? .forget : request.change == .reset ? .reset : .advance
+            var asked = TopicCommit(
                 commit.topic, Array(request.consumer.utf8), offset: request.offset, change, token: request.token)
+            if request.change == .batch { asked?.first = request.first }
             return (
                 commit == asked && says(.topic(.committed(response.offset))),
                 (request.transaction, response.transaction)

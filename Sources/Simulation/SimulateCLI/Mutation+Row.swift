@@ -3,12 +3,11 @@
 
     extension Mutation {
         var row: Row {
-            guard
-                let row = coreRow ?? wholeRow ?? clientRow ?? lockRow ?? sweepRow ?? tenantRow ?? foundingRow
-                    ?? memoryRow ?? failoverRow ?? accessRow
-            else {
-                preconditionFailure("\(id) has no row")
-            }
+            let rows = [
+                coreRow, wholeRow, clientRow, lockRow, sweepRow, tenantRow, foundingRow, memoryRow, consumerRow,
+                failoverRow, accessRow,
+            ]
+            guard let row = rows.compactMap({ $0 }).first else { preconditionFailure("\(id) has no row") }
             return row
         }
 

@@ -19,6 +19,7 @@ package struct WorkloadKind: Sendable {
         WorkloadKind("cache", CacheWorkload.self, percent: 22),
         WorkloadKind("recipe", RecipeWorkload.self, percent: 22),
         WorkloadKind("consumer-group", ConsumerGroupWorkload.self, percent: 22),
+        WorkloadKind("exactly-once", ExactlyOnceWorkload.self, percent: 13, isSimulatedOnly: true),
         WorkloadKind("rename", RenameWorkload.self, percent: 22),
         WorkloadKind("revocation", RevocationWorkload.self, percent: 22),
         WorkloadKind("table", TableWorkload.self, percent: 22),

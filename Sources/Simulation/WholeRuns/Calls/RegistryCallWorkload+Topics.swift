@@ -50,6 +50,9 @@ extension RegistryCallWorkload {
             (request.change, request.token) = (
                 worker.pick([.advance, .advance, .reset, .forget]), worker.pick([0, 0, 1, 2])
             )
+            if worker.host.hasNewestLevel, request.offset > 1, request.change == .advance, worker.happens(oneIn: 2) {
+                (request.change, request.first) = (.batch, max(1, request.offset - worker.pick([1, 2, 5, 40])))
+            }
             request.transaction = attached(worker)
             _ = try await client.change(.topicsCommit, request)
         case 16: if worker.happens(oneIn: 2) { try await topic.delete() }

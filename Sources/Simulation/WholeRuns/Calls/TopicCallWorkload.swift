@@ -32,7 +32,18 @@ final class TopicCallWorkload: ModelWorkload {
     }
 
     /// The names of the positions of the consumer or the group.
-    private var consumers: [String] { isGroup ? (0..<Self.partitions).map { "model-group/\($0)" } : ["reader"] }
+    private var consumers: [String] {
+        let suffix = host.hasNewestLevel ? "-of-\(Self.partitions)\(hasKey ? "-key-function" : "")" : ""
+        return isGroup ? (0..<Self.partitions).map { "model-group/\($0)\(suffix)" } : ["reader"]
+    }
+
+    /// In an upgrade the group is one of the earlier release, whenever its first member joins.
+    func prepare(_ client: HoldfastClient) async throws {
+        guard isGroup, !host.hasNewestLevel else { return }
+        var settings = Holdfast.PartitionSettings(partitions: Self.partitions)
+        settings.note = "Swift consumer group of topic \(Self.name), by \(hasKey ? "key" : "offset")"
+        try await client.partitions(of: "model-group").createIfMissing(settings)
+    }
 
     func work(_ worker: Worker) async throws {
         try await worker.withObservedClient { client, warnings in
@@ -84,7 +95,9 @@ final class TopicCallWorkload: ModelWorkload {
         guard isGroup, hasKey else { return Int(offset % Int64(consumers.count)) }
         var hash = StableHash()
         hash.add(Array(payload.suffix(2)))
-        return Int(hash.value % UInt64(Self.partitions))
+        let number =
+            host.hasNewestLevel ? Coordination.PartitionSettings.hash(of: Array(payload.suffix(2))) : hash.value
+        return Int(number % UInt64(Self.partitions))
     }
 
     /// The first message of a position below an offset that no closure has processed.

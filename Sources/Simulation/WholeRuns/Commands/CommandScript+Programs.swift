@@ -83,7 +83,9 @@ extension CommandScript {
     /// The first attempt at the third message fails. The last message has no key.
     func consumeTopic() async throws {
         let flags = worker.pickFlags(
-            [], ["--batch=3"], ["--group", "--partitions=2", "--key-field=id", "--key-optional"])
+            [], ["--batch=3"],
+            ["--group", "--partitions=2", "--key-field=id", "--key-optional"]
+                + (worker.host.hasNewestLevel ? ["--member=one", "--metadata=host:80"] : []))
         let messages = (0..<5).map { #"{"n":\#($0),"id":\#($0 % 2)}"# } + [#"{"n":5}"#]
         let (topic, calm) = (worker.client.topic(name), Calm(worker))
         try await topic.configure()

@@ -139,7 +139,7 @@ struct CommandStep: Sendable {
             try await $0.workOnQueue()
         },
         script(3, "feed follow --prefix --from-key") { try await $0.followFeed() },
-        script(3, "topic consume --batch --group --partitions --key-field --key-optional") {
+        script(3, "topic consume --batch --group --partitions --key-field --key-optional --member --metadata") {
             try await $0.consumeTopic()
         },
         script(2, "partition join --zone --weight; partition members; partition explain --key; partition diff --since")

@@ -16,7 +16,7 @@ final class GroupShift: Sendable {
 
     private let workload: GroupWorkload
     private let observed: ObservedClient
-    /// Nil for ``PartitionGroup/join(as:timeToLive:rejoinWithin:_:)``, which has sessions of its own.
+    /// Nil for ``PartitionGroup/join(as:timeToLive:rejoinWithin:grace:_:)``, which has sessions of its own.
     private let session: Session?
     /// Nothing is checked once the cluster has been replaced since then.
     private let origin: ObservedClient.Start

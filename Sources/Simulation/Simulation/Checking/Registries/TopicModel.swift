@@ -144,7 +144,8 @@ struct TopicModel {
         if commit.token < state.consumers[commit.consumer]?.token ?? .min { return .staleToken }
         let advances = commit.change == .advance && commit.offset > state.consumers[commit.consumer]?.offset ?? 0
         if advances, commit.offset < state.initial { return .notFound }
-        return commit.change == .forget || (0...state.next).contains(commit.offset) ? nil : .notFound
+        guard commit.change == .forget || (0...state.next).contains(commit.offset) else { return .notFound }
+        return commit.first ?? .max < state.consumers[commit.consumer]?.offset ?? 0 ? .exists : nil
     }
 
     private mutating func append(_ payloads: [[UInt8]], to topic: Topic, by user: UserName, _ view: StoreView)
