@@ -364,6 +364,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case releasesAfterLoss = 641
     case releaseIsNotRepeated = 644
     case retryReplacesNewItem = 645
+    case takeTrustsOwnView = 900
     case feedForgetsEarlierParts = 646
     case skipPassesOwnMessage = 647
     case watchKeepsFragments = 648

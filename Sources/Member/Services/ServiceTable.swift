@@ -10,7 +10,7 @@ public final class ServiceTable {
         AuthService.self, EtcdLocksService.self, HealthService.self, ReflectionService.self,
         OperationsService.self, FencesService.self, FencedLocksService.self, TopicsService.self, UniqueService.self,
         PartitionsService.self, MigrationService.self, UpgradeService.self, InspectService.self, AuditService.self,
-        QuotasService.self, BatchService.self,
+        QuotasService.self, QueuesService.self, BatchService.self,
     ]
 
     /// The methods for the gRPC server. Sessions refer to a method by its place in ``AnyMethod/all``.
@@ -53,6 +53,7 @@ public final class ServiceTable {
     let quotas: QuotasService
     let fencedLocks: FencedLocksService
     let topics: TopicsService
+    let queues: QueuesService
     let batches: BatchService
     let partitions: PartitionsService
 
@@ -76,6 +77,7 @@ public final class ServiceTable {
         quotas = Self.find(in: all)
         fencedLocks = Self.find(in: all)
         topics = Self.find(in: all)
+        queues = Self.find(in: all)
         batches = Self.find(in: all)
         partitions = Self.find(in: all)
     }

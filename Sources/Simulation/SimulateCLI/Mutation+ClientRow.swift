@@ -91,6 +91,8 @@
                 Row(
                     "a member does not repeat a release whose outcome is unknown",
                     whole: "group-calls,topic-calls,aimed-faults", seeds: 200)
+            case .takeTrustsOwnView:
+                Row("a member takes an item that is free only in its own view", whole: "queue-calls", seeds: 40)
             case .retryReplacesNewItem:
                 Row("the retry of a failed item replaces a newer one with its ID", whole: "queue-calls", seeds: 200)
             case .feedForgetsEarlierParts:

@@ -17,6 +17,7 @@ enum SampleRequests {
     // Bytes in base64: the keys `t/a`, `t/new`, `t/lock`, `t/e` and `t/e/1`, and the prefix `t/`.
     private static let (key, newKey, lock, election, leaderKey) = ("dC9h", "dC9uZXc=", "dC9sb2Nr", "dC9l", "dC9lLzE=")
     private static let leader = #"{"name":"\#(election)","key":"\#(leaderKey)","rev":3,"lease":1}"#
+    private static let mark = "MDEyMzQ1Njc4OWFiY2RlZg=="
     private static let hash = #""password":"secret""#
 
     /// The order matters: the candidate's key has revision 3, the lock's token is 4, and the group's member is 5 or later.
@@ -115,6 +116,12 @@ enum SampleRequests {
         .batchesSend: #"{"calls":[{"method":"RANGE","message":"CgF4"}]}"#,
         .fencesCheck: #"{"resource":"eA==","token":5}"#,
         .fencesAdvance: #"{"resource":"eA==","token":5}"#,
+        .queuesTake: #"{"queue":"dA==","own_ids":true,"lease":2,"mark":"\#(mark)"}"#,
+        .queuesWait: #"{"queue":"dA==","own_ids":true}"#,
+        .queuesFinish: #"{"queue":"dA==","action":"COMPLETE","id":"YQ==","token":2,"mark":"\#(mark)"}"#,
+        .queuesStatus: #"{"queue":"dA=="}"#,
+        .queuesFailed: #"{"queue":"dA=="}"#,
+        .queuesRetry: #"{"queue":"dA==","id":"YQ=="}"#,
         .topicsConfigure: #"{"topic":"other"}"#,
         .topicsUpdate: #"{"topic":"events","messages":5,"clear":["bytes"]}"#,
         .topicsPublish: #"{"topic":"events","payloads":["eA=="]}"#,

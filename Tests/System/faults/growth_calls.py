@@ -383,6 +383,16 @@ def queue_items(bench: Bench, count: int) -> None:
     bench.put_all({"key": encode(f"jobs/{10 ** 15 + number}"), "value": encode(json.dumps(number))}
                   for number in range(count))
     bench.measure("Inspect/Queues", CONSTANT, {"name": encode("jobs"), "exact": True}, times=5)
+    # All but the last item are taken.
+    bench.put_all({"key": encode(f"jobs.taken/{10 ** 15 + number}")} for number in range(count - 1))
+    queue, mark = {"queue": encode("jobs"), "own_ids": True}, encode("m" * 16)
+    bench.measure("Queues/Wait", CONSTANT, queue, times=5)
+    taken = bench.measure("Queues/Take", CONSTANT, {**queue, "lease": bench.lease(), "mark": mark})
+    item = {"queue": queue["queue"], "id": taken["id"]}
+    bench.measure("Queues/Finish", CONSTANT, {**item, "action": "FAIL", "token": taken["token"], "mark": mark})
+    bench.measure("Queues/Status", LINEAR, queue)
+    bench.measure("Queues/Failed", CONSTANT, queue, times=5)
+    bench.measure("Queues/Retry", CONSTANT, item)
 
 
 SUBJECTS = [

@@ -11,6 +11,7 @@ extension APISchema {
             EnumDescriptor("holdfast.v1.BatchCall.Method", ["NONE", "RANGE", "PUT", "DELETE_RANGE", "TXN", "PUBLISH"]),
             EnumDescriptor("holdfast.v1.LockMode", ["EXCLUSIVE", "SHARED", "PERMIT"]),
             EnumDescriptor("holdfast.v1.CommitRequest.Change", ["ADVANCE", "RESET", "FORGET", "BATCH"]),
+            EnumDescriptor("holdfast.v1.FinishItemRequest.Action", ["RELEASE", "COMPLETE", "GIVE_BACK", "FAIL"]),
             EnumDescriptor(
                 "holdfast.v1.ClaimChange.Action",
                 ["CLAIM", "CONFIRM", "RELEASE", "TRANSFER", "RENAME", "BLOCK", "UNBLOCK", "QUARANTINE", "RESTORE"]),

@@ -13,8 +13,7 @@ extension Listings {
     /// The most keys that one page searches, and how many it reads at a time.
     private static let searchedMax = 5_000
     private static let searchedAtOnce = 250
-    /// Idle workers wait for a lock with this prefix and the name of their queue.
-    private static let workersLock = Array("holdfast/queues/".utf8)
+    private static let workersLock = Array(QueueLayout.workersLock.utf8)
 
     /// Empty queues come first. They are found by their locks, so `next` is among the keys of locks while there are more.
     func queues(_ request: InspectRequest) -> QueueListing {
@@ -85,11 +84,19 @@ extension Listings {
         #endif
         queue.failed = count(name + ".failed".utf8) + inPlace
         if let lock = FencedLockQueue(Self.workersLock + name), mayRead(lock.range) {
-            queue.idleWorkers = UInt64(view.count(lock.range))
+            queue.idleWorkers = UInt64(view.count(lock.range) - busyWorkers(in: lock, of: name))
         }
         let oldest = readableParts(of: Self.ids(in: name)).lazy.compactMap(first).first
         queue.oldestUnixSeconds = (oldest.flatMap { Self.time(ofItem: $0.key) } ?? 0) / 1_000_000_000
         return queue
+    }
+
+    /// A worker keeps its entry in the lock while it has an item. Only the first entries are examined.
+    private func busyWorkers(in lock: FencedLockQueue, of name: [UInt8]) -> Int {
+        let marks = KeyRange.prefix(name + ".taken/".utf8)
+        guard view.count(marks) > 0 else { return 0 }
+        let entries = try? view.range(RangeQuery(lock.range, limit: Int64(Self.examinedMax), keysOnly: true))
+        return entries?.keyValues.count { !state.leases.attached.keys(of: $0.lease, in: marks).isEmpty } ?? 0
     }
 
     private func count(_ folder: [UInt8]) -> UInt64 {

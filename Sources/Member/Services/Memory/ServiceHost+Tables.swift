@@ -104,6 +104,7 @@ extension ServiceHost {
     private var waitingCalls: [TableUsage] {
         [
             ("etcd-lock-waits", services.etcdLocks.waiters.share), ("lock-waits", services.fencedLocks.share),
+            ("item-waits", services.queues.waits.share),
             ("subscriptions", services.topics.subscriptions.share), ("revision-waits", revisionWaitShare),
         ].map { TableUsage(name: $0, entries: $1.total, limit: $1.limit) }
     }

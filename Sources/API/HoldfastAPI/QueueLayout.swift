@@ -1,0 +1,81 @@
+/// The keys of a queue, as members and the library read and write them.
+///
+///     NAME/ID                   the item
+///     NAME.taken/ID             its mark: exists while a worker has it, or until it may be retried
+///     NAME.attempts/ID          its version counts the attempts
+///     NAME.failed/ID            the item after its last attempt
+///     NAME.attempts/failed/ID   the error of a failed item that is too large to be moved. It stays taken
+package enum QueueLayout {
+    /// All new IDs are in this range. A permission for it covers neither the queue `NAME/urgent` nor the key `NAME/password`.
+    package static let newRange = (start: Array("t18".utf8), end: Array("t1g".utf8))
+    /// Earlier releases used the time of any clock.
+    package static let wholeRange = (start: Array("t0".utf8), end: Array("t8".utf8))
+
+    /// The marks of items that no worker has.
+    package static let (retryMark, failedMark) = (Array("retry".utf8), Array("failed".utf8))
+    /// The workers of a queue have entries in the lock with this prefix and its name.
+    package static let workersLock = "holdfast/queues/"
+
+    /// A transaction tries this many items, so that workers which come at the same time each get one.
+    package static let candidatesMax = 8
+    /// The escaped key of an item is its fencing token, which must fit into the 16 KiB of a request's metadata.
+    package static let keyBytesMax = 14_000
+    package static let reasonBytesMax = 1_024
+    /// A full store or quota still takes this much.
+    package static let reasonBytesBeyondLimits = 40
+    /// Later attempts are rare, and each costs a write to take back.
+    package static let attemptsTakenBackMax = 100
+
+    /// The ID that Holdfast gives to an item: `t`, and 16 hexadecimal digits each for the time and a random number.
+    package static func id(at time: UInt64, _ random: UInt64) -> [UInt8] {
+        // The range has the years 2024 to 2043. Other times are moved into it.
+        let time = (0x18...0x1F).contains(time >> 56) ? time : 0x18 << 56 | time & ~(0xFF << 56)
+        return Array("t\(digits(time))\(digits(random))".utf8)
+    }
+
+    package static func isChosenByHoldfast(_ id: [UInt8]) -> Bool {
+        id.count == 33 && id[0] == UInt8(ascii: "t") && "01234567".utf8.contains(id[1])
+            && id.dropFirst().allSatisfy("0123456789abcdef".utf8.contains)
+    }
+
+    package static func digits(_ number: UInt64) -> String {
+        let text = String(number, radix: 16)
+        return String(repeating: "0", count: 16 - text.count) + text
+    }
+
+    /// The suffix with which a part of the name ends, if the items of such a queue would be the records of another.
+    package static func reservedSuffix(in name: [UInt8]) -> String? {
+        [".taken", ".attempts", ".failed"].first { (name + "/".utf8).firstRange(of: "\($0)/".utf8) != nil }
+    }
+
+    /// The first ID after this one that can be of the same queue. A queue whose name continues with a slash is skipped as a whole.
+    package static func successor(of id: some Collection<UInt8>) -> [UInt8] {
+        let own = Array(id.prefix { $0 != UInt8(ascii: "/") })
+        return own + [own.count == id.count ? 0 : UInt8(ascii: "/") + 1]
+    }
+}
+
+/// A range of the IDs of items. One with as many marks as items has no free item, so a search need not read all taken ones.
+package struct ItemIDs {
+    package var start: [UInt8]
+    /// Nil for all further ones.
+    package var end: [UInt8]?
+
+    package init(start: [UInt8] = [], end: [UInt8]? = nil) { (self.start, self.end) = (start, end) }
+
+    package func contains(_ id: [UInt8]) -> Bool {
+        !id.lexicographicallyPrecedes(start) && end.map(id.lexicographicallyPrecedes) ?? true
+    }
+
+    package func split(at ids: [[UInt8]]) -> [ItemIDs] {
+        let inner = Set(ids.filter { contains($0) && $0 != start }).sorted { $0.lexicographicallyPrecedes($1) }
+        return zip([start] + inner, inner + [end]).map { ItemIDs(start: $0, end: $1) }
+    }
+
+    /// For IDs in hexadecimal digits: the parts grow sixteenfold with the distance from the start, and the largest is divided again.
+    package var boundaries: [[UInt8]] {
+        let common = zip(start, end ?? []).prefix { $0 == $1 }.count
+        let digits = "0123456789abcdef".utf8.map { start.prefix(common) + [$0] as [UInt8] }
+        return digits + (common..<min(start.count, common + 18)).map { start.prefix($0 + 1) + [.max] }
+    }
+}

@@ -1,0 +1,188 @@
+internal import Coordination
+internal import Determinism
+internal import EtcdAPI
+internal import GRPC
+internal import HoldfastAPI
+internal import MVCC
+internal import Protobuf
+internal import Reactor
+internal import Replica
+
+/// The calls of Wait at this member.
+struct ItemWaits {
+    /// Further calls are rejected.
+    static let countMax = 100_000
+
+    fileprivate struct Wait {
+        let call: Call
+        let caller: Caller?
+        let line: Line.Name
+        let reportsOtherKey: Bool
+    }
+
+    /// The calls that wait for the same items.
+    fileprivate struct Line {
+        struct Name: Hashable {
+            let queue: [UInt8]
+            let scope: StoredQueue.Scope
+        }
+
+        /// Oldest first.
+        var calls: [RequestID] = []
+        /// The free items for which calls have ended: how many the last time, and when the next ones end.
+        var announced: [[UInt8]: (calls: Int, until: Instant)] = [:]
+        var timer: TimerID?
+    }
+
+    fileprivate var calls: [RequestID: Wait] = [:]
+    fileprivate var lines: [Line.Name: Line] = [:]
+    /// The lines that may have a free item, in the order in which that happened.
+    fileprivate var stirred: [Line.Name] = []
+    fileprivate var isStirred: Set<Line.Name> = []
+    /// Later changes of keys have not stirred their lines yet.
+    fileprivate var seen = Revision.zero
+    fileprivate(set) var share = FairShare(limit: countMax)
+
+    fileprivate mutating func stir(_ name: Line.Name) {
+        if lines[name] != nil, isStirred.insert(name).inserted { stirred.append(name) }
+    }
+}
+
+/// A free item ends one call at each member. While it stays free, twice as many end each half second,
+/// because many workers may have failed together.
+extension QueuesService {
+    private static let stall = Duration.milliseconds(500)
+    /// The work of one turn: lines that it searches, items that it finds in each, and revisions that it reads.
+    private static let (linesMax, endedMax, revisionsMax) = (64, 256, Int64(10_000))
+
+    func wait(_ request: WaitForItemRequest, _ call: Call) throws(RequestError) {
+        let queue = try readable(request.queue, ownIDs: request.ownIDs, call)
+        let (name, caller) = (ItemWaits.Line.Name(queue: queue.name, scope: queue.scope), try member.caller(of: call))
+        guard waits.share.admits(of: caller?.user) else {
+            throw RequestError(
+                .resourceExhausted,
+                "holdfast: this member has its maximum of \(ItemWaits.countMax) calls that wait for items, or this user its share of them; use another member",
+                .wait
+            )
+        }
+        if waits.calls.isEmpty { waits.seen = member.node.state.revision }
+        waits.calls[call.requestID] = ItemWaits.Wait(
+            call: call, caller: caller, line: name, reportsOtherKey: request.reportOtherKey)
+        waits.share.add(1, of: caller?.user)
+        waits.lines[name, default: ItemWaits.Line()].calls.append(call.requestID)
+        waits.stir(name)
+        member.loop.requestTurn()
+    }
+
+    func endTurn() {
+        forgetEndedTakes()
+        guard !waits.calls.isEmpty else { return }
+        stirChangedQueues()
+        guard !waits.stirred.isEmpty else { return }
+        let names = Array(waits.stirred.prefix(Self.linesMax))
+        waits.stirred.removeFirst(names.count)
+        waits.isStirred.subtract(names)
+        for name in names { announceItems(in: name) }
+        if !waits.stirred.isEmpty { member.loop.requestTurn() }
+    }
+
+    private func stirChangedQueues() {
+        let (seen, current) = (waits.seen, member.node.state.revision)
+        guard seen != current else { return }
+        waits.seen = current
+        // A snapshot, a restore or a compaction may have replaced the changes.
+        let (view, anyKey) = (member.node.state.view, Array("/".utf8))
+        guard seen < current, current.number - seen.number <= Self.revisionsMax,
+            view.changesFloor(ofKeysLike: anyKey) <= seen
+        else {
+            for wait in ordered { waits.stir(wait.line) }
+            return
+        }
+        let taken = ".taken".utf8
+        for number in seen.number + 1...current.number {
+            for key in view.changedKeys(at: Revision(number), ofKeysLike: anyKey) {
+                guard let slash = key.lastIndex(of: UInt8(ascii: "/")) else { continue }
+                let isMark = key[..<slash].reversed().starts(with: taken.reversed())
+                let queue = Array(key[..<(isMark ? slash - taken.count : slash)])
+                for scope in StoredQueue.Scope.allCases { waits.stir(.init(queue: queue, scope: scope)) }
+            }
+        }
+    }
+
+    private func announceItems(in name: ItemWaits.Line.Name) {
+        guard let line = waits.lines[name] else { return }
+        let queue = StoredQueue(name: name.queue, scope: name.scope, view: member.node.state.view)
+        let (now, count) = (member.loop.now, min(line.calls.count + line.announced.count, Self.endedMax))
+        let free: (ids: [[UInt8]], otherKey: [UInt8]?)
+        do throws(RequestError) { free = try queue.freeItems(atMost: count) } catch {
+            for id in line.calls { forget(id)?.call.fail(error) }
+            return
+        }
+        var (response, next) = (WaitForItemResponse(), line.calls[...])
+        var announced: [[UInt8]: (calls: Int, until: Instant)] = [:]
+        response.header = member.header()
+        for id in free.ids where !next.isEmpty {
+            announced[id] = line.announced[id]
+            guard announced[id].map({ $0.until <= now }) ?? true else { continue }
+            let calls = min(announced[id].map { 2 * $0.calls } ?? 1, next.count, Self.endedMax)
+            announced[id] = (calls, now + Self.stall)
+            for call in next.prefix(calls) { forget(call)?.call.respond(response.encoded()) }
+            next = next.dropFirst(calls)
+        }
+        if let key = free.otherKey ?? queue.keyBesideItems {
+            response.otherKey = key
+            for id in next where waits.calls[id]?.reportsOtherKey == true {
+                forget(id)?.call.respond(response.encoded())
+            }
+        }
+        guard waits.lines[name] != nil else { return }
+        if let timer = line.timer { member.loop.cancel(timer) }
+        waits.lines[name]?.announced = announced
+        let timer = announced.values.map(\.until).min().map { due in
+            member.loop.schedule(at: due) { [unowned self] in
+                waits.stir(name)
+                member.loop.requestTurn()
+            }
+        }
+        waits.lines[name]?.timer = timer
+    }
+
+    @discardableResult
+    private func forget(_ id: RequestID) -> ItemWaits.Wait? {
+        guard let wait = waits.calls.removeValue(forKey: id) else { return nil }
+        waits.share.add(-1, of: wait.caller?.user)
+        if let place = waits.lines[wait.line]?.calls.firstIndex(of: id) {
+            waits.lines[wait.line]?.calls.remove(at: place)
+        }
+        if waits.lines[wait.line]?.calls.isEmpty == true, let timer = waits.lines.removeValue(forKey: wait.line)?.timer
+        {
+            member.loop.cancel(timer)
+        }
+        if waits.calls.isEmpty { (waits.stirred, waits.isStirred) = ([], []) }
+        return wait
+    }
+
+    /// Sorted, so that the order is the same in every run.
+    private var ordered: [ItemWaits.Wait] { waits.calls.keys.sorted().compactMap { waits.calls[$0] } }
+
+    func cancelled(_ call: Call) { if !waits.calls.isEmpty { forget(call.requestID) } }
+
+    func endStreams(_ error: RequestError) { endWaitingCalls(of: nil, error) }
+
+    func endWaitingCalls(of user: UserName?, _ error: RequestError) {
+        for wait in ordered where user == nil || wait.caller?.user == user {
+            forget(wait.call.requestID)?.call.fail(error)
+        }
+    }
+
+    func endCallsWithoutPermission(in auth: AuthStore) {
+        for wait in ordered {
+            let queue = StoredQueue(name: wait.line.queue, scope: wait.line.scope, view: member.node.state.view)
+            guard queue.ranges.contains(where: { auth.openCallError($0, of: wait.caller) != nil }) else { continue }
+            // The user may still have a part of the queue. The next call finds that out.
+            var response = WaitForItemResponse()
+            response.header = member.header()
+            forget(wait.call.requestID)?.call.respond(response.encoded())
+        }
+    }
+}

@@ -1,0 +1,198 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import Coordination
+internal import GRPC
+internal import HoldfastAPI
+internal import MVCC
+
+/// Reads the keys of one queue in a view of the store. `QueueLayout` lists them.
+struct StoredQueue {
+    /// Which keys below the name are items for a caller.
+    enum Scope: Int, CaseIterable {
+        /// Those with an ID that Holdfast has chosen.
+        case chosenIDs
+        /// The same for a user who may read only the range of new IDs.
+        case newIDs
+        /// All that have no lease.
+        case ownIDs
+    }
+
+    enum Folder: String {
+        case items = "/"
+        case taken = ".taken/"
+        case attempts = ".attempts/"
+        case failed = ".failed/"
+        case failedInPlace = ".attempts/failed/"
+    }
+
+    /// The keys that one call reads in each folder.
+    static let keysMax = 5_000
+    private static let searchPageKeys = 32
+    /// A page of failed items ends with the item that exceeds this.
+    private static let failedBytesMax = 512 << 10
+
+    let name: [UInt8]
+    var scope = Scope.chosenIDs
+    let view: StoreView
+
+    func key(_ folder: Folder, _ id: [UInt8] = []) -> [UInt8] { name + folder.rawValue.utf8 + id }
+
+    /// Without its value, which may be as large as a request.
+    func header(_ folder: Folder, _ id: [UInt8]) -> KeyValue? {
+        view.lookUp(RangeQuery(KeyRange(key: key(folder, id)), keysOnly: true)).keyValues.first
+    }
+
+    /// What a caller must be allowed to read.
+    var ranges: [KeyRange] {
+        [range(.items, readableIDs)] + [Folder.taken, .attempts, .failed].map { .prefix(key($0)) }
+    }
+
+    private var readableIDs: ItemIDs {
+        scope == .newIDs ? ItemIDs(start: QueueLayout.newRange.start, end: QueueLayout.newRange.end) : ItemIDs()
+    }
+
+    private var itemIDs: ItemIDs {
+        scope == .chosenIDs
+            ? ItemIDs(start: QueueLayout.wholeRange.start, end: QueueLayout.wholeRange.end) : readableIDs
+    }
+
+    private func range(_ folder: Folder, _ ids: ItemIDs) -> KeyRange {
+        KeyRange(key: key(folder, ids.start), end: ids.end.map { key(folder, $0) } ?? KeyRange.prefix(key(folder)).end)
+    }
+
+    /// The first keys of a range: the IDs of items, those that are items only with own IDs, and where the rest begins.
+    private func page(_ folder: Folder, _ ids: ItemIDs, limit: Int) -> (
+        ids: [[UInt8]], others: [[UInt8]], next: [UInt8]?
+    ) {
+        guard ids.contains(ids.start),
+            let found = try? view.range(RangeQuery(range(folder, ids), limit: Int64(limit), keysOnly: true))
+        else { return ([], [], nil) }
+        let start = key(folder).count
+        var (items, others) = ([[UInt8]](), [[UInt8]]())
+        for stored in found.keyValues {
+            let id = Array(stored.key[start...])
+            var isOfQueue = !id.contains(UInt8(ascii: "/"))
+            var isChosen = QueueLayout.isChosenByHoldfast(id)
+            #if Mutations
+                if !isOfQueue, hasMutation(.queueReadsNestedQueues) { isOfQueue = true }
+                if isOfQueue, !isChosen, scope != .ownIDs, hasMutation(.plainKeyIsItem) { isChosen = true }
+            #endif
+            // Candidates and registrations have a lease.
+            guard isOfQueue, isChosen || stored.lease == .none else { continue }
+            if isChosen || scope == .ownIDs { items.append(id) } else { others.append(id) }
+        }
+        let last = found.more ? found.keyValues.last : nil
+        return (items, others, last.map { QueueLayout.successor(of: $0.key[start...]) })
+    }
+
+    // MARK: Free items
+
+    /// The oldest items that no worker has, and the first key on the way that workers leave alone.
+    func freeItems(atMost countMax: Int) throws(RequestError) -> (ids: [[UInt8]], otherKey: [UInt8]?) {
+        var (ranges, free, other, left) = ([itemIDs], [[UInt8]](), [UInt8]?.none, Self.keysMax)
+        while free.count < countMax, let ids = ranges.popLast() {
+            guard left > 0 else {
+                if !free.isEmpty { break }
+                throw RequestError(
+                    .invalidArgument,
+                    "holdfast: more than \(Self.keysMax) keys that are no items lie before the next item of the queue; move them",
+                    .split)
+            }
+            let found = page(.items, ids, limit: Self.searchPageKeys)
+            left -= Self.searchPageKeys
+            other = other ?? found.others.first
+            for id in found.ids where free.count < countMax && header(.taken, id) == nil {
+                if fitsIntoToken(id) { free.append(id) } else { other = other ?? id }
+            }
+            guard let next = found.next, ids.contains(next), case let rest = ItemIDs(start: next, end: ids.end),
+                free.count < countMax, mayHaveFreeItems(rest)
+            else { continue }
+            #if Mutations
+                if free.isEmpty, hasMutation(.searchEndsAtTakenItems) { continue }
+            #endif
+            // Free items usually follow each other.
+            ranges += free.isEmpty ? rest.split(at: rest.boundaries).filter(mayHaveFreeItems).reversed() : [rest]
+        }
+        return (free, other.map(shownKey))
+    }
+
+    /// With more marks than items, items were deleted while they were taken, and the counts say nothing.
+    private func mayHaveFreeItems(_ ids: ItemIDs) -> Bool {
+        let count = view.count(range(.items, ids))
+        return count > 0 && count != view.count(range(.taken, ids))
+    }
+
+    private func fitsIntoToken(_ id: [UInt8]) -> Bool {
+        let item = key(.items, id)
+        return 3 * item.count <= QueueLayout.keyBytesMax
+            || ConditionsText.text("", item, token: 0).utf8.count - "/=0".utf8.count <= QueueLayout.keyBytesMax
+    }
+
+    /// A key that is an item only with own IDs, if it is among the first before or behind the items.
+    var keyBesideItems: [UInt8]? {
+        guard scope == .chosenIDs else { return nil }
+        return [ItemIDs(end: QueueLayout.wholeRange.start), ItemIDs(start: QueueLayout.wholeRange.end)]
+            .compactMap { page(.items, $0, limit: Self.searchPageKeys).others.first }.first.map(shownKey)
+    }
+
+    private func shownKey(_ id: [UInt8]) -> [UInt8] { key(.items, Array(id.prefix(200))) }
+
+    /// The item that a lease has taken with this mark.
+    func id(markedWith mark: [UInt8], by lease: LeaseID, _ leases: LeaseTable) -> [UInt8]? {
+        let marks = leases.attached.keys(of: lease, in: .prefix(key(.taken)))
+        return marks.first { view.get($0)?.value == mark }.map { Array($0.dropFirst(key(.taken).count)) }
+    }
+
+    // MARK: Pages
+
+    /// Pages of several folders with the same IDs: they end with the shortest of those that have more. So no item is on two pages.
+    private func pages(_ folders: [Folder], from start: [UInt8], limit: Int)
+        -> (ids: [[[UInt8]]], otherKeys: Int, next: [UInt8]?)
+    {
+        let found = folders.map { folder in
+            let all = folder == .items ? readableIDs : ItemIDs()
+            let first = start.lexicographicallyPrecedes(all.start) ? all.start : start
+            return page(folder, ItemIDs(start: first, end: all.end), limit: limit)
+        }
+        let shared = ItemIDs(end: found.compactMap(\.next).min { $0.lexicographicallyPrecedes($1) })
+        let others = found.reduce(0) { $0 + $1.others.count(where: shared.contains) }
+        return (found.map { $0.ids.filter(shared.contains) }, others, shared.end)
+    }
+
+    func status(from start: [UInt8]) -> QueueStatusResponse {
+        let (ids, otherKeys, next) = pages([.items, .failed, .failedInPlace], from: start, limit: Self.keysMax)
+        let (taken, inPlace) = (ids[0].filter { header(.taken, $0) != nil }, Set(ids[2]))
+        var status = QueueStatusResponse()
+        status.waiting = UInt64(ids[0].count - taken.count)
+        #if Mutations
+            if !taken.isEmpty, hasMutation(.takenItemsCountAsWaiting) { status.waiting = UInt64(ids[0].count) }
+        #endif
+        status.taken = UInt64(taken.count { !inPlace.contains($0) })
+        (status.failed, status.otherKeys) = (UInt64(ids[1].count + inPlace.count), UInt64(otherKeys))
+        status.next = next ?? []
+        return status
+    }
+
+    func failedItems(from start: [UInt8], limit: Int) -> FailedItemsResponse {
+        let (ids, _, next) = pages([.failed, .failedInPlace], from: start, limit: limit)
+        var (response, bytes) = (FailedItemsResponse(), 0)
+        response.next = next ?? []
+        for id in Set(ids.joined()).sorted(by: KeyRange.precedes) {
+            guard response.items.count < limit, bytes < Self.failedBytesMax else {
+                response.next = id
+                break
+            }
+            let moved = view.get(key(.failed, id))
+            let reason = view.get(key(moved == nil ? .failedInPlace : .attempts, id))
+            guard let item = moved ?? view.get(key(.items, id)), let record = moved ?? reason else { continue }
+            var failure = ListedFailure()
+            (failure.id, failure.value, failure.reason) = (id, item.value, reason?.value ?? [])
+            failure.revision = record.modified.number
+            response.items.append(failure)
+            bytes += id.count + failure.value.count + failure.reason.count
+        }
+        return response
+    }
+}

@@ -1,0 +1,96 @@
+import Coordination
+import EtcdAPI
+import GRPC
+import HoldfastAPI
+import MVCC
+import Protobuf
+import Replica
+import Testing
+
+@testable import Services
+
+@Suite struct QueuesServiceTests {
+    private let member: MemberInMemory
+    private let queue = Array("q".utf8)
+
+    init() throws {
+        member = try MemberInMemory()
+        try member.apply(.grantLease(LeaseID(1), TimeToLive(seconds: 9_000)))
+    }
+
+    private func put(_ number: UInt64) throws {
+        let key = queue + "/".utf8 + QueueLayout.id(at: number, 0)
+        try member.apply(.put(PutOperation(key: key, value: Array("\(number)".utf8))))
+        member.settle()
+    }
+
+    private func begin(_ method: AnyMethod, _ request: some ProtobufMessage, id: String? = nil) throws -> RecordedCall {
+        let call = try member.connection.begin(method)
+        call.requestID = id.map { Array("u/\($0);expires=600000".utf8) }
+        request.encoded().withUnsafeBytes { member.host.request(call.method, $0, call.call) }
+        return call
+    }
+
+    private func response<Response: ProtobufMessage>(to call: RecordedCall) throws -> Response {
+        member.finish(call)
+        return try Response(decoding: try #require(call.responses.first, "\(call.error as Any)"))
+    }
+
+    private func mark(_ number: Int) -> [UInt8] { Array("the mark of attempt \(number)".utf8) }
+
+    private func take(_ number: Int, id: String? = nil) throws -> RecordedCall {
+        var request = TakeItemRequest()
+        (request.queue, request.lease, request.mark) = (queue, 1, mark(number))
+        return try begin(.queuesTake, request, id: id)
+    }
+
+    private func finish(_ action: FinishItemRequest.Action, _ item: TakeItemResponse, _ number: Int) throws -> Bool {
+        var request = FinishItemRequest()
+        (request.queue, request.action, request.mark) = (queue, action, mark(number))
+        (request.id, request.token, request.attempt) = (item.id, item.token, item.attempt)
+        return (try response(to: begin(.queuesFinish, request)) as ChangeItemResponse).succeeded
+    }
+
+    @Test func `an item costs two entries`() throws {
+        try put(1)
+        let before = member.host.node.state.appliedIndex
+        let item: TakeItemResponse = try response(to: take(1))
+        #expect(item.value == Array("1".utf8) && item.attempt == 1 && !item.more)
+        #expect(try finish(.complete, item, 1))
+        #expect(member.host.node.state.appliedIndex == before + 2 && member.host.node.state.view.keyCount == 0)
+        #expect(try !finish(.complete, item, 1))
+    }
+
+    @Test func `a repeated take gets its first item`() throws {
+        for number: UInt64 in 1...2 { try put(number) }
+        let first: TakeItemResponse = try response(to: take(1, id: "take"))
+        #expect(try response(to: take(1, id: "take")) == first && first.more)
+        #expect((try response(to: take(2)) as TakeItemResponse).value == Array("2".utf8))
+    }
+
+    @Test func `takes that come together each get an item`() throws {
+        for number: UInt64 in 1...40 { try put(number) }
+        let items: [TakeItemResponse] = try (1...40).map { try take($0) }.map { try response(to: $0) }
+        #expect(items.map(\.value) == (1...40).map { Array("\($0)".utf8) })
+    }
+
+    @Test func `an item ends one wait, and more while it stays free`() throws {
+        var request = WaitForItemRequest()
+        request.queue = queue
+        let waits = try (0..<20).map { _ in try begin(.queuesWait, request) }
+        func ended() -> Int { waits.count { $0.status == .ok } }
+        member.settle()
+        #expect(ended() == 0)
+        try put(1)
+        #expect(ended() == 1)
+        for count in [3, 7] {
+            try member.pass(.milliseconds(510))
+            #expect(ended() == count)
+        }
+        let item: TakeItemResponse = try response(to: take(1))
+        try member.pass(.seconds(2))
+        #expect(ended() == 7)
+        #expect(try finish(.giveBack, item, 1))
+        #expect(ended() == 8)
+    }
+}
