@@ -22,7 +22,8 @@ final class CallCheck: CallObservation {
     private static let linearizableReads: [AnyMethod] = [
         .kvRange, .leaseTimeToLive, .leaseLeases, .topicsDescribe, .locksDescribe, .uniqueFind, .uniqueList,
         .uniqueNamespaces,
-        .partitionsTable, .partitionsPlan, .partitionsFind, .fencesCheck, .electionLeader, .auditRead,
+        .partitionsTable, .partitionsPlan, .partitionsFind, .fencesCheck, .electionLeader, .auditRead, .queuesStatus,
+        .queuesFailed,
     ]
 
     init(_ call: ObservedCall, _ checker: ResponseChecker, close: @escaping () -> Void) {

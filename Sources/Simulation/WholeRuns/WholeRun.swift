@@ -14,6 +14,7 @@ package final class WholeRun: WorkloadSite {
     /// The tables of members, and the calls that have entries in them.
     private static let callsOfTables: [(String, [AnyMethod])] = [
         ("watchers", [.watch]), ("subscriptions", [.topicsSubscribe]), ("lock-waits", [.locksWait]),
+        ("item-waits", [.queuesWait]),
         ("etcd-lock-waits", [.lock, .electionCampaign, .electionObserve]),
     ]
     /// No workload subscribes to more at once.

@@ -30,7 +30,7 @@ private final class RecordedCall: CallObservation {
     func received(_ message: [UInt8]) { isStream = true }
 
     func ended(_ end: ObservedCall.End, requestID: String?) {
-        guard !isStream, call.method != .locksWait else { return }
+        guard !isStream, call.method != .locksWait, call.method != .queuesWait else { return }
         let (recorder, method) = (owner.context.recorder, String(call.method.name))
         switch end {
         case .error(let failure):

@@ -3,6 +3,8 @@
 #endif
 
 internal import EtcdAPI
+internal import HoldfastAPI
+internal import Protobuf
 internal import Synchronization
 
 /// An item of a ``WorkQueue`` that this worker has taken.
@@ -20,7 +22,9 @@ public final class QueueItem: Sendable {
     /// The value of the key that marks the item as taken. It differs for each attempt.
     private let mark: Value
     /// A producer that writes the key itself may write it again. That is a new item, which this attempt must not remove.
-    private let isUnchanged: Transaction.Condition
+    /// Nil if a member has chosen the item: members then end the attempt too.
+    private let isUnchanged: Transaction.Condition?
+    private let isGivenBack = Atomic(false)
     let client: HoldfastClient
     private let completed = Atomic(false)
     /// Calls of ``complete(with:)`` that have not ended.
@@ -39,6 +43,21 @@ public final class QueueItem: Sendable {
         self.token = token
     }
 
+    init(_ taken: TakeItemResponse, of queue: WorkQueue, mark: Value, token: FencingToken) {
+        (id, keys, client) = (ItemKeys.text(of: taken.id), ItemKeys(taken.id, in: queue), queue.client)
+        (value, attempt) = (Value(taken.value), Int(clamping: taken.attempt))
+        (self.mark, self.token, isUnchanged) = (mark, token, nil)
+    }
+
+    private var isOfService: Bool { isUnchanged == nil }
+
+    private func request(to action: FinishItemRequest.Action) -> FinishItemRequest {
+        var request = FinishItemRequest()
+        (request.queue, request.action, request.mark) = (client.absolute(keys.queue).bytes, action, mark.bytes)
+        (request.id, request.token, request.attempt) = (keys.id, token.number, UInt64(attempt))
+        return request
+    }
+
     /// Takes the first of the items that is still free. Nil if other workers were faster.
     static func take(oneOf ids: [[UInt8]], from queue: WorkQueue, _ session: Session, leaving line: WorkerLine?)
         async throws(HoldfastError) -> QueueItem?
@@ -46,7 +65,7 @@ public final class QueueItem: Sendable {
         let (candidates, mark) = (ids.map { ItemKeys($0, in: queue) }, Value(ItemID.make()))
         guard let request = taking(candidates[...], mark, session.lease) else { return nil }
         try await queue.renameFailedItems(withIDsOf: candidates.filter(\.isOwn))
-        let subject = subject(of: candidates, queue.client)
+        let subject = subject(of: queue.name, queue.client)
         try await session.awaitCleanups(of: subject)
         let release = releasing(candidates, mark, queue.client, session)
         let taken: (response: TxnResponse, fence: String?)?
@@ -136,14 +155,9 @@ public final class QueueItem: Sendable {
         defer { completing.subtract(1, ordering: .releasing) }
         var operations = Transaction.Operations()
         build(&operations)
-        for key in [keys.taken, keys.attempts] { operations.delete(.key(key)) }
-        var isDone = try await Self.change(keys, mark, client, if: isUnchanged, isFinal: isFinal) {
-            $0 = operations
-            $0.delete(.key(keys.item))
-        }
-        if !isDone { isDone = try await Self.change(keys, mark, client, isFinal: isFinal) { $0 = operations } }
+        let isDone = try await delete(with: operations, isFinal: isFinal)
         #if Mutations
-            if !isDone, hasMutation(.lostItemCountsAsDone) { isDone = true }
+            if !isDone, hasMutation(.lostItemCountsAsDone) { return completed.store(true, ordering: .releasing) }
         #endif
         guard isDone else {
             throw HoldfastError(.staleToken, .notApplied, "item \(id) is lost: another worker may have it")
@@ -151,13 +165,32 @@ public final class QueueItem: Sendable {
         completed.store(true, ordering: .releasing)
     }
 
-    private static let reasonBytesMax = 1_024
-    /// A full store or quota still takes this much.
-    private static let reasonBytesBeyondLimits = 40
+    /// Returns false if this attempt no longer has the item.
+    private func delete(with writes: Transaction.Operations, isFinal: Bool) async throws(HoldfastError) -> Bool {
+        if isOfService {
+            var (transaction, request) = (Transaction(), request(to: .complete))
+            transaction.then { $0 = writes }
+            for item in transaction.items { try item.queue.check(isOf: client) }
+            request.transaction = client.addingPrefix(to: transaction.request).encoded()
+            return try await client.write(.queuesFinish, request, isFinal: isFinal).succeeded
+        }
+        var operations = writes
+        for key in [keys.taken, keys.attempts] { operations.delete(.key(key)) }
+        let isDone = try await Self.change(keys, mark, client, if: isUnchanged, isFinal: isFinal) {
+            $0 = operations
+            $0.delete(.key(keys.item))
+        }
+        guard !isDone else { return true }
+        return try await Self.change(keys, mark, client, isFinal: isFinal) { $0 = operations }
+    }
 
     /// Ends this attempt. The item comes back after the delay, or moves to the failed items.
     func fail(_ reason: String, _ retries: WorkQueue.Retries) async throws(HoldfastError) {
-        if attempt >= retries.attempts {
+        if attempt >= retries.attempts, isOfService {
+            var request = request(to: .fail)
+            request.reason = Array(reason.utf8.prefix(QueueLayout.reasonBytesMax))
+            _ = try await client.write(.queuesFinish, request)
+        } else if attempt >= retries.attempts {
             do throws(HoldfastError) {
                 try await setAside(reason, isMoved: true)
             } catch {
@@ -169,6 +202,21 @@ public final class QueueItem: Sendable {
                 try await setAside(reason, isMoved: false)
             }
         } else if try await !delay(by: retries.pause(after: attempt)) {
+            try await release(until: nil)
+        }
+    }
+
+    /// With a lease, the item stays taken until that ends.
+    private func release(until lease: LeaseID?) async throws(HoldfastError) {
+        if isOfService {
+            var request = request(to: .release)
+            request.delayLease = lease?.number ?? 0
+            _ = try await client.write(.queuesFinish, request)
+        } else if let lease {
+            _ = try await Self.change(keys, mark, client) {
+                $0.put(keys.taken, Value(QueueLayout.retryMark), lease: lease)
+            }
+        } else {
             _ = try await Self.change(keys, mark, client) { $0.delete(.key(keys.taken)) }
         }
     }
@@ -179,7 +227,7 @@ public final class QueueItem: Sendable {
         // No client renews this lease, so the item comes back when it expires.
         let lease = try await client.grantLease(timeToLive: time).id
         do throws(HoldfastError) {
-            _ = try await Self.change(keys, mark, client) { $0.put(keys.taken, "retry", lease: lease) }
+            try await release(until: lease)
             return true
         } catch {
             guard error.code == .notFound else { throw error }
@@ -189,10 +237,10 @@ public final class QueueItem: Sendable {
 
     private func setAside(_ reason: String, isMoved: Bool) async throws(HoldfastError) {
         do throws(HoldfastError) {
-            try await record(Value(Array(reason.utf8.prefix(Self.reasonBytesMax))), isMoved: isMoved)
+            try await record(Value(Array(reason.utf8.prefix(QueueLayout.reasonBytesMax))), isMoved: isMoved)
         } catch {
             guard error.kind == .limit else { throw error }
-            try await record(Value(Array(reason.utf8.prefix(Self.reasonBytesBeyondLimits))), isMoved: isMoved)
+            try await record(Value(Array(reason.utf8.prefix(QueueLayout.reasonBytesBeyondLimits))), isMoved: isMoved)
         }
     }
 
@@ -206,32 +254,38 @@ public final class QueueItem: Sendable {
         if !isDone { try await Self.resetAttempts(of: keys, mark, client) }
     }
 
-    /// Later attempts are rare, and each costs a write to take back.
-    private static let attemptsTakenBackMax = 100
-
-    /// Call it before the release. The attempts are the version of a key, which only a deletion lowers.
+    /// Call it before the release.
     func takeBackAttempt() async {
+        do throws(HoldfastError) {
+            guard isOfService else { return try await lowerAttempts() }
+            _ = try await client.write(.queuesFinish, request(to: .giveBack), isFinal: true)
+            isGivenBack.store(true, ordering: .relaxed)
+        } catch {
+            client.configuration.log(
+                .warning, "cannot take back the attempt of an item, so its count of attempts may be wrong",
+                ["item": "\(id)", "error": "\(error)"])
+        }
+    }
+
+    /// The attempts are the version of a key, which only a deletion lowers.
+    private func lowerAttempts() async throws(HoldfastError) {
         #if Mutations
             if hasMutation(.stopUsesAttempt) { return }
         #endif
-        guard attempt <= Self.attemptsTakenBackMax else { return }
+        guard attempt <= QueueLayout.attemptsTakenBackMax else { return }
         for step in 0..<attempt {
-            do {
-                let isDone = try await Self.change(keys, mark, client, if: step == 0 ? nil : isUnchanged, isFinal: true)
-                {
-                    if step == 0 { $0.delete(.key(keys.attempts)) } else { $0.put(keys.attempts, "") }
-                }
-                guard isDone else { return }
-            } catch {
-                return client.configuration.log(
-                    .warning, "cannot take back the attempt of an item, so its count of attempts may be wrong",
-                    ["item": "\(id)", "error": "\(error)"])
+            let isDone = try await Self.change(keys, mark, client, if: step == 0 ? nil : isUnchanged, isFinal: true) {
+                if step == 0 { $0.delete(.key(keys.attempts)) } else { $0.put(keys.attempts, "") }
             }
+            guard isDone else { return }
         }
     }
 
     func release(in session: Session) async {
-        await session.cleanUp(Self.subject(of: [keys], client), Self.releasing([keys], mark, client, session))
+        guard !isGivenBack.load(ordering: .relaxed) else { return }
+        let subject = Self.subject(of: keys.queue, client)
+        guard !isOfService else { return await session.giveUp(subject, .queuesFinish, request(to: .release)) }
+        await session.cleanUp(subject, Self.releasing([keys], mark, client, session))
     }
 
     /// Deletes the mark from whichever item has it.
@@ -251,8 +305,8 @@ public final class QueueItem: Sendable {
     }
 
     /// All items of a queue have one subject, so that a session has few pending cleanups however many items it takes.
-    private static func subject(of items: [ItemKeys], _ client: HoldfastClient) -> String {
-        "an item of queue \(items.first.map { client.absolute($0.queue) } ?? "")"
+    static func subject(of queue: Key, _ client: HoldfastClient) -> String {
+        "an item of queue \(client.absolute(queue))"
     }
 
     /// Makes the operations if this attempt still has the item and the condition holds. Returns whether it made them.

@@ -114,6 +114,9 @@ extension WorkQueue {
     }
 
     private func remove(_ place: FailedPlace, puttingBack value: Value?) async throws(HoldfastError) -> Bool {
+        if let isDone = try await removeAtMember(place.id, failedAt: place.revision, discards: value == nil) {
+            return isDone
+        }
         let keys = ItemKeys(place.id, in: self)
         let record = place.isInPlace ? keys.failedInPlace : keys.failed
         // An item that was put again after its failure is a new one, and stays.

@@ -1,3 +1,4 @@
+internal import HoldfastAPI
 internal import Synchronization
 
 /// Keys below the name of a queue that Holdfast has not put there. They may be an application's settings, so they are left alone.
@@ -5,7 +6,9 @@ extension WorkQueue {
     /// The same queue for producers that write `NAME/ID` themselves: every key directly below `NAME/` is an item, unless it has a lease.
     ///
     /// It needs permission for the whole prefix `NAME/`.
-    public func withOwnIDs() -> WorkQueue { WorkQueue(name: name, client: client, hasOwnIDs: true) }
+    public func withOwnIDs() -> WorkQueue {
+        WorkQueue(name: name, client: client, hasOwnIDs: true, mayUseService: mayUseService)
+    }
 
     /// Whether only ``withOwnIDs()`` would make an item of the key.
     func isOther(_ found: KeyValue, below prefix: Key) -> Bool {
@@ -26,7 +29,7 @@ extension WorkQueue {
                 let page = try await client.list(range, limit: Self.otherPageKeys, withValues: false).content
                 if let other = page.first(where: { isOther($0, below: items) }) { return other.key }
                 guard page.count == Self.otherPageKeys, let last = page.last else { break }
-                start = items.bytes + Self.successor(of: last.key.bytes.dropFirst(items.bytes.count))
+                start = items.bytes + QueueLayout.successor(of: last.key.bytes.dropFirst(items.bytes.count))
             }
         }
         return nil

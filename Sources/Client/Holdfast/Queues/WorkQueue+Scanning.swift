@@ -12,7 +12,7 @@ extension WorkQueue {
 
     /// The items of such a queue would be the records of another.
     func checkName() throws(HoldfastError) {
-        for suffix in [".taken", ".attempts", ".failed"] where items.bytes.contains("\(suffix)/".utf8) {
+        if let suffix = QueueLayout.reservedSuffix(in: name.bytes) {
             throw HoldfastError(.invalidArgument, .notApplied, "no part of a queue's name can end with \(suffix)")
         }
         guard !client.absolute(items).bytes.starts(with: FeedPosition.prefix) else {
@@ -41,13 +41,13 @@ extension WorkQueue {
         #if Mutations
             if hasMutation(.plainKeyIsItem) { return true }
         #endif
-        return hasOwnIDs || ItemID.isChosenByHoldfast(id)
+        return hasOwnIDs || QueueLayout.isChosenByHoldfast(id)
     }
 
     /// Nil for a key that is not of this queue. Candidates and registrations have a lease, and no ID that Holdfast chooses.
     func id(of found: KeyValue, below prefix: Key) -> [UInt8]? {
         guard let id = Self.id(in: found.key, below: prefix), isItemID(id) else { return nil }
-        return found.lease == nil || prefix == taken || ItemID.isChosenByHoldfast(id) ? id : nil
+        return found.lease == nil || prefix == taken || QueueLayout.isChosenByHoldfast(id) ? id : nil
     }
 
     /// The IDs that this user may read below `NAME/`; nil for all.
@@ -77,12 +77,6 @@ extension WorkQueue {
         return nil
     }
 
-    /// The first ID after this one that can be of this queue. Another queue is skipped as a whole.
-    static func successor(of id: some Collection<UInt8>) -> [UInt8] {
-        let own = Array(id.prefix { $0 != UInt8(ascii: "/") })
-        return own + [own.count == id.count ? 0 : UInt8(ascii: "/") + 1]
-    }
-
     /// Passes this queue's IDs below a prefix to `body`, page by page and in order. Returns the revision of the first page.
     @discardableResult
     func scan(
@@ -90,7 +84,7 @@ extension WorkQueue {
         _ body: ([[UInt8]]) -> Void
     ) async throws(HoldfastError) -> Revision {
         try checkName()
-        var (start, left) = (id.map(Self.successor) ?? [], count)
+        var (start, left) = (id.map(QueueLayout.successor) ?? [], count)
         var first: Revision?
         while true {
             let limit = min(left, client.configuration.instruments.slice(Self.pageKeysMax))
@@ -102,7 +96,7 @@ extension WorkQueue {
             guard left > 0, page.content.count == limit, let last = page.content.last?.key.bytes else {
                 return first ?? page.revision
             }
-            start = Self.successor(of: last.dropFirst(prefix.bytes.count))
+            start = QueueLayout.successor(of: last.dropFirst(prefix.bytes.count))
         }
     }
 

@@ -3,12 +3,16 @@
 #endif
 
 internal import EtcdAPI
+internal import HoldfastAPI
 internal import Synchronization
 
 /// What earlier takes have found out. It only saves requests.
 final class QueueHints: Sendable {
     /// Where the last search ended, if it had to pass many taken items.
     let position = Mutex<[UInt8]?>(nil)
+    /// Whether no item was free after the last one that a member has given out.
+    let isDrained = Atomic(false)
+    let lacksServiceUntil = Mutex<HoldfastClock.Instant?>(nil)
     /// Whether this user or server cannot use the ``WorkerLine``.
     let lacksLine = Atomic(false)
     /// Whether this user may read only ``ItemID/newRange`` below the name of the queue.
@@ -19,39 +23,7 @@ final class QueueHints: Sendable {
 
 /// Finds the oldest items that no worker has, without reading all taken ones: a range of IDs with as many marks as items has none.
 extension WorkQueue {
-    /// A transaction tries this many items, so that workers which come at the same time each get one.
-    private static let candidatesMax = 8
     private static let searchPageKeys = 32
-    /// The escaped key of an item is its fencing token, which must fit into the 16 KiB of a request's metadata.
-    private static let keyBytesMax = 14_000
-
-    /// A range of IDs.
-    private struct IDs {
-        var start: [UInt8] = []
-        /// Nil for all further ones.
-        var end: [UInt8]?
-
-        func request(below prefix: Key, limit: Int64?) -> RangeRequest {
-            var request = RangeRequest(
-                key: prefix.bytes + start, rangeEnd: end.map { prefix.bytes + $0 } ?? KeyRange.prefix(prefix).end)
-            (request.limit, request.keysOnly, request.countOnly) = (limit ?? 0, limit != nil, limit == nil)
-            return request
-        }
-
-        func contains(_ id: [UInt8]) -> Bool { Key(start) <= Key(id) && end.map { Key(id) < Key($0) } ?? true }
-
-        func split(at ids: [[UInt8]]) -> [IDs] {
-            let inner = Set(ids.filter { contains($0) && $0 != start }.map { Key($0) }).sorted().map(\.bytes)
-            return zip([start] + inner, inner + [end]).map { IDs(start: $0, end: $1) }
-        }
-
-        /// For IDs in hexadecimal digits: the parts grow sixteenfold with the distance from the start, and the largest is divided again.
-        var boundaries: [[UInt8]] {
-            let common = zip(start, end ?? []).prefix { $0 == $1 }.count
-            let digits = "0123456789abcdef".utf8.map { start.prefix(common) + [$0] as [UInt8] }
-            return digits + (common..<min(start.count, common + 18)).map { start.prefix($0 + 1) + [.max] }
-        }
-    }
 
     /// Returns the IDs, and a revision after which every other item that is free has changed.
     func freeItems() async throws(HoldfastError) -> Read<[[UInt8]]> {
@@ -60,8 +32,8 @@ extension WorkQueue {
     }
 
     private func searchFreeItems() async throws(HoldfastError) -> Read<[[UInt8]]> {
-        let bounds = readableIDs ?? ItemID.wholeRange
-        let all = hasOwnIDs ? IDs() : IDs(start: bounds.start, end: bounds.end)
+        let bounds = readableIDs ?? QueueLayout.wholeRange
+        let all = hasOwnIDs ? ItemIDs() : ItemIDs(start: bounds.start, end: bounds.end)
         var (ranges, first) = ([all], Revision?.none)
         var remembersPosition = false
         if let position = hints.position.withLock({ $0 }) {
@@ -73,7 +45,7 @@ extension WorkQueue {
             first = first ?? page.revision
             if let oldest = page.content.free.first {
                 if remembersPosition { hints.position.withLock { $0 = oldest } }
-                return Read(Array(page.content.free.prefix(Self.candidatesMax)), at: first ?? page.revision)
+                return Read(Array(page.content.free.prefix(QueueLayout.candidatesMax)), at: first ?? page.revision)
             }
             guard let rest = page.content.rest else { continue }
             #if Mutations
@@ -86,7 +58,7 @@ extension WorkQueue {
     }
 
     /// The free items at the start of a range, and the part of it that was not read.
-    private func firstPage(of range: IDs) async throws(HoldfastError) -> Read<(free: [[UInt8]], rest: IDs?)> {
+    private func firstPage(of range: ItemIDs) async throws(HoldfastError) -> Read<(free: [[UInt8]], rest: ItemIDs?)> {
         let limit = Int64(client.configuration.instruments.slice(Self.searchPageKeys))
         let pages = try await read([items, taken].map { range.request(below: $0, limit: limit) })
         let (found, marks) = (pages.content[0], pages.content[1])
@@ -101,29 +73,35 @@ extension WorkQueue {
         let free = keys.compactMap { id(of: $0, below: items) }.filter { id in
             isUsable(id) && !busy.contains(id) && last.map { Key(id) <= $0 } ?? true
         }
-        let next = last.map { Self.successor(of: $0.bytes) }.map {
-            $0.count > Self.keyBytesMax + 1 ? KeyRange.prefix(Key(Array($0[...Self.keyBytesMax]))).end : $0
+        let next = last.map { QueueLayout.successor(of: $0.bytes) }.map {
+            $0.count > QueueLayout.keyBytesMax + 1
+                ? KeyRange.prefix(Key(Array($0[...QueueLayout.keyBytesMax]))).end : $0
         }
         return Read(
-            (free, next.flatMap { range.contains($0) ? IDs(start: $0, end: range.end) : nil }), at: pages.revision)
+            (free, next.flatMap { range.contains($0) ? ItemIDs(start: $0, end: range.end) : nil }), at: pages.revision)
     }
 
     private func isUsable(_ id: [UInt8]) -> Bool {
         let key = client.absolute(items).bytes + id
-        guard 3 * key.count > Self.keyBytesMax, FencingToken.escaped(key).utf8.count > Self.keyBytesMax else {
+        guard 3 * key.count > QueueLayout.keyBytesMax, FencingToken.escaped(key).utf8.count > QueueLayout.keyBytesMax
+        else {
             return true
         }
-        if !hints.hasWarnedOfLongID.exchange(true, ordering: .relaxed) {
-            client.configuration.log(
-                .warning,
-                "workers skip items whose escaped keys have more than \(Self.keyBytesMax) bytes: delete those keys",
-                ["queue": "\(name)", "id_prefix": ItemKeys.text(of: Array(id.prefix(40)))])
-        }
+        report(longID: id)
         return false
     }
 
+    func report(longID id: [UInt8]) {
+        if !hints.hasWarnedOfLongID.exchange(true, ordering: .relaxed) {
+            client.configuration.log(
+                .warning,
+                "workers skip items whose escaped keys have more than \(QueueLayout.keyBytesMax) bytes: delete those keys",
+                ["queue": "\(name)", "id_prefix": ItemKeys.text(of: Array(id.prefix(40)))])
+        }
+    }
+
     /// The ranges that may have free items, the last one first.
-    private func withFreeItems(_ ranges: [IDs]) async throws(HoldfastError) -> Read<[IDs]> {
+    private func withFreeItems(_ ranges: [ItemIDs]) async throws(HoldfastError) -> Read<[ItemIDs]> {
         let counts = try await read(
             ranges.flatMap { range in [items, taken].map { range.request(below: $0, limit: nil) } })
         let found = ranges.indices.filter { index in
@@ -152,5 +130,14 @@ extension WorkQueue {
             defer { race.cancelAll() }
             try await race.next()
         }
+    }
+}
+
+extension ItemIDs {
+    fileprivate func request(below prefix: Key, limit: Int64?) -> RangeRequest {
+        var request = RangeRequest(
+            key: prefix.bytes + start, rangeEnd: end.map { prefix.bytes + $0 } ?? KeyRange.prefix(prefix).end)
+        (request.limit, request.keysOnly, request.countOnly) = (limit ?? 0, limit != nil, limit == nil)
+        return request
     }
 }

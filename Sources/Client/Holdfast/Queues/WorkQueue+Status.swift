@@ -1,5 +1,6 @@
 internal import Bytes
 internal import EtcdAPI
+internal import HoldfastAPI
 
 extension WorkQueue {
     /// Counts the items at one revision. It reads all their keys.
@@ -25,7 +26,8 @@ extension WorkQueue {
             if revision == 0 { revision = page.revision.number }
             // A page has the same IDs of all four prefixes, so it ends with the shortest of those that have more.
             let end = zip(prefixes, page.content).compactMap { prefix, range in
-                range.more ? range.kvs.last.map { Self.successor(of: $0.key.dropFirst(prefix.bytes.count)) } : nil
+                range.more
+                    ? range.kvs.last.map { QueueLayout.successor(of: $0.key.dropFirst(prefix.bytes.count)) } : nil
             }.min { $0.lexicographicallyPrecedes($1) }
             let keys = zip(prefixes, page.content).map { prefix, range in
                 range.kvs.map(KeyValue.init).filter { found in

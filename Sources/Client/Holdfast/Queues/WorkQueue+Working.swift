@@ -74,7 +74,7 @@ extension WorkQueue {
             }
             while goesOn() {
                 _ = try await HoldfastClient.$waitsForRate.withValue(true) {
-                    try await attempt(in: session, retries, countsCancellation: false) { item in
+                    try await attempt(in: session, retries, isWorker: true) { item in
                         hasItem = true
                         try await process(item, session)
                     }
@@ -93,16 +93,17 @@ extension WorkQueue {
         _ process: (QueueItem) async throws -> Void
     ) async throws -> Bool {
         try await HoldfastClient.$waitsForRate.withValue(true) {
-            try await session.whileAlive { try await attempt(in: session, retries, countsCancellation: true, process) }
+            try await session.whileAlive { try await attempt(in: session, retries, isWorker: false, process) }
         }
     }
 
+    /// - Parameter isWorker: whether the session takes items until it ends. An attempt that is cancelled then does not count.
     private func attempt(
-        in session: Session, _ retries: Retries, countsCancellation: Bool,
+        in session: Session, _ retries: Retries, isWorker: Bool,
         isolation: isolated (any Actor)? = #isolation,
         _ process: (QueueItem) async throws -> Void
     ) async throws -> Bool {
-        let item = try await next(in: session, retries)
+        let item = try await next(in: session, retries, isWorker: isWorker)
         invariant(item.attempt <= max(1, retries.attempts), "no item is processed after its last attempt")
         invariant(!item.isComplete, "an attempt begins with an open item")
         do {
@@ -122,7 +123,7 @@ extension WorkQueue {
             }
             // An attempt that was only interrupted is no reason to give up on the item, or to wait.
             guard !Task.isCancelled, !(error is UnfitWorker) else {
-                if !countsCancellation, Holding.current?.isLost != true { await item.takeBackAttempt() }
+                if isWorker, Holding.current?.isLost != true { await item.takeBackAttempt() }
                 await item.release(in: session)
                 throw (error as? UnfitWorker)?.cause ?? error
             }
@@ -154,11 +155,12 @@ extension WorkQueue {
         }
     }
 
-    private func next(in session: Session, _ retries: Retries) async throws -> QueueItem {
+    private func next(in session: Session, _ retries: Retries, isWorker: Bool) async throws -> QueueItem {
         while true {
-            let free = try await freeItems()
-            var item = try await take(oneOf: free.content, session, leaving: nil)
-            if item == nil { item = try await waitInLine(session, after: free) }
+            let item =
+                if mayTryService { try await nextFromService(in: session, isWorker: isWorker) } else {
+                    try await nextFromKeys(in: session)
+                }
             guard let item else { continue }
             guard item.attempt > max(1, retries.attempts) else { return item }
             try await fail(
@@ -167,12 +169,25 @@ extension WorkQueue {
         }
     }
 
-    /// Once it has begun it goes on after a cancellation, so that the worker knows whether it has used an attempt.
+    /// Nil if the worker has to look again.
+    private func nextFromKeys(in session: Session) async throws -> QueueItem? {
+        let free = try await freeItems()
+        if let item = try await take(oneOf: free.content, session, leaving: nil) { return item }
+        return try await waitInLine(session, after: free)
+    }
+
     private func take(oneOf ids: [[UInt8]], _ session: Session, leaving line: WorkerLine?) async throws -> QueueItem? {
+        try await taking { () throws(HoldfastError) in
+            try await QueueItem.take(oneOf: ids, from: self, session, leaving: line)
+        }
+    }
+
+    /// Once `take` has begun it goes on after a cancellation, so that the worker knows whether it has used an attempt.
+    func taking(_ take: () async throws(HoldfastError) -> QueueItem?) async throws -> QueueItem? {
         while true {
             do throws(HoldfastError) {
                 return try await HoldfastClient.finishingRequests(!Task.isCancelled) { () throws(HoldfastError) in
-                    try await QueueItem.take(oneOf: ids, from: self, session, leaving: line)
+                    try await take()
                 }
             } catch {
                 // The cluster waits for the workers from before a restore or a takeover.

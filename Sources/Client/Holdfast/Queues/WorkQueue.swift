@@ -1,5 +1,6 @@
 internal import Bytes
 internal import EtcdAPI
+internal import HoldfastAPI
 internal import LinuxSystem
 internal import Protobuf
 
@@ -18,6 +19,7 @@ public struct WorkQueue: Sendable {
     let name: Key
     let client: HoldfastClient
     var hasOwnIDs = false
+    var mayUseService = true
     let hints = QueueHints()
 
     var items: Key { Key(name.bytes + "/".utf8) }
@@ -25,6 +27,12 @@ public struct WorkQueue: Sendable {
     var attempts: Key { Key(name.bytes + ".attempts/".utf8) }
     var failed: Key { Key(name.bytes + ".failed/".utf8) }
     var failedInPlace: Key { Key(name.bytes + ".attempts/failed/".utf8) }
+
+    /// The lock in which the workers have entries. It has no prefix before it.
+    var lockName: String {
+        let bytes = client.absolute(name).bytes
+        return QueueLayout.workersLock + (String(validating: bytes, as: UTF8.self) ?? FencingToken.escaped(bytes))
+    }
 
     public func put(_ value: Value) async throws(HoldfastError) {
         try checkNameForNewItems()
@@ -48,7 +56,8 @@ public struct WorkQueue: Sendable {
             name = (name.1, name.0 << 8 | UInt64(byte))
         }
         // The time of an attempt that was rejected may expire before the request does, so each expiry has its own.
-        var timeID = RequestID("holdfast/queue/\(ItemID.digits(name.0))\(ItemID.digits(name.1))/\(id.expiry ?? 0)")
+        var timeID = RequestID(
+            "holdfast/queue/\(QueueLayout.digits(name.0))\(QueueLayout.digits(name.1))/\(id.expiry ?? 0)")
         timeID.expiry = id.expiry
         return (try await timeOfFirstRequest(timeID), name.0)
     }
@@ -147,10 +156,11 @@ public struct QueueStatus: Hashable, Sendable {
 /// The keys of one item.
 struct ItemKeys {
     /// The value of ``taken`` for an item that has failed in place.
-    static let failedMark: Value = "failed"
+    static let failedMark = Value(QueueLayout.failedMark)
 
     /// Whether a producer has chosen the ID, and so may use it again.
     let isOwn: Bool
+    let id: [UInt8]
     let queue: Key
     let item: Key
     let taken: Key
@@ -159,7 +169,7 @@ struct ItemKeys {
     let failedInPlace: Key
 
     init(_ id: [UInt8], in queue: WorkQueue) {
-        (self.queue, isOwn) = (queue.name, !ItemID.isChosenByHoldfast(id))
+        (self.id, self.queue, isOwn) = (id, queue.name, !QueueLayout.isChosenByHoldfast(id))
         (item, taken) = (Key(queue.items.bytes + id), Key(queue.taken.bytes + id))
         (attempts, failed) = (Key(queue.attempts.bytes + id), Key(queue.failed.bytes + id))
         failedInPlace = Key(queue.failedInPlace.bytes + id)

@@ -3,7 +3,7 @@ internal import HoldfastAPI
 internal import Protobuf
 internal import Synchronization
 
-/// The place of an idle worker in the lock `holdfast/queues/NAME`. Only the holder watches the queue, so an item wakes one worker.
+/// For clusters without the service: the place of an idle worker in the lock `holdfast/queues/NAME`. Only the holder watches the queue, so an item wakes one worker.
 ///
 /// No guarantee depends on the lock. So a waiter may remove a holder that has failed, without waiting for the end of its lease.
 struct WorkerLine {
@@ -20,8 +20,7 @@ struct WorkerLine {
         of queue: WorkQueue, _ session: Session, _ body: (WorkerLine) async throws -> QueueItem?,
         otherwise: () async throws -> Void
     ) async throws -> QueueItem? {
-        let bytes = queue.client.absolute(queue.name).bytes
-        let name = "holdfast/queues/" + (String(validating: bytes, as: UTF8.self) ?? FencingToken.escaped(bytes))
+        let name = queue.lockName
         // A lease has one entry in a lock, and several tasks may work in one session.
         let mayEnter =
             !queue.hints.lacksLine.load(ordering: .relaxed) && (try? session.names.take("lock \(name)")) != nil

@@ -108,6 +108,11 @@ struct NeededPermission {
         case .locksDescribe:
             let request = try DescribeLockRequest(decoding: message)
             return queues([request.name], request.election)
+        case .queuesTake, .queuesWait:
+            let hasOwnIDs =
+                try method == .queuesTake
+                ? TakeItemRequest(decoding: message).ownIDs : WaitForItemRequest(decoding: message).ownIDs
+            return of(.queue, try name(), access) + (hasOwnIDs ? [Self(access, prefix: try name() + "/")] : [])
         case .locksBreak, .locksFinishRecovery: return []
         case .inspectLocks: return of(.lock, try name(), .read)
         case .topicsSubscribe:
@@ -140,7 +145,7 @@ struct NeededPermission {
         default:
             let kinds: [(String, ProtectedResource.Kind)] = [
                 ("Locks", .lock), ("Topics", .topic), ("Partitions", .group), ("Unique", .namespace),
-                ("Fences", .fence),
+                ("Fences", .fence), ("Queues", .queue),
             ]
             guard let kind = kinds.first(where: { method.path.hasPrefix("/holdfast.v1.\($0.0)/") })?.1 else {
                 return []

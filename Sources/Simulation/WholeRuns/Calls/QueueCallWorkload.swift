@@ -1,4 +1,6 @@
+internal import EtcdAPI
 internal import Holdfast
+internal import HoldfastAPI
 internal import MVCC
 internal import ResponseChecks
 internal import Simulation
@@ -31,7 +33,8 @@ final class QueueCallWorkload: ModelWorkload {
     func work(_ worker: Worker) async throws {
         try await worker.withObservedClient { client, warnings in
             let scope = ClientScope(worker, mayUse: draw.prefix, of: client)
-            let queue = scope.client.queue(scope.relative(Array(QueueHistory.name.utf8)))
+            let served = scope.client.queue(scope.relative(Array(QueueHistory.name.utf8)))
+            let queue = worker.happens(oneIn: 3) ? served.withoutService() : served
             let program = Program(
                 worker: worker, scope: scope, queue: hasOwnIDs ? queue.withOwnIDs() : queue, warnings: warnings)
             try await together([
@@ -99,6 +102,7 @@ final class QueueCallWorkload: ModelWorkload {
     private func inspect(_ program: Program) async throws {
         let (worker, window) = (program.worker, program.worker.beginWindow())
         guard worker.happens(oneIn: 3) else { return try await handleFailedItem(program) }
+        guard worker.happens(oneIn: 2) else { return try await inspectAtMember(program) }
         let status = try await program.queue.status()
         worker.expect(in: window, "a queue has \(status)") { history in
             history.moments[history.now].compacted.users > window.revisions.lowerBound
@@ -109,6 +113,39 @@ final class QueueCallWorkload: ModelWorkload {
                     return counts == [status.waiting + status.taken, status.taken, status.failed]
                         && status.otherKeys == 0
                 }
+        }
+    }
+
+    /// As the Python client does. Each response has the keys of its revision.
+    private func inspectAtMember(_ program: Program) async throws {
+        let (worker, window) = (program.worker, program.worker.beginWindow())
+        var request = QueuePageRequest()
+        (request.queue, request.ownIDs) = (Array(QueueHistory.name.utf8), hasOwnIDs)
+        request.limit = worker.pick([1, 2, 100])
+        let (status, failed): (QueueStatusResponse, FailedItemsResponse)
+        do throws(HoldfastError) {
+            status = try await program.scope.client.ask(.queuesStatus, request)
+            failed = try await program.scope.client.ask(.queuesFailed, request)
+        } catch {
+            guard error.lacksUpdates else { throw error }
+            return
+        }
+        worker.expect(in: window, "a member reports \(brief(status)) and \(brief(failed))") { history in
+            let (keys, revision) = (history.keys, failed.header?.revision ?? 0)
+            let counts = [QueueHistory.items, QueueHistory.taken, QueueHistory.failed].map {
+                UInt64(keys.list(.prefix($0), at: status.header?.revision ?? 0).count)
+            }
+            let stored = keys.list(.prefix(QueueHistory.failed), at: revision)
+            let expected = stored.prefix(Int(request.limit)).map { key in
+                var item = ListedFailure()
+                (item.id, item.value) = (Array(key.key.dropFirst(QueueHistory.failed.count)), key.value)
+                item.revision = key.modified.number
+                item.reason = keys[QueueHistory.attempts + item.id, at: revision]?.value ?? []
+                return item
+            }
+            let reported: [UInt64] = [status.waiting + status.taken, status.taken, status.failed]
+            return counts == reported && failed.items == expected
+                && failed.next.isEmpty == (expected.count == stored.count)
         }
     }
 

@@ -9,12 +9,14 @@ import TimeTestKit
 @Suite(.serialized, .ownThread, .ownTime(.seconds(600))) struct QueueSizeTests {
     private struct Broken: Error {}
 
-    @Test func `an item wakes one idle worker`() async throws {
+    @Test func `without the service an item wakes one idle worker`() async throws {
         try await withTestServer { client in
             @Sendable func work() async throws {
                 try await withThrowingTaskGroup(of: Void.self) { workers in
                     for _ in 0..<30 {
-                        workers.addTask { try await client.queue("q").work(timeToLive: .seconds(3_600)) { _ in } }
+                        workers.addTask {
+                            try await client.queue("q").withoutService().work(timeToLive: .seconds(3_600)) { _ in }
+                        }
                     }
                     try await workers.waitForAll()
                 }
@@ -46,7 +48,7 @@ import TimeTestKit
             }
             let stalled = Task.onOwnThread { try await stall() }
             try await eventually { try await !client.lockStatus("holdfast/queues/q").holders.isEmpty }
-            try await during({ try await client.queue("q").work { _ in } }) {
+            try await during({ try await client.queue("q").withoutService().work { _ in } }) {
                 try await eventually { try await !client.lockStatus("holdfast/queues/q").waiters.isEmpty }
                 try await client.queue("q").put("item")
                 try await eventually { try await client.count(.prefix("q/")).content == 0 }
@@ -55,7 +57,8 @@ import TimeTestKit
         }
     }
 
-    @Test(arguments: [UInt64(1), 2]) func `the oldest free item is found among many taken ones`(seed: UInt64)
+    @Test(arguments: [UInt64(1), 2], [true, false])
+    func `the oldest free item is found among many taken ones`(seed: UInt64, usesService: Bool)
         async throws
     {
         try await withCalls { client, calls in
@@ -75,7 +78,8 @@ import TimeTestKit
                     }
                 }
             }
-            let queue = seed == 1 ? client.queue("q") : client.queue("q").withOwnIDs()
+            let plain = usesService ? client.queue("q") : client.queue("q").withoutService()
+            let queue = seed == 1 ? plain : plain.withOwnIDs()
             try await client.withSession(timeToLive: .seconds(3_600)) { session in
                 var reads: [Int] = []
                 // One more read looks for failed items with the same own IDs.
@@ -98,9 +102,10 @@ import TimeTestKit
         }
     }
 
-    @Test func `the largest item can fail, be retried and be discarded`() async throws {
+    @Test(arguments: [true, false])
+    func `the largest item can fail, be retried and be discarded`(usesService: Bool) async throws {
         try await withTestServer { client in
-            let queue = client.queue("q")
+            let queue = usesService ? client.queue("q") : client.queue("q").withoutService()
             var size = 1_572_864
             while try await failure(of: { try await queue.put(Value([UInt8](repeating: 120, count: size))) }) != nil {
                 size -= 32
