@@ -114,6 +114,7 @@ PARTS = [
          short=["sqlite"]),
     Part("python-restores", tests("python/restores.py"), GATE, after=RELEASE, needs=["etcd-3.5"]),
     Part("python-tokens", tests("python/tokens.py"), GATE, after=RELEASE, needs=["etcd-3.5"]),
+    Part("python-queues", tests("python/queues.py"), GATE, after=RELEASE, needs=["etcd-3.5"]),
     Part("python-client", tests("python/client.py"), GATE, after=RELEASE, needs=["openssl"]),
     Part("python-groups", tests("python/groups.py"), GATE, after=RELEASE),
     Part("python-deployed", tests("python/deployed.py"), GATE, after=RELEASE, needs=["python"],

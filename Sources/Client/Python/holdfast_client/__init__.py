@@ -20,6 +20,7 @@ from ._keys import Condition, Delete, Event, Get, KeyValue, Listing, Put, Reader
 from ._locks import HeldLock
 from ._names import Claim
 from ._partitions import Partition
+from ._queues import Enqueue, FailedItem, QueueItem, QueueStatus
 from ._routing import Member, PartitionTable
 from ._settings import Settings
 from ._stop import Stop
@@ -52,5 +53,6 @@ __all__ = [
     "HistoryGone", "Hold", "HoldfastError", "InvalidRequest", "KeyValue", "LimitReached", "Listing", "LockLost",
     "PartitionConsumer", "PartitionMessages",
     "Member", "Message", "NotFound", "Outcome", "Partition", "PartitionTable", "PermissionDenied", "Put", "Session",
+    "Enqueue", "FailedItem", "QueueItem", "QueueStatus",
     "Settings", "TransactionResult", "Unavailable", "WrongCluster", "fence_transaction",
 ]

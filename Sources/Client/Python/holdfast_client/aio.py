@@ -17,6 +17,7 @@ from ._feeds import Feeds
 from ._following import Following
 from ._groups import Groups
 from ._names import Names
+from ._queues import Queues
 from ._runtime import Cancelled, Task, clock, is_ready, keep_alive
 from ._settings import Configuration, Settings
 from ._threads import ThreadRuntime, look_up, run_blocking
@@ -28,7 +29,7 @@ _CONNECT_STEPS = 5
 _CLOSED_POLL_SECONDS = 1.0
 
 
-class Core(Groups, Names, Feeds, Following, Transactions):
+class Core(Groups, Queues, Names, Feeds, Following, Transactions):
     """All operations, on any runtime."""
 
     async def close(self) -> None:

@@ -17,6 +17,7 @@ from ._keys import Condition, Delete, Event, KeyValue, Listing, Put, Reader
 from ._locks import HeldLock
 from ._partitions import Partition
 from ._routing import PartitionTable
+from ._queues import QueueItem, UnfitProcess
 from ._settings import Configuration, Settings
 from ._stop import Stop
 from ._threads import ThreadRuntime, run_blocking
@@ -251,6 +252,36 @@ class Client:
     rename_claim = _method(Core.rename_claim)
     release_claim = _method(Core.release_claim)
     find_claim = _method(Core.find_claim)
+
+    enqueue = _method(Core.enqueue)
+    queue_status = _method(Core.queue_status)
+    failed_items = _method(Core.failed_items)
+    retry_item = _method(Core.retry_item)
+    discard_item = _method(Core.discard_item)
+
+    def work(
+        self,
+        queue: str,
+        process: Callable[[QueueItem], object],
+        *,
+        stop: threading.Event | None = None,
+        attempts: int = 5,
+        retry_delay: float | None = None,
+        ttl: float = 10,
+        own_ids: bool = False,
+    ) -> None:
+        if inspect.iscoroutinefunction(process):
+            raise TypeError("process is a coroutine function: use AsyncClient")
+
+        async def run(item: QueueItem) -> None:
+            if _is_unfinished(process, process(item)):
+                raise UnfitProcess("process has returned a coroutine or a generator, which nothing would run")
+
+        run_blocking(
+            self._core.work(queue, run, stop=stop, attempts=attempts, retry_delay=retry_delay, ttl=ttl, own_ids=own_ids)
+        )
+
+    work.__doc__ = Core.work.__doc__
 
     create_topic = _method(Core.create_topic)
     publish = _method(Core.publish)
