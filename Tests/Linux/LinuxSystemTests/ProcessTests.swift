@@ -14,6 +14,7 @@ import TimeTestKit
         "a shell reads quoted text as one word with the same characters",
         arguments: [
             "", "plain-1.2/a_b:3", "two words", "it's", "$HOME `id` \"x\" \\", "a;b&c|d #e", "*", "?[a]", "~", "!a",
+            "a'\u{301} b",
         ])
     func quoting(text: String) throws {
         let script = "set -- \(ShellWord.quoted(text)); echo \"$#\"; printf '%s' \"$1\""

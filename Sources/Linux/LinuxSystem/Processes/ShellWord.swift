@@ -10,6 +10,8 @@ public enum ShellWord {
             default: false
             }
         }
-        return isPlain && !text.isEmpty ? text : "'\(text.replacing("'", with: "'\\''"))'"
+        // By scalars: a quote and a combining mark are one character, and a shell still sees the quote.
+        let escaped = text.unicodeScalars.map { $0 == "'" ? "'\\''" : String($0) }
+        return isPlain && !text.isEmpty ? text : "'\(escaped.joined())'"
     }
 }
