@@ -23,6 +23,8 @@ package struct ClusterHealth {
         package enum Kind: String {
             case leader, writes, alarm, unreachable, unstarted, link, behind, slow, store, address, deadlock, injected
             case releases
+            /// Work that does not advance.
+            case handover, consumer, holder
             /// What a member reports about its own disk, memory, backups or certificates.
             case member
         }
@@ -33,6 +35,8 @@ package struct ClusterHealth {
         /// ``Severity/ok`` for a note.
         package var severity = Severity.warning
         package var text: String
+        /// For stuck work: the finding, with its time and its commands.
+        package var work: Finding?
     }
 
     /// The name of the member whose knowledge this is.
@@ -43,7 +47,8 @@ package struct ClusterHealth {
     package var alarms: [AlarmMember] = []
     package var injectedFaults: [String] = []
     package var isWriteOutage = false
-    package var deadlocks: [String] = []
+    /// Deadlocks, and other work that does not advance.
+    package var stuckWork: [Finding] = []
     /// Whether the members were asked for these reports. Otherwise the reports may be seconds old, or may not have arrived yet.
     package var isExact = false
     /// A log entry that was committed when they were asked, so that each must have applied it; 0 for none.
@@ -61,7 +66,12 @@ package struct ClusterHealth {
         }
         all += leadership + alarms.map(problem)
         all += Advice.blockedLinks(among: members.filter(runs).map(\.overview)).map { Problem(kind: .link, text: $0) }
-        all += members.flatMap(problems) + releases + deadlocks.map { Problem(kind: .deadlock, text: $0) }
+        all += members.flatMap(problems) + releases
+        all += stuckWork.compactMap { work in
+            Problem.Kind(rawValue: work.kind).map {
+                Problem(kind: $0, severity: work.severity, text: work.text, work: work)
+            }
+        }
         if let usage = Advice.usage(among: members.map(\.overview)) { all.append(Problem(kind: .member, text: usage)) }
         return [Severity.critical, .warning, .ok].flatMap { severity in all.filter { $0.severity == severity } }
     }
@@ -73,7 +83,7 @@ package struct ClusterHealth {
 
     /// Sets the members, the findings and the summary.
     package func describe(in overview: inout ClusterOverview) {
-        overview.findings = problems.map { Finding($0.severity, $0.text) }
+        overview.findings = problems.map { $0.work ?? Finding($0.severity, $0.text) }
         overview.severity = overview.findings.first?.severity ?? .ok
         (overview.members, overview.writeOutage) = (members.map(\.overview), isWriteOutage)
         overview.summary = summary(overview.severity)
@@ -98,6 +108,8 @@ package struct ClusterHealth {
             + Advice.mirrorState(among: members.map(\.overview))
         return switch severity {
         case .ok: "Healthy: \(state)."
+        case .warning where problems.allSatisfy { $0.severity == .ok || $0.work != nil }:
+            "Some work is stuck, but the cluster is healthy: \(state)."
         case .warning: "Working, but needs care: \(state)."
         default: "Some requests fail: \(state)."
         }

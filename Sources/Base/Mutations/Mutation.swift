@@ -394,6 +394,10 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case transactionDeletesStandIn = 712
     case plainWriteLogsNoTokens = 713
     case memberChangeSkipsTokens = 714
+    case hungHandoverStaysUnseen = 910
+    case busyConsumerLooksStuck = 911
+    case newConsumerLooksStuck = 912
+    case stallsCheckNoPermission = 913
     case waiterLosesPlaceInOutage = 720
     case resumedMemberKeepsEpochs = 721
     case releaseDropsWrites = 722

@@ -68,6 +68,8 @@ extension ServerSettings {
         watchProgressMilliseconds = values.integer(
             .watchProgressInterval, near: SettingsLimits.watchProgressMilliseconds, else: watchProgressMilliseconds,
             &notes)
+        stuckAfterMilliseconds = try values.milliseconds(
+            .stuckAfter, in: SettingsLimits.stuckAfterMilliseconds, else: stuckAfterMilliseconds)
         if values.text(.leaseMinimum) != nil {
             leaseMinMilliseconds = try values.milliseconds(
                 .leaseMinimum, in: SettingsLimits.leaseMinMilliseconds, else: 0)

@@ -47,6 +47,8 @@ public struct ServerSettings: Hashable, Sendable {
     public var snapshotCount: Int
     /// How often all files of the data directory are scrubbed and repaired, in milliseconds; 0 for never.
     public var logVerifyMilliseconds: Int
+    /// After how long work that does not advance is reported; 0 for never.
+    public var stuckAfterMilliseconds = 60_000
     public var requestBytesMax: Int
     /// Maximum number of operations in a branch of a transaction.
     public var transactionOperationsMax: Int

@@ -9,6 +9,7 @@ public enum SettingsLimits {
     static let heartbeatsPerElectionMin: Int64 = 5
     public static let snapshotCount: ClosedRange<Int64> = 1...1_000_000_000
     public static let logVerifyMilliseconds: ClosedRange<Int64> = 0...31_536_000_000
+    public static let stuckAfterMilliseconds: ClosedRange<Int64> = 0...31_536_000_000
     /// With its overhead of 512 KiB an entry must fit into a record of the log. Larger requests would delay all others.
     public static let requestBytes: ClosedRange<Int64> = 1...33_554_432
     /// From this size on a member logs a warning when it starts, as in etcd: each request of this size delays all others.

@@ -21,6 +21,13 @@
             case .electionSkipsDelay:
                 Row("a candidate leads during the delay of the former leader", whole: "mixed-locks", seeds: 40)
             case .deadlockStaysUnseen: Row("a deadlock is not reported", whole: "mixed-locks", seeds: 40)
+            case .hungHandoverStaysUnseen: Row("a hung handover is not reported", whole: "stuck-work", seeds: 4)
+            case .busyConsumerLooksStuck:
+                Row("a consumer that is behind is reported although it advances", whole: "stuck-work", seeds: 4)
+            case .newConsumerLooksStuck:
+                Row("a consumer is blamed for the time before its start", whole: "stuck-work", seeds: 4)
+            case .stallsCheckNoPermission:
+                Row("stuck work is shown to a user who may not read it", whole: "stuck-work", seeds: 20)
             case .deletedStandInBreaksNothing:
                 Row("the deletion of a stand-in leaves its entries valid", whole: "mixed-locks", seeds: 40)
             case .deadlineIsNotIndexed: Row("the leader does not end a delay", whole: "mixed-locks", seeds: 40)

@@ -80,11 +80,13 @@ package final class PermissionWorkload: Workload {
         let lock = "holdfast/consumers/\(worker.pick(["open", "open/nested"]))/reader"
         let range = worker.pick([Self.consumerLocks, .prefix(Key("\0holdfast/lock/\(lock)\0"))])
         let isListed = worker.happens(oneIn: 3)
-        try await worker.client.withLock(lock) { [host] _ in
+        var request = InspectRequest()
+        request.name = Array("holdfast/".utf8)
+        try await worker.client.withLock(lock) { [host, request] _ in
             do throws(HoldfastError) {
                 let response =
                     isListed
-                    ? (try await ann.ask(.inspectLocks, InspectRequest()) as LockListing).encoded()
+                    ? (try await ann.ask(.inspectLocks, request) as LockListing).encoded()
                     : (try await ann.ask(.kvRange, RangeRequest(key: range.bounds.key, rangeEnd: range.bounds.end))
                         as RangeResponse).encoded()
                 if response.firstRange(of: lock.utf8) != nil {

@@ -36,6 +36,15 @@ import Testing
         #expect(overview(health()).summary == "Healthy: 3 of 3 members run, and m1 leads." && health().isSettled)
     }
 
+    @Test func `the summary tells stuck work from a problem of the cluster`() {
+        var work = Finding(.warning, "a consumer has not advanced")
+        (work.kind, work.remedies) = ("consumer", [Remedy("To skip it", "holdfast topic reset")])
+        var stuck = health { $0.stuckWork = [work] }
+        #expect(overview(stuck).summary.hasPrefix("Some work is stuck") && overview(stuck).findings == [work])
+        stuck.members[2].overview.report = nil
+        #expect(overview(stuck).summary.hasPrefix("Working, but needs care"))
+    }
+
     @Test func `one silent member is a warning, and two of three are critical`() {
         let one = health { $0.members[2].overview.report = nil }
         expect(one, "1 m3 does not respond: m1 cannot reach it")

@@ -107,6 +107,17 @@ private func bytes(_ text: String) -> [UInt8] { Array(text.utf8) }
         #expect(try locks().count == 84)
     }
 
+    @Test mutating func `Holdfast's own locks are listed only by their prefix, and fill no page`() throws {
+        grant(1...2)
+        for number in 100..<350 { try acquire("holdfast/queues/q\(number)", lease: 1) }
+        try acquire("holdfast/feeds/delayed", lease: 2, delay: 60_000)
+        for name in ["holdfast", "job"] { try acquire(name, lease: 1) }
+        add(.revokeLease(LeaseID(2)))
+        let first = try Listings(state, for: nil, times, at: state.time, ResponseHeader()).locks(InspectRequest())
+        #expect(first.locks.map(\.name) == ["holdfast", "job"].map(bytes) && first.next.isEmpty)
+        #expect(try all("holdfast/") { ($0.locks($1).locks, $0.locks($1).next) }.count == 251)
+    }
+
     private func queues() throws -> [String] {
         try all { ($0.queues($1).queues, $0.queues($1).next) }.map {
             "\(String(decoding: $0.name, as: UTF8.self)) \($0.waiting) \($0.taken) \($0.failed) \($0.idleWorkers)"

@@ -35,7 +35,7 @@ final class RecordedCall {
 final class FixedMemberFacts: MemberFacts {
     var backupsBeingSent = 0
     var backupProblems: [String] = []
-    func overview(_ request: InspectRequest, deadlocks: [String]) -> ClusterOverview { ClusterOverview() }
+    func overview(_ request: InspectRequest, stuckWork: [Finding]) -> ClusterOverview { ClusterOverview() }
     func sendToPeers(loadReport: UnsafeRawBufferPointer) {}
 }
 

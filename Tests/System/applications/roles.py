@@ -234,7 +234,7 @@ def test_nested_topic(lab: Lab) -> None:
         expect("it cannot keep another topic's consumer waiting", "permission denied" in users.app(take).stderr)
     holder = lab.start("holder", *users.holdfast, "root:secret", "lock", "holdfast/consumers/orders/eu/mailer")
     holder.wait_for_output("[0-9]")
-    expect("nor see it", "mailer" in users.app("lock --list").stdout, False)
+    expect("nor see it", "mailer" in users.app("lock --list holdfast/").stdout, False)
     revoke = f"lease revoke {users.root('lease list').strip()}"
     expect("nor end that consumer's lease", "permission denied" in users.app(revoke).stderr)
     users.root(revoke)

@@ -80,12 +80,35 @@ public struct ClusterOverview: DescribedMessage {
 public struct Finding: DescribedMessage {
     public var severity = Severity.ok
     public var text = ""
+    /// For work that does not advance: deadlock, handover, consumer or holder. Otherwise empty.
+    public var kind = ""
+    /// Since when that work has waited, as far as this member has seen it; 0 if unknown.
+    public var sinceUnixSeconds: UInt64 = 0
+    /// The commands that free it. Each is an alternative.
+    public var remedies: [Remedy] = []
 
     public init() {}
 
     public static let name = "holdfast.v1.Finding"
     public static let fields: MessageFields<Self> = [
         .enumeration(1, "severity", "holdfast.v1.Severity", \.severity), .string(2, "text", \.text),
+        .string(3, "kind", \.kind), .uint64(4, "since_unix_seconds", \.sinceUnixSeconds),
+        .messages(5, "remedies", \.remedies),
+    ]
+}
+
+/// A command for a shell, and when to run it.
+public struct Remedy: DescribedMessage {
+    public var purpose = ""
+    public var command = ""
+
+    public init() {}
+
+    package init(_ purpose: String, _ command: String) { (self.purpose, self.command) = (purpose, command) }
+
+    public static let name = "holdfast.v1.Remedy"
+    public static let fields: MessageFields<Self> = [
+        .string(1, "purpose", \.purpose), .string(2, "command", \.command),
     ]
 }
 

@@ -94,6 +94,8 @@ public struct PartitionMemberMessage: DescribedMessage {
     public var metadata: [UInt8] = []
     public var knowsRanges = false
     public var isAway = false
+    /// Its host and process ID, for people.
+    public var process = ""
 
     public init() {}
 
@@ -101,6 +103,7 @@ public struct PartitionMemberMessage: DescribedMessage {
     public static let fields: MessageFields<Self> = [
         .string(1, "name", \.memberName), .uint32(2, "weight", \.weight), .string(3, "zone", \.zone),
         .bytes(4, "metadata", \.metadata), .bool(5, "knows_ranges", \.knowsRanges), .bool(6, "away", \.isAway),
+        .string(15, "process", \.process),
     ]
 }
 

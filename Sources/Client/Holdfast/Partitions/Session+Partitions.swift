@@ -116,6 +116,7 @@ extension Session {
         member.zone = owner.zone
         member.metadata = owner.metadata.bytes
         member.knowsRanges = true
+        member.process = Acquisition.processLabel
         var request = JoinPartitionsRequest()
         request.group = group.name
         request.member = member

@@ -158,7 +158,8 @@ class Locks(Keys):
 
         The other arguments and the errors are those of `lock`.
         """
-        terms = Terms([name], True, {"value": _wire.encode(value)}, ttl, lock_delay, session, stop)
+        fields = {"value": _wire.encode(value), "label": f"{socket.gethostname()} pid {os.getpid()}"}
+        terms = Terms([name], True, fields, ttl, lock_delay, session, stop)
         return self._holding(terms, wait, max_hold)
 
     async def leader(self, name: str) -> KeyValue | None:

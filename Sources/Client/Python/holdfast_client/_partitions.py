@@ -3,6 +3,8 @@
 import contextlib
 import heapq
 import math
+import os
+import socket
 import threading
 from collections.abc import Awaitable, Callable, Mapping
 
@@ -386,6 +388,7 @@ class Partitions(Keys):
             "zone": zone,
             "metadata": _wire.encode(metadata),
             "knows_ranges": True,
+            "process": f"{socket.gethostname()} pid {os.getpid()}",
         }
         stop, backoff, check = stop or threading.Event(), Backoff(self._runtime), self._check()
         joined: _Member | None = None

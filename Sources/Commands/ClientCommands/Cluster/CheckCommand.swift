@@ -9,7 +9,7 @@ struct CheckCommand: CheckingCommand {
     static let entry = CommandEntry(
         "check", ["[perf|datascale]"], "find problems of a cluster, or test its performance",
         details: """
-            Prints a line for each problem. The members at --endpoints ask all others for their state, so one address is enough. The exit code is 0 without problems, 1 with warnings, and 2
+            Prints a line for each problem, and for stuck work the commands that free it. The members at --endpoints ask all others for their state, so one address is enough. The exit code is 0 without problems, 1 with warnings, and 2
             with critical problems: the cluster rejects requests. `check perf` writes for a minute, as `etcdctl check perf` does, and fails if the cluster is too slow. `check datascale` writes
             keys of 1 KiB and prints how much memory the first endpoint needs for them. Both delete their keys at the end, also after Ctrl-C.
             """,
@@ -131,11 +131,11 @@ struct CheckCommand: CheckingCommand {
             "ok: \(CountText.text(members.count, "member")), led by \(leader)\(Advice.mirrorState(among: members))"
         let reason = overview.leaderReason.isEmpty ? [] : [Finding(.ok, overview.leaderReason)]
         try context.show(
-            Lines((severity == .ok ? [summary] : []) + (findings + reason).map(\.line)),
+            Lines((severity == .ok ? [summary] : []) + (findings + reason).flatMap(\.lines)),
             json: .members([
                 "severity": .text(severity.name), "leader_reason": .text(overview.leaderReason),
                 "findings": .array(findings.map(\.json)),
-            ]), table: TextTable(["severity", "finding"], findings.map { [$0.severity.name, $0.text] }))
+            ]), table: TextTable(["severity", "finding"], findings.flatMap(\.rows)))
         return ExitCode(rawValue: min(severity.rawValue, Severity.critical.rawValue))
     }
 }

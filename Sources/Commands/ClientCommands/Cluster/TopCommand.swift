@@ -67,7 +67,7 @@ struct TopCommand: ClientCommand {
     }
 
     static func lines(_ overview: ClusterOverview) -> Lines {
-        var lines = Lines([VisibleText.cell(overview.summary)] + overview.findings.map(\.line))
+        var lines = Lines([VisibleText.cell(overview.summary)] + overview.findings.flatMap(\.lines))
         lines.add(members(overview).lines)
         let (recent, last) = (overview.traffic.suffix(chartSamples), overview.traffic.last ?? TrafficSample())
         func time(_ microseconds: UInt64) -> String { DurationText.go(.microseconds(microseconds)) }
@@ -129,9 +129,28 @@ struct TopCommand: ClientCommand {
 }
 
 extension Finding {
-    var line: String { "\(severity == .ok ? "note" : severity.name): \(VisibleText.cell(text))" }
+    /// Each command ends a line of its own, so that it is easy to copy.
+    var lines: [String] {
+        ["\(severity == .ok ? "note" : severity.name): \(VisibleText.cell(text))"]
+            + remedies.map { "  \(VisibleText.cell($0.text))" }
+    }
 
-    var json: JSONValue { .members(["severity": .text(severity.name), "text": .text(text)]) }
+    var rows: [[String]] { [[severity.name, text]] + remedies.map { ["", $0.text] } }
+
+    var json: JSONValue {
+        let commands: [JSONValue] = remedies.map {
+            .members(["purpose": .text($0.purpose), "command": .text($0.command)])
+        }
+        return .members([
+            "severity": .text(severity.name), "text": .text(text), "kind": kind.isEmpty ? nil : .text(kind),
+            "since_unix_seconds": sinceUnixSeconds == 0 ? nil : .unsigned(sinceUnixSeconds),
+            "remedies": commands.isEmpty ? nil : .array(commands),
+        ])
+    }
+}
+
+extension Remedy {
+    fileprivate var text: String { "\(purpose): \(command)" }
 }
 
 extension Severity {

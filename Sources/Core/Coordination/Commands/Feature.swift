@@ -4,7 +4,7 @@
 /// When the floor reaches its level, a case that changes what an entry does moves to `OldFeature`, and any other one is deleted.
 public enum Feature: CaseIterable, Sendable {
     /// An entry changes only the settings of a topic, a partition group, a quota or a namespace that it names:
-    /// ``TopicUpdate``, ``PartitionUpdate``, ``QuotaUpdate``, ``NamespaceUpdate``.
+    /// ``TopicUpdate``, ``PartitionUpdate``, ``QuotaUpdate``, ``NamespaceUpdate``. A ``PartitionMember`` has its process.
     case updates
     /// A new audited range takes the settings that it does not name from the range around it. Disabling a range never begins to record its values.
     case nestedAuditRanges

@@ -13,6 +13,8 @@ public struct Deadlock: Hashable, Sendable {
     }
 
     public var holders: [Holder]
+    /// The token of the request that has closed the cycle.
+    public var lastRequest: Int64
 }
 
 extension LockView {
@@ -21,6 +23,7 @@ extension LockView {
 
     private struct NestedWait {
         var name: LockName
+        var token: Int64
         var enclosing: [Int64]
         /// The tokens of the holders of its queue.
         var holders: [Int64]
@@ -44,9 +47,12 @@ extension LockView {
         var (found, visited) = ([Deadlock](), Set<Int64>())
         for start in waits {
             var (path, wait) = ([Deadlock.Holder](), Optional(start))
+            var requests: [Int64] = []
             while let name = wait?.name, let token = wait?.holders.first(where: stuck.contains) {
+                requests.append(wait?.token ?? 0)
                 if let begin = path.firstIndex(where: { $0.token == token }) {
-                    found.append(Deadlock(holders: [Deadlock.Holder(name: name, token: token)] + path[(begin + 1)...]))
+                    let holders = [Deadlock.Holder(name: name, token: token)] + path[(begin + 1)...]
+                    found.append(Deadlock(holders: holders, lastRequest: requests[(begin + 1)...].max() ?? 0))
                 }
                 guard visited.insert(token).inserted else { break }
                 path.append(Deadlock.Holder(name: name, token: token))
@@ -78,7 +84,8 @@ extension LockView {
             // A free permit, or one of a broken lease, is only a matter of time.
             let isPassing = mode != .exclusive && !isBehindOtherMode && !needsOne
             return NestedWait(
-                name: wait.name, enclosing: enclosing, holders: isPassing ? [] : ahead, needsOne: needsOne)
+                name: wait.name, token: wait.token, enclosing: enclosing, holders: isPassing ? [] : ahead,
+                needsOne: needsOne)
         }
     }
 

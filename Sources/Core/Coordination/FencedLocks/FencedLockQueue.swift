@@ -25,6 +25,8 @@ public struct FencedLockQueue: Hashable, Sendable {
     /// The prefix of the entries of all locks.
     public static let places = SystemKeyspace.prefix + Array("lock/".utf8)
     public static let delays = SystemKeyspace.prefix + Array("lock-delay/".utf8)
+    /// Begins the names of the locks that the clients take for consumers, queues, feeds and the like.
+    public static let internalPrefix = Array("holdfast/".utf8)
 
     /// The keys of all entries.
     public var range: KeyRange { .prefix(prefix) }

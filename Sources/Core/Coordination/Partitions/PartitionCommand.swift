@@ -44,6 +44,8 @@ public struct PartitionCommand: Hashable, Sendable {
         switch action {
         case _ where consumes != nil: .consumerJoin
         case .configure(let settings): settings.assignor == .load ? .partitionLoad : .partitions
+        case .join(let member, _) where !member.process.isEmpty, .succeed(let member, _) where !member.process.isEmpty:
+            .partitionUpdate
         case .join(let member, _):
             member.isAway ? .partitionSuccessor : member.knowsRanges ? .partitionLoad : .partitions
         case .update: .partitionUpdate
@@ -66,6 +68,23 @@ public struct PartitionCommand: Hashable, Sendable {
         case .join(_, let lease), .succeed(_, let lease): lease
         case .configure, .update, .remove, .release, .leave, .decide, .propose: nil
         }
+    }
+}
+
+extension Command {
+    /// A join as a member of the previous release proposes it, which has the same request ID in a retry. Nil for other commands.
+    public var joinWithoutProcess: Command? {
+        guard case .registry(.partitions(var command), let transaction) = self else { return nil }
+        switch command.action {
+        case .join(var member, let lease):
+            member.process = []
+            command.action = .join(member, lease)
+        case .succeed(var member, let lease):
+            member.process = []
+            command.action = .succeed(member, lease)
+        case .configure, .update, .remove, .release, .leave, .decide, .propose: return nil
+        }
+        return .registry(.partitions(command), transaction)
     }
 }
 

@@ -8,6 +8,8 @@ public enum PartitionLimits {
     public static let textBytesMax = 256
     /// Bytes of a member's metadata.
     public static let metadataBytesMax = 4_096
+    /// Bytes of a member's host and process ID.
+    public static let processBytesMax = 512
     /// Bytes of a boundary between two partitions.
     public static let boundaryBytesMax = 1_024
     public static let pinsMax = 4_096

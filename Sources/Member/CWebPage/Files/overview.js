@@ -10,6 +10,12 @@ export const severityClass = (severity = "OK") => severity.toLowerCase();
 const chartSeconds = 300;
 const roleClasses = { leader: "ok", candidate: "warning", unreachable: "critical", "not started": "warning" };
 
+// One click selects a whole command.
+function finding({ severity, text, since_unix_seconds: since, remedies = [] }) {
+  return notice(severityClass(severity), since && [h("b", {}, `${severity ? "Stuck" : "Waiting"} since ${format.time(since)}:`), " "], format.visible(text),
+    remedies.map(({ purpose, command }) => h("span", { class: "remedy" }, `${format.visible(purpose)}: `, h("code", {}, format.visible(command)))));
+}
+
 function memberRow({ name, id, role, version, report, entries_behind: behind }) {
   const known = (text) => (report ? text(report) : "–");
   return [
@@ -62,7 +68,7 @@ export const overview = {
   show: (results) => [
     h("h1", {}, "Overview"),
     when(results[clusterPath], ({ findings = [], members, traffic = [], events = [], unix_seconds: now }) => [
-      h("div", {}, findings.map(({ severity, text }) => notice(severityClass(severity), format.visible(text)))),
+      h("div", {}, findings.map(finding)),
       h("div", { class: "columns" }, section("Links", linkPicture(members, roleClasses)), section("In use", counts(results))),
       section("Members", table("Members",
         ["Name", "Role", "#Term", "#Entries behind", "#Store", "#Disk free", "#Memory", "#Watchers", "Last backup", "Version", "ID"], members.map(memberRow))),

@@ -218,7 +218,7 @@ extension MemberServer: MemberFacts {
 
     var backupProblems: [String] { backups?.problems ?? [] }
 
-    func overview(_ request: InspectRequest, deadlocks: [String]) -> ClusterOverview {
-        reporter.overview(request, deadlocks: deadlocks)
+    func overview(_ request: InspectRequest, stuckWork: [Finding]) -> ClusterOverview {
+        reporter.overview(request, stuckWork: stuckWork)
     }
 }

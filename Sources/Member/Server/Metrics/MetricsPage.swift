@@ -93,8 +93,7 @@ struct MetricsPage: MemberPart {
         text.begin(
             "holdfast_problems", .gauge,
             "Problems of the cluster as this member sees them, and `holdfast check` prints.")
-        // The texts are not shown.
-        let problems = member.reporter.health(deadlocks: host.deadlocks.map { _ in "" }).problems
+        let problems = member.reporter.health(stuckWork: host.stuckWork).problems
         let labels = problems.filter { $0.severity != .ok }.map {
             [$0.kind.rawValue, $0.member, $0.severity == .critical ? "critical" : "warning"]
         }

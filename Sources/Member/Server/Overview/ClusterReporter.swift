@@ -121,7 +121,7 @@ final class ClusterReporter: MemberPart {
     }
 
     @_optimize(none)
-    func overview(_ request: InspectRequest, deadlocks: [String]) -> ClusterOverview {
+    func overview(_ request: InspectRequest, stuckWork: [Finding]) -> ClusterOverview {
         var overview = ClusterOverview()
         let node = host.node
         (overview.traffic, overview.events) = (observer.traffic, observer.events)
@@ -133,7 +133,7 @@ final class ClusterReporter: MemberPart {
                 leader == id ? node.raft.commitIndex.position : observer.report(of: leader, in: rollCall)?.applied
             rollCall?.requiredIndex = index ?? 0
         }
-        let health = health(in: rollCall, deadlocks: deadlocks)
+        let health = health(in: rollCall, stuckWork: stuckWork)
         health.describe(in: &overview)
         if let rollCall, !health.isSettled {
             overview.next = rollCall.encoded
@@ -151,7 +151,7 @@ final class ClusterReporter: MemberPart {
     }
 
     @_optimize(none)
-    func health(in rollCall: RollCall? = nil, deadlocks: [String]) -> ClusterHealth {
+    func health(in rollCall: RollCall? = nil, stuckWork: [Finding]) -> ClusterHealth {
         let node = host.node
         let members = node.raft.configuration.members.map { describe($0, node, rollCall) }
         var health = ClusterHealth(
@@ -160,8 +160,8 @@ final class ClusterReporter: MemberPart {
         health.alarms = node.state.alarms.raised.map {
             AlarmMember(memberID: $0.alarm.member, alarm: $0.alarm.kind == .noSpace ? .noSpace : .corrupt)
         }
-        (health.injectedFaults, health.isWriteOutage, health.deadlocks) = (
-            injectedFaults, node.isWriteOutage, deadlocks
+        (health.injectedFaults, health.isWriteOutage, health.stuckWork) = (
+            injectedFaults, node.isWriteOutage, stuckWork
         )
         (health.isExact, health.requiredIndex) = (rollCall != nil, rollCall?.requiredIndex ?? 0)
         return health

@@ -25,7 +25,7 @@ extension SupportedFlag {
             .discoveryEndpoints, .ignoresAlarm, .heartbeatInterval, .electionTimeout, .autoFinishUpgrade,
             .leaderLeaseReads, .leaderPriority, .snapshotCount, .logVerifyInterval, .maxRequestBytes,
             .maxTransactionOperations, .connectionThreads, .maxConcurrentStreams, .watchProgressInterval,
-            .leaseMinimum, .quotaBytes, .compactsNearQuota, .memoryLimit, .autoCompactionMode,
+            .leaseMinimum, .stuckAfter, .quotaBytes, .compactsNearQuota, .memoryLimit, .autoCompactionMode,
             .autoCompactionRetention, .logLevel, .logFormat, .logOutputs, .debug, .learnersMax, .etcdLogDirectory:
             .tuning
         }

@@ -80,6 +80,10 @@ extension FlagTable {
             "minimum TTL of a lease; a shorter request gets this TTL; \(times(SettingsLimits.leaseMinMilliseconds))",
             default: .text("1.5 election timeouts, in whole seconds")),
         .init(
+            .stuckAfter, "TIME",
+            "report a handover, a consumer or a holder that has not advanced for this long; 0 disables",
+            default: .value("1m")),
+        .init(
             .quotaBytes, "N",
             "maximum store size in bytes, old revisions included; when it is reached, writes fail (alarm NOSPACE); -1 removes the limit",
             default: .value("2147483648")),

@@ -48,6 +48,7 @@ enum FlagTable {
         FlagRule(.watchProgressInterval, .duration),
         FlagRule("experimental-watch-progress-notify-interval", .duration, sameAs: .watchProgressInterval),
         FlagRule(.leaseMinimum, .duration),
+        FlagRule(.stuckAfter, .duration),
         FlagRule(.quotaBytes, .integer),
         FlagRule(.compactsNearQuota, .boolean),
         FlagRule(.memoryLimit, .text),

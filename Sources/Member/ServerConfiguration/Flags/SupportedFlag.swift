@@ -27,6 +27,7 @@ enum SupportedFlag: String, CaseIterable {
     case maxConcurrentStreams = "max-concurrent-streams"
     case watchProgressInterval = "watch-progress-notify-interval"
     case leaseMinimum = "lease-min-ttl"
+    case stuckAfter = "stuck-after"
     case quotaBytes = "quota-backend-bytes"
     case compactsNearQuota = "quota-compaction"
     case memoryLimit = "memory-limit"

@@ -12,8 +12,8 @@ public protocol MemberFacts: AnyObject {
 
     /// The cluster as this member sees it, from the reports of its peers.
     ///
-    /// - Parameter deadlocks: their descriptions, with the names that the caller may read.
-    func overview(_ request: InspectRequest, deadlocks: [String]) -> ClusterOverview
+    /// - Parameter stuckWork: the findings about deadlocks and stalls that the caller may read.
+    func overview(_ request: InspectRequest, stuckWork: [Finding]) -> ClusterOverview
 
     /// Passes a client's report on to the ``ServiceHost/take(loadReport:)`` of each peer that is connected.
     func sendToPeers(loadReport: UnsafeRawBufferPointer)

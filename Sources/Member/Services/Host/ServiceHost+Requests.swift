@@ -59,7 +59,9 @@ extension ServiceHost {
         command.encode(to: &encoded)
         try readConditions(of: call, into: &envelope.conditions)
         if !envelope.conditions.isEmpty {
-            try bind(&envelope.conditions, to: command, call, request?.encoded() ?? encoded)
+            try bind(
+                &envelope.conditions, to: command, call,
+                request?.encoded() ?? command.joinWithoutProcess?.encode() ?? encoded)
         }
         try attribute(&envelope, to: call)
         envelope.encodeHead(to: &head)

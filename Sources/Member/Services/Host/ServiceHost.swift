@@ -65,6 +65,7 @@ public final class ServiceHost {
     var isEvicting = false
     var feeds = FeedScan()
     var consumers = ConsumerScan()
+    var stalls: StallTracker
     private(set) lazy var largeResponses = LargeResponses(self)
 
     /// Begins to serve from a replica that has read its log.
@@ -83,6 +84,7 @@ public final class ServiceHost {
             bytesMax: min(32 << 20, setup.memory.parts.clients) + 2 * setup.settings.requestBytesMax)
         quota = StoreQuota(bytesMax: setup.settings.quotaBytes)
         autoCompaction = AutoCompaction(setup.settings.autoCompaction)
+        stalls = StallTracker(after: setup.settings.stuckAfterMilliseconds)
         readFlags()
         measureRoom()
         unmetAtLastTurn = condition.unmet

@@ -64,8 +64,11 @@ final class InspectService: Service {
 
     @_optimize(none)
     private func overview(_ request: InspectRequest, _ call: Call) throws(RequestError) -> ClusterOverview {
-        let deadlocks = member.deadlocks.isEmpty ? [] : try listings(for: call).texts(of: member.deadlocks, .init())
-        var overview = call.memberFacts.overview(request, deadlocks: deadlocks)
+        let (deadlocks, stalls) = (member.deadlocks, member.stalls.stalls)
+        let work =
+            deadlocks.isEmpty && stalls.isEmpty
+            ? [] : try listings(for: call).findings(of: deadlocks, stalls, unixNanoseconds: Clocks.realtime())
+        var overview = call.memberFacts.overview(request, stuckWork: work)
         overview.header = member.header()
         overview.user = String(decoding: try member.user(of: call)?.utf8 ?? [], as: UTF8.self)
         return overview
@@ -106,7 +109,12 @@ final class InspectService: Service {
         return listings.messages(of: topic, request)
     }
 
-    func everySecond() { noteTime() }
+    func everySecond() {
+        noteTime()
+        // A mirror has its copy beside this state, so it finds nothing.
+        let (state, now) = (member.node.state, member.node.clusterTime(at: member.loop.now))
+        member.stalls.advance(on: state, at: now)
+    }
 
     private func noteTime() {
         let node = member.node

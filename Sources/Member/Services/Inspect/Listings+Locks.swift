@@ -15,7 +15,7 @@ extension Listings {
         listing.recoveryMilliseconds = state.locks.recoveryMilliseconds
         let fenced = fencedNames(request)
         let etcd = (request.exact ? [request.name] : etcdLockNames(request)).filter { name in
-            name.starts(with: request.name) && !KeyRange.precedes(name + [0], request.from)
+            name.starts(with: request.name) && !request.hides(name) && !KeyRange.precedes(name + [0], request.from)
                 && (fenced.next.isEmpty || KeyRange.precedes(name + [0], fenced.next))
                 && !SystemKeyspace.contains(EtcdLockQueue(name).range.key) && mayRead(EtcdLockQueue(name).range)
         }
@@ -43,7 +43,7 @@ extension Listings {
 
     /// The locks that have entries or delays.
     private func fencedNames(_ request: InspectRequest) -> (names: [[UInt8]], next: [UInt8]) {
-        var (found, next) = names(below: FencedLockQueue.places, endingWith: 0, request)
+        var (found, next) = names(below: FencedLockQueue.places, endingWith: 0, hiding: request.hiddenLocks, request)
         for (index, name) in delayed(below: FencedLockQueue.delays, request).enumerated() {
             guard case .lock(let queue) = name else { continue }
             guard next.isEmpty || KeyRange.precedes(queue.name + [0], next) else { break }
@@ -52,6 +52,7 @@ extension Listings {
                 found.removeAll { !KeyRange.precedes($0, queue.name) }
                 break
             }
+            guard !request.hides(queue.name) else { continue }
             if name.delayedMilliseconds(in: state, at: now) > 0, mayRead(queue.range) { found.append(queue.name) }
         }
         return (found, next)
@@ -143,4 +144,13 @@ extension Listings {
             return entry
         }
     }
+}
+
+extension InspectRequest {
+    /// A list has Holdfast's own locks only if it asks for their prefix.
+    fileprivate var hiddenLocks: [UInt8]? {
+        name.starts(with: FencedLockQueue.internalPrefix) ? nil : FencedLockQueue.internalPrefix
+    }
+
+    fileprivate func hides(_ lock: [UInt8]) -> Bool { hiddenLocks.map { lock.starts(with: $0) } ?? false }
 }

@@ -134,13 +134,21 @@ struct Listings {
     // MARK: Registries
 
     /// The names of a registry whose keys are `prefix`, a name, `end` and more.
-    func names(below prefix: [UInt8], endingWith end: UInt8, _ request: InspectRequest) -> (
-        names: [[UInt8]], next: [UInt8]
-    ) {
+    ///
+    /// - Parameter hidden: names that begin with it are left out.
+    func names(below prefix: [UInt8], endingWith end: UInt8, hiding hidden: [UInt8]? = nil, _ request: InspectRequest)
+        -> (
+            names: [[UInt8]], next: [UInt8]
+        )
+    {
         let wanted = KeyRange.prefix(prefix + request.name + (request.exact ? [end] : []))
         var (rest, names, examined) = (wanted.overlap(.from(prefix + request.from)), [[UInt8]](), 0)
         while let range = rest, let key = first(in: range)?.key {
             let name = Array(key.dropFirst(prefix.count).prefix { $0 != end })
+            if let hidden, name.starts(with: hidden) {
+                rest = range.overlap(.from(KeyRange.prefix(prefix + hidden).end))
+                continue
+            }
             guard names.count < Self.rowsMax, examined < Self.examinedMax else { return (names, name + [end]) }
             examined += 1
             let keys = KeyRange.prefix(prefix + name + [end])

@@ -4,6 +4,7 @@ internal import GRPC
 internal import HoldfastAPI
 internal import MVCC
 internal import Protobuf
+internal import Replica
 
 /// holdfast.v1.Partitions.
 final class PartitionsService: Service {
@@ -84,12 +85,13 @@ final class PartitionsService: Service {
     private func joining(_ message: PartitionMemberMessage?, lease: Int64, waits: Bool) throws(RequestError)
         -> PartitionCommand.Action
     {
-        guard let member = PartitionMember((message ?? PartitionMemberMessage()).encoded()) else {
+        guard var member = PartitionMember((message ?? PartitionMemberMessage()).encoded()) else {
             throw RequestError(
                 .invalidArgument,
-                "holdfast: a member must have a name; name and zone can have \(PartitionLimits.textBytesMax) bytes, metadata \(PartitionLimits.metadataBytesMax) bytes, and the maximum weight is \(PartitionLimits.weightMax)"
+                "holdfast: a member must have a name; name and zone can have \(PartitionLimits.textBytesMax) bytes, metadata \(PartitionLimits.metadataBytesMax) bytes, process \(PartitionLimits.processBytesMax) bytes, and the maximum weight is \(PartitionLimits.weightMax)"
             )
         }
+        if !self.member.node.state.allows(.updates) { member.process = [] }
         return waits ? .succeed(member, LeaseID(lease)) : .join(member, LeaseID(lease))
     }
 

@@ -15,6 +15,7 @@ enum OperatorScenario: String, CaseIterable, Sendable {
     case restore = "restore-steps"
     case members = "member-steps"
     case readers
+    case stuckWork = "stuck-work"
     case founding = "founding-steps"
 
     static func draw(for options: RunOptions) -> [OperatorScenario] {
@@ -25,7 +26,7 @@ enum OperatorScenario: String, CaseIterable, Sendable {
         var random = options.stream(named: "scenario")
         return [
             random.pick([.makeMirror, .mirror, .relay]),
-            random.pick([.makeMirror, .relay, .restore, .migrate, .members, .readers, .founding]),
+            random.pick([.makeMirror, .relay, .restore, .migrate, .members, .readers, .founding, .stuckWork]),
         ]
     }
 
@@ -51,6 +52,7 @@ enum OperatorScenario: String, CaseIterable, Sendable {
             case .restore: try await RestoreScenario(commands).play()
             case .founding: try await FoundingScenario(commands).play()
             case .readers: try await ReaderScenario.play(commands)
+            case .stuckWork: try await StuckWorkScenario(commands).play()
             case .members: try await MemberScenario(commands).play()
             }
         }

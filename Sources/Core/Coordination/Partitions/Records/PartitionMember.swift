@@ -12,6 +12,8 @@ public struct PartitionMember: Hashable, Sendable {
     public var zone: [UInt8] = []
     /// Information for clients that route requests, such as the member's address.
     public var metadata: [UInt8] = []
+    /// Its host and process ID, for people. A cluster stores it from ``Feature/updates`` on.
+    public var process: [UInt8] = []
     /// Whether it knows ``PartitionRange``s. A member of an earlier release would work on all keys of a partition that was split.
     public var knowsRanges = false
     /// Whether it only keeps the partitions for a process that restarts. The next member of its name replaces it at once.
@@ -57,6 +59,7 @@ public struct PartitionMember: Hashable, Sendable {
             case 5: knowsRanges = try field.integer(atMost: 1) == 1
             case 6: isAway = try field.integer(atMost: 1) == 1
             case 7: origin = Revision(Int64(try field.integer(atMost: UInt64(Int64.max))))
+            case 15: process = try field.bytes(atMost: PartitionLimits.processBytesMax)
             default: throw CommandReader.Malformed()
             }
         }
@@ -71,6 +74,7 @@ public struct PartitionMember: Hashable, Sendable {
         bytes.append(field: 5, knowsRanges ? 1 : 0)
         bytes.append(field: 6, isAway ? 1 : 0)
         bytes.append(field: 7, UInt64(origin.number))
+        bytes.append(field: 15, process)
         return bytes
     }
 }
