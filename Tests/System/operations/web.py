@@ -5,9 +5,12 @@ import hashlib
 import http.client
 import json
 import os
+import signal
+import socket
+import sys
 
 from browser import Browser
-from harness import ROOT, Endpoint, Lab, encode, expect, programs, run, skip, wait_until
+from harness import ROOT, Endpoint, Lab, Process, encode, expect, programs, run, skip, wait_until
 from harness.certificates import Authority
 from harness.namespaces import private_network
 
@@ -274,6 +277,65 @@ def test_cut_off_member(lab: Lab) -> None:
         page.wait_for("had no leader", "holds")
         page.click("Overview")
         look(page, "links", "Cut: m1 – m2, m1 – m3.", "1 Locks", "0 Queues")
+
+
+HUNG_WORKER = """
+import sys, threading
+from holdfast_client import Client, Settings
+holdfast = Client(Settings(sys.argv[1], timeout=60))
+holdfast.join("shards", "ann's <b>worker", lambda _: (print("works", flush=True), threading.Event().wait()), ttl=3600)
+"""
+
+
+def test_stuck_work(lab: Lab) -> None:
+    """The leases outlast the test, so only the commands of the page free the work."""
+    member = lab.member("--stuck-after", "2s").start()
+    variables = {"PATH": f"{os.path.dirname(lab.holdfast)}:{os.environ['PATH']}", "HOLDFAST_ENDPOINTS": member.endpoint, "HOLDFAST_TIMEOUT": "60s"}
+    wait_until("the cluster has its feature level", lambda: member.call("/holdfast/v1/operations/time").get("bookmark"))
+
+    def shell(line: str) -> str:
+        return run("bash", "-ec", line, environment=variables)
+
+    def start(name: str, line: str) -> Process:
+        return lab.start(name, "bash", "-c", f"exec holdfast {line}", environment=variables)
+
+    def paste(name: str, process: Process, command: str, *words: str) -> None:
+        look(page, f"stuck-{name}", f"{socket.gethostname()} pid {process.pid}", command, " since ", *words)
+        line = next(line for line in page.evaluate("[...document.querySelectorAll('.remedy code')].map((code) => code.textContent)") if command in line)
+        printed = shell("holdfast check || test $? = 1")
+        print(printed)
+        expect("check prints the same command", f": {line}\n" in printed + "\n")
+        shell(line)
+
+    with Browser(f"{ROOT}/.build/screenshots") as page:
+        page.open(f"http://{member.endpoint}/")
+        shell("holdfast partition configure shards --partitions 4")
+        hung = lab.start("hung", sys.executable, "-c", HUNG_WORKER, member.endpoint)
+        hung.wait_for_output("works")
+        second = start("second", "partition join shards worker-2 --ttl 3600 -- sh -c 'echo works; exec sleep 3600'")
+        paste("handover", hung, "partition evict", "Some work is stuck", "to member worker-2", "<b>worker")
+        paste("evicted", hung, "--now", "group shards")
+        second.wait_for_output("works")
+
+        shell("holdfast topic configure orders; printf 'bad\\ngood\\n' | holdfast topic publish orders --lines")
+        consumer = start("consumer", "topic consume orders 'mail $eu' --ttl 3600 -- grep good")
+        paste("consumer", consumer, "topic reset", "Some work is stuck", "2 messages")
+        consumer.wait_for_output("(?m)^good")
+
+        holder = start("holder", "lock jobs/nightly --ttl 3600 -- sh -c 'echo holds; exec sleep 3600'")
+        holder.wait_for_output("holds")
+        os.kill(holder.pid, signal.SIGSTOP)
+        waiter = start("waiter", "lock jobs/nightly --ttl 3600 -- true")
+        page.click("Locks")
+        look(page, "stuck-locks", "waits (1)")
+        expect("the consumer's lock is not among the user's", "holdfast/consumers" in page.text(), False)
+        page.click("Overview")
+        paste("long-job", holder, "lock --break", "Healthy")
+        paste("lock", holder, "--now", "Some work is stuck", "lock jobs/nightly")
+        expect("the waiter gets the lock", waiter.exit_code(), 0)
+        os.kill(holder.pid, signal.SIGCONT)
+        page.wait_for("Healthy")
+        shell("holdfast check")
 
 
 def wait_until_ready(cluster):
